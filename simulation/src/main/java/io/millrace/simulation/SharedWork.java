@@ -248,13 +248,16 @@ final class SharedWork {
               });
         });
     model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
-    if (!model.trash.isEmpty()) {
+    if (!model.trash.isEmpty() || !model.keys.isEmpty()) {
       eventually(
           () ->
               access.values().stream()
                   .flatMap(site -> new ClusterReader(program, site, 0).readTrash().stream())
                   .toList(),
-          model.trash::check);
+          restored -> {
+            model.trash.check(restored);
+            model.keys.check(restored);
+          });
     }
   }
 

@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
+import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
@@ -28,6 +29,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> tiering() {
     return SharedLoader.scenes(TierRecoveryScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> missingKeys() {
+    return SharedLoader.scenes(MissingKeyScenes.class);
   }
 
   @TestFactory

@@ -23,6 +23,7 @@ record EmptyLogCheck(
     Catalog catalog,
     TopicIdPartition partition,
     int leaderEpoch,
+    LocalLog.Saver saver,
     Completion<Long> then) {
 
   void begin() {
@@ -48,7 +49,7 @@ record EmptyLogCheck(
             catalog,
             partition,
             leaderEpoch,
-            LocalLog.empty(),
+            LocalLog.empty(saver),
             Completion.of(this::onRecovered, this::onFailed))
         .begin();
   }

@@ -2,11 +2,13 @@ package io.millrace.tiering;
 
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.Change;
+import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +29,9 @@ record MirrorDiscard(
     Completion<Done> then) {
 
   void begin() {
-    new EmptyLogCheck(host, catalog, partition, leaderEpoch, thenDiscard()).begin();
+    // No remote segment will serve the log, so no key can be missing.
+    LocalLog.Saver none = (_, _, _) -> Call.of(Done.DONE);
+    new EmptyLogCheck(host, catalog, partition, leaderEpoch, none, thenDiscard()).begin();
   }
 
   private <T> Completion<T> thenDiscard() {

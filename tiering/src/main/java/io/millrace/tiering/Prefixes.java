@@ -5,6 +5,7 @@ import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.remote.LeaderTier;
 import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
@@ -56,12 +57,14 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
   /// For a leader with an empty log: all that the latest leader before it has copied.
   ///
   /// @param onNothing runs instead where remote storage has no segment
-  void toLead(int leaderEpoch, Runnable onNothing, Completion<LogPrefix> then) {
+  void toLead(
+      int leaderEpoch, LocalLog.Saver saver, Runnable onNothing, Completion<LogPrefix> then) {
     new EmptyLogCheck(
             host,
             catalog,
             partition,
             leaderEpoch,
+            saver,
             host.control()
                 .then(
                     deletedBelow -> {

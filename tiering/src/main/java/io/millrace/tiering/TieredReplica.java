@@ -9,8 +9,10 @@ import io.millrace.replication.remote.RemoteLog;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
+import io.millrace.tiering.lead.LeaderCheck;
 import io.millrace.tiering.lead.Leadership;
 import io.millrace.tiering.lead.Reign;
+import io.millrace.tiering.lead.TrashDownload;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.ChainKeeper;
 import io.millrace.tiering.read.ChainReader;
@@ -33,6 +35,7 @@ final class TieredReplica implements RemoteLog {
   private final Catalog catalog;
   private final RemoteCache cache;
   private final Partition partition;
+  private final LeaderCheck leader;
   private final Function<Reign, Leadership> lead;
   private final ChainKeeper keeper;
   private final Prefixes prefixes;
@@ -50,11 +53,13 @@ final class TieredReplica implements RemoteLog {
       Catalog catalog,
       RemoteCache cache,
       Partition partition,
+      LeaderCheck leader,
       Function<Reign, Leadership> lead) {
     this.host = host;
     this.catalog = catalog;
     this.cache = cache;
     this.partition = partition;
+    this.leader = leader;
     this.lead = lead;
     this.keeper = new ChainKeeper(partition, catalog);
     this.prefixes = new Prefixes(host, catalog, partition.id());
@@ -161,6 +166,7 @@ final class TieredReplica implements RemoteLog {
     } else {
       prefixes.toLead(
           epoch,
+          TrashDownload.saver(new Reign(host, catalog, partition, epoch, keeper), leader),
           () -> leadBehind(null, epoch),
           host.control().then(prefix -> leadBehind(prefix, epoch), retry));
     }

@@ -249,6 +249,7 @@ public final class Tiering implements RemoteTrash {
                   catalog,
                   cache,
                   partition,
+                  leader,
                   reign -> new Leadership(reign, cache, tasks, compactions, leader)));
     }
   }

@@ -32,6 +32,8 @@
 /// 10. Only the cluster that owns a partition changes its objects.
 /// 11. A recovered segment counts as a copy of local records only after a comparison with them. A
 ///     manifest that fails the comparison is replaced before the next upload.
+/// 12. If compaction may have removed a value because of a record that the log has lost, that
+///     record is in the trash before the leader adds or deletes the segments concerned.
 @NullMarked
 package io.millrace.tiering;
 

@@ -31,7 +31,11 @@ final class ConflictHealth {
             conflicts.stream()
                 .collect(
                     Collectors.groupingBy(
-                        it -> it.partition().topic() + " " + it.savedFolder().isEmpty(),
+                        it ->
+                            it.partition().topic()
+                                + " "
+                                + it.savedFolder().isEmpty()
+                                + it.keysMissing(),
                         TreeMap::new,
                         Collectors.toList()))
                 .values()
@@ -50,6 +54,13 @@ final class ConflictHealth {
           "broker %s may lack records since its restart, and waits to compare its log with brokers %s"
               .formatted(broker, conflict.awaitedBrokers()),
           "Start those brokers. If their data is lost, set unclean.leader.election.enable=true on the topic until it is served.");
+    }
+    if (conflict.keysMissing()) {
+      return Problem.of(
+          ProblemKind.KEYS_MISSING,
+          "keys may be missing: remote compaction kept only their latest values, which a restore or an unclean election then undid. Broker %s has the undone records in its trash"
+              .formatted(broker),
+          "Find them with millrace trash list. Restore them as another topic, and produce again each key that has not been written since. To accept the loss, purge them.");
     }
     return Problem.of(
         ProblemKind.COMMITTED_TRUNCATED,

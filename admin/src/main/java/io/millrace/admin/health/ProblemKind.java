@@ -30,6 +30,7 @@ public enum ProblemKind {
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   LEADER_UNCONFIRMED(Impact.OUTAGE, Visibility.CLUSTER),
   COMMITTED_TRUNCATED(Impact.ADVISORY, Visibility.CLUSTER),
+  KEYS_MISSING(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
   METADATA_RESTORED(Impact.ADVISORY, Visibility.CLUSTER),
   LOG_UNLISTED(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),

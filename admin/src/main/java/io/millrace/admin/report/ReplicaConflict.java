@@ -9,5 +9,10 @@ import org.apache.kafka.common.TopicPartition;
 ///   with theirs
 /// @param savedFolder holds committed records that the replica had to truncate; empty if none
 /// @param savedOffset the first of those records, or -1
+/// @param keysMissing whether remote compaction may have removed the earlier values of their keys
 public record ReplicaConflict(
-    TopicPartition partition, List<Integer> awaitedBrokers, String savedFolder, long savedOffset) {}
+    TopicPartition partition,
+    List<Integer> awaitedBrokers,
+    String savedFolder,
+    long savedOffset,
+    boolean keysMissing) {}

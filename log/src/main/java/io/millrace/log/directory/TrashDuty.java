@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.trash.TrashHost;
 import io.millrace.runtime.Workers;
@@ -49,6 +50,11 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   @Override
   public boolean deleteDelayed(LogDirectory directory) throws IOException {
     return removal.removeDelayed(directory);
+  }
+
+  @Override
+  public DirectorySpace space(LogDirectory directory) {
+    return owner.space(directory);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +69,8 @@ public final class LogTrash implements RemovalListener {
     return trash.rules().policy(id.topicId());
   }
 
-  private boolean isEnabled() {
+  /// Any thread.
+  public boolean isEnabled() {
     return trash.rules().retentionMs() > 0
         && !(policy() instanceof TopicPolicy policy && !policy.enabled());
   }
@@ -308,6 +310,13 @@ public final class LogTrash implements RemovalListener {
       self.trash.onEvicted(source.hosted().directory(), source.hosted().partition());
     }
     source.guarded(_ -> self.tailSavedFrom = offset);
+  }
+
+  /// Any thread.
+  ///
+  /// @param source identifies the records, so that a repeated import adds no second item
+  public TrashImport newImport(Uuid source) {
+    return new TrashImport(trash, hosted.directory(), id, source);
   }
 
   private void onTailSaved(TrashItem item) throws IOException {

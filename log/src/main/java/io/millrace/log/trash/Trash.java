@@ -119,9 +119,7 @@ public final class Trash {
   }
 
   public List<TrashItem> conflicts() {
-    return items(note -> note.cause() == TrashCause.CONFLICT).stream()
-        .filter(this::mayExist)
-        .toList();
+    return items(note -> note.cause().isConflict()).stream().filter(this::mayExist).toList();
   }
 
   private boolean mayExist(TrashItem item) {

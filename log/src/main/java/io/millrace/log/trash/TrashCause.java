@@ -11,7 +11,9 @@ public enum TrashCause {
   MISSED_DELETION,
   /// See [io.millrace.log.TruncationReason#CONFLICT].
   CONFLICT,
-  /// A restored log that waits for the creation of its topic.
+  /// Remote records that the log lacks, after compaction may have removed their earlier values.
+  REMOTE_CONFLICT,
+  /// A restored log that waits for the creation of its topic, or an unfinished [TrashImport].
   STAGED;
 
   /// Whether the records preceded those of a log that continued.
@@ -21,6 +23,11 @@ public enum TrashCause {
 
   /// Whether only an operator removes the item: no known command has asked for the removal.
   public boolean isPinned() {
-    return this == MISSED_DELETION || this == CONFLICT;
+    return this == MISSED_DELETION || isConflict();
+  }
+
+  /// Whether the item has committed records that the partition's leader lacks.
+  public boolean isConflict() {
+    return this == CONFLICT || this == REMOTE_CONFLICT;
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.log.trash;
 
+import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
@@ -28,6 +29,8 @@ public interface TrashHost {
   ///
   /// @return whether there were any
   boolean deleteDelayed(LogDirectory directory) throws IOException;
+
+  DirectorySpace space(LogDirectory directory);
 
   Workers workers(LogDirectory directory);
 }

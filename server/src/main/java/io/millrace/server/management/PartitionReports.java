@@ -7,6 +7,7 @@ import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.ReplicaConflict;
+import io.millrace.log.trash.TrashCause;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.management.OperationRegistry;
@@ -139,7 +140,7 @@ public record PartitionReports(
       List<Integer> awaited =
           partition.comparison().isWaiting() ? partition.comparison().awaited() : List.of();
       if (!awaited.isEmpty()) {
-        conflicts.add(new ReplicaConflict(partition.topicPartition(), awaited, "", -1));
+        conflicts.add(new ReplicaConflict(partition.topicPartition(), awaited, "", -1, false));
       }
     }
     for (var tail : partitions.directories().trash().conflicts()) {
@@ -148,7 +149,8 @@ public record PartitionReports(
               tail.note().partition().topicPartition(),
               List.of(),
               tail.folder().toString(),
-              tail.note().extent().start()));
+              tail.note().extent().start(),
+              tail.note().cause() == TrashCause.REMOTE_CONFLICT));
     }
     return conflicts;
   }

@@ -57,6 +57,12 @@ public record ClusterView(
     return log(side).offsets.containsKey(item.value());
   }
 
+  boolean lacksKeys(TopicPartition partition) {
+    return health.problems().stream()
+        .anyMatch(it ->
+            it.kind().equals(MissingKeysReturn.PROBLEM) && it.partitions().contains(partition));
+  }
+
   boolean warnsOfLinks() {
     return health.problems().stream().anyMatch(problem -> problem.kind().startsWith("link_"));
   }

@@ -16,10 +16,9 @@ final class ClustersConverge {
             && end.program.topicNames().stream().allMatch(end.operator::leftUsable)
             && !end.operator.any(it -> it.is("links/promote"));
     for (ClusterView view : end.views()) {
-      // Links are judged below: an operator may have broken them.
       require(
           view.health().problems().stream()
-              .noneMatch(it -> it.severity().equals("error") && !it.kind().equals("link_broken")),
+              .noneMatch(it -> it.severity().equals("error") && !isExpected(end, it.kind())),
           view,
           view.health().problems());
       require(view.health().skipped().isEmpty(), view, view.health().skipped());
@@ -41,6 +40,13 @@ final class ClustersConverge {
         }
       }
     }
+  }
+
+  /// Other rules judge links, which an operator may have broken, and missing keys.
+  private static boolean isExpected(FinalState end, String kind) {
+    return kind.equals("link_broken")
+        || (kind.equals(MissingKeysReturn.PROBLEM)
+            && end.operator.any(it -> it.is("restore-cluster") || it.has("type", "unclean")));
   }
 
   /// The other rules apply only to the primaries, links and topics that the clusters list.

@@ -24,6 +24,9 @@ final class FinalState {
   /// The acknowledged records that commands have removed from all clusters.
   final List<Write.Item> removed = new ArrayList<>();
 
+  /// The acknowledged records that compaction has replaced with records that a restore has undone.
+  final List<Write.Item> replaced = new ArrayList<>();
+
   private final Map<String, ClusterView> views;
   private final long latestClockNanos;
   final long nowNanos;
@@ -61,7 +64,8 @@ final class FinalState {
     return !view.keeps(item)
         && !isCleanedUp(item, view)
         && !isRemovedByOperator(item, view)
-        && !isAfterBackup(item);
+        && !isAfterBackup(item)
+        && !MissingKeysReturn.explains(this, item, view);
   }
 
   /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.
@@ -196,14 +200,7 @@ final class FinalState {
         return tombstone != null;
       }
     }
-    // A delayed retry of a plain producer can follow its later records.
-    Predicate<Write.Item> supersedes =
-        other ->
-            other.key().equals(item.key())
-                && !other.equals(item)
-                && other.partition().equals(item.partition())
-                && (other.write().acknowledgedNanos > item.write().beganNanos
-                    || other.write().producer.kind() == ClientKind.PLAIN);
+    Predicate<Write.Item> supersedes = other -> other.maySupersede(item);
     return items(view, item.partition()).anyMatch(supersedes)
         || (!operator.failoversAffecting(item.write()).isEmpty()
             && clients.items.values().stream().filter(supersedes).anyMatch(this::isSaved));

@@ -99,6 +99,8 @@ final class KeptOrReported {
       if (last.isAt(home.name()) && last.acceptedNanos < item.write().beganNanos) {
         require(!end.operator.isLastDecision(last), item, "left its topic after " + last);
       }
+    } else if (MissingKeysReturn.explains(end, item, home)) {
+      end.replaced.add(item);
     } else {
       // A mirror that has stopped can be incomplete.
       require(

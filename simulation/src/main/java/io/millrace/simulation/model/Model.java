@@ -16,6 +16,7 @@ public final class Model {
   public final ClientHistory clients;
   public final OperatorHistory operator;
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
+  public final MissingKeysReturn keys = new MissingKeysReturn();
   final RestoresAreReported restores = new RestoresAreReported();
   final Program program;
   final LongSupplier nanos;
@@ -69,6 +70,7 @@ public final class Model {
     KeptOrReported.check(end);
     restores.check(end);
     trash.expect(end);
+    keys.expect(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);
     MirrorsStopAtDivergence.check(end);

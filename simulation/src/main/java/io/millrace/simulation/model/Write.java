@@ -1,5 +1,6 @@
 package io.millrace.simulation.model;
 
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import java.util.ArrayList;
@@ -17,6 +18,15 @@ public final class Write {
   /// @param input the value that this record is a copy of
   record Item(
       Write write, TopicPartition partition, String key, String value, @Nullable String input) {
+    /// A delayed retry of a plain producer can follow its later records.
+    boolean maySupersede(Item other) {
+      return key.equals(other.key)
+          && !equals(other)
+          && partition.equals(other.partition)
+          && (write.acknowledgedNanos > other.write.beganNanos
+              || write.producer.kind() == ClientKind.PLAIN);
+    }
+
     @Override
     public String toString() {
       return value + " of " + partition + " (" + write + ")";

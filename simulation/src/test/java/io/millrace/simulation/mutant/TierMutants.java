@@ -49,8 +49,7 @@ final class TierMutants {
             Garden.SCENE + "TierRecoveryScenes.aRestoredLogOutlivesTheCompactionOfItsCopies",
             1,
             "Scene",
-            in("tiering.catalog.CatalogRecovery", "findDeletedCopies")
-                .doesNotStore("deletedCopies")),
+            in("tiering.catalog.RecoveryPlan", "unlisted").takes("isLive", false)),
         of(
             "counts twice what is both local and remote",
             CALM,

@@ -2,6 +2,7 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.scene.TrashCluster.ORDERS;
 import static io.millrace.simulation.scene.TrashCluster.read;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.AdminRequests;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -61,11 +63,7 @@ public final class TierRecoveryScenes {
     c.admin.set("orders", "min.compaction.lag.ms", "0").maybeThrow();
     c.clusters.await("compaction", () -> copies.stream().noneMatch(c.objects()::contains));
 
-    SimulatedNode node = c.site.leader(ORDERS);
-    node.powerOff();
-    c.disk().restore(snapshot, Path.of("/"));
-    node.onRollback();
-    c.powerCycle();
+    restore(c, snapshot);
     c.expect(ORDERS, records);
     writeDistinctKeys(c, "after");
     records = read(c.site, ORDERS);
@@ -78,17 +76,51 @@ public final class TierRecoveryScenes {
     c.expect(ORDERS, records);
   }
 
-  private static TrashCluster tiered(Map<String, String> settings) {
+  public static void anUndoneUploadLosesItsPendingRecord() {
+    var c = tiered(Map.of());
+    writeDistinctKeys(c, "before");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    c.site.produce(ORDERS, "undone").maybeThrow();
+    c.run(2);
+    var manifests = new TreeMap<>(c.bucket.below("manifests/"));
+    c.site.produce(ORDERS, "rolls").maybeThrow();
+    Predicate<String> isPending = key -> key.endsWith(".pending");
+    for (int i = 0; i < 100_000 && c.objects().stream().noneMatch(isPending); i++) {
+      c.clusters.world.runFor(50_000);
+    }
+    assertThat(c.objects()).anyMatch(isPending).containsAll(manifests.keySet());
+
+    restore(c, snapshot);
+
+    assertThat(c.objects()).noneMatch(isPending);
+  }
+
+  static void restore(TrashCluster c, DiskSnapshot snapshot) {
+    SimulatedNode node = c.site.leader(ORDERS);
+    node.powerOff();
+    c.disk().restore(snapshot, Path.of("/"));
+    node.onRollback();
+    c.powerCycle();
+  }
+
+  static TrashCluster tiered(Map<String, String> settings) {
     Map<String, String> properties = new TreeMap<>(TieredWork.SETTINGS);
     properties.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
     properties.put("log.initial.task.delay.ms", "0");
-    properties.put("trash.retention.ms", "0");
-    Map<String, String> all = new TreeMap<>(settings);
-    all.putAll(Map.of("remote.storage.enable", "true", "file.delete.delay.ms", "100"));
+    Map<String, String> all =
+        new TreeMap<>(
+            Map.of(
+                "remote.storage.enable",
+                "true",
+                "file.delete.delay.ms",
+                "100",
+                "trash.enable",
+                "false"));
+    all.putAll(settings);
     return new TrashCluster(1, properties, all);
   }
 
-  private static void loseCatalog(TrashCluster c) {
+  static void loseCatalog(TrashCluster c) {
     c.admin.deleteRecords(CATALOG, c.site.leaderReplica(CATALOG).highWatermark()).maybeThrow();
   }
 

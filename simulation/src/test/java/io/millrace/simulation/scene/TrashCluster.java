@@ -33,7 +33,7 @@ final class TrashCluster {
   final LinkedClusters clusters;
   final Site site;
   final SiteAdmin admin;
-  private final Bucket bucket = new Bucket(_ -> {});
+  final Bucket bucket = new Bucket(_ -> {});
   private int written;
 
   TrashCluster(

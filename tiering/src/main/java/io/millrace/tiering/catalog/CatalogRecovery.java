@@ -2,15 +2,20 @@ package io.millrace.tiering.catalog;
 
 import static java.util.function.Predicate.not;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.StoreMetadata;
+import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -23,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 ///  read the manifest --> confirm the catalog --> compare lost segments with the log
-///    --> read and compare pending copies --> write the difference
+///    --> save undone records --> read and compare pending copies --> write the difference
 /// ```
 ///
 /// An interrupted recovery can be repeated. Runs once, on the control lane.
@@ -35,21 +40,19 @@ public final class CatalogRecovery {
   ///
   /// @param deletedBelow the manifest's log start; 0 without a manifest
   /// @param vanished listed segments that are neither in the catalog nor in the store
-  /// @param manifestEpoch the leader epoch of the manifest; -1 without one
-  /// @param diverges whether the manifest lists records that the log may not have
+  /// @param divergentEpoch the leader epoch of a manifest that may list records which the log
+  ///   lacks, or -1
+  /// @param undonePending pending copies with records that the log lacks
   public record Result(
       int generation,
-      int manifestEpoch,
-      boolean diverges,
+      boolean hasManifest,
+      int divergentEpoch,
       long deletedBelow,
-      List<RemoteLogSegmentMetadata> vanished) {
-
-    public boolean hasManifest() {
-      return manifestEpoch >= 0;
-    }
-  }
+      List<RemoteLogSegmentMetadata> vanished,
+      List<RemoteLogSegmentMetadata> undonePending) {}
 
   private final TierHost host;
+  private final StoreMetadata store;
   private final Catalog catalog;
   private final TopicIdPartition partition;
   private final int leaderEpoch;
@@ -58,14 +61,17 @@ public final class CatalogRecovery {
   private final Completion<Result> then;
 
   private Optional<PartitionManifest> manifest = Optional.empty();
+  private int damagedEpoch = -1;
 
   /// Below this offset the manifest has the history of the log.
   private long commonEnd = Long.MAX_VALUE;
 
   private boolean diverges;
 
-  /// Live copies of local records whose objects the undone history has deleted.
-  private List<RemoteLogSegmentMetadata> deletedCopies = List.of();
+  /// Lost segments are restored only for offsets below this one.
+  private long neededBelow = Long.MAX_VALUE;
+
+  private List<RemoteLogSegmentMetadata> pending = List.of();
 
   public CatalogRecovery(
       TierHost host,
@@ -75,6 +81,7 @@ public final class CatalogRecovery {
       LocalLog log,
       Completion<Result> then) {
     this.host = host;
+    this.store = host.store().metadata();
     this.catalog = catalog;
     this.partition = partition;
     this.leaderEpoch = leaderEpoch;
@@ -84,14 +91,23 @@ public final class CatalogRecovery {
   }
 
   public void begin() {
-    host.store()
-        .metadata()
-        .readManifest(
-            partition,
-            step((found, _) -> {
-              manifest = found;
-              catalog.confirm(partition, step((_, plan) -> compareListed(plan)));
-            }));
+    store.readManifest(
+        partition,
+        step((found, _) -> {
+          manifest = found.intact();
+          damagedEpoch = found.damagedEpoch();
+          catalog.confirm(partition, step((_, plan) -> saveTruncated(plan)));
+        }));
+  }
+
+  /// The affected segments count as uncompacted afterwards, so the next leader does not repeat
+  /// this.
+  private void saveTruncated(RecoveryPlan plan) {
+    new UndoneRecords(store, plan.catalog(), log)
+        .saveTruncated()
+        .map(
+            affected -> affected.stream().map(each -> Change.of(host, each, each.state())).toList())
+        .start(step((changes, now) -> write(changes, now, this::compareListed)));
   }
 
   private void compareListed(RecoveryPlan plan) {
@@ -109,6 +125,8 @@ public final class CatalogRecovery {
                     "The remote segments of {} do not match its log from offset {} on, as after a restore of all disks. The local records are kept, and those segments stay in the store",
                     partition.topicPartition(),
                     commonEnd);
+              }
+              if (diverges || (damagedEpoch >= 0 && !log.isEmpty())) {
                 findDeletedCopies(now);
               } else {
                 findExisting(plan(now.catalog()));
@@ -116,40 +134,101 @@ public final class CatalogRecovery {
             }));
   }
 
-  /// Compaction may have merged live segments into one that is not restored. They must be uploaded
-  /// again before local retention relies on them.
+  /// Compaction may have merged live segments into one that is not restored. Copies of local
+  /// records must then be uploaded again before local retention relies on them.
+  ///
+  /// A lost segment may also lack values that only undone records have replaced. It is therefore
+  /// restored only if neither the disk nor the catalog's own segments have its offsets.
   private void findDeletedCopies(RecoveryPlan plan) {
-    List<RemoteLogSegmentMetadata> copies = plan.unlistedCopies(log);
-    host.store()
-        .metadata()
-        .existing(
-            copies,
-            step((existing, now) -> {
-              deletedCopies = copies.stream().filter(not(Set.copyOf(existing)::contains)).toList();
-              findExisting(now);
-            }));
+    List<RemoteLogSegmentMetadata> unlisted = plan.unlisted(log.logStartOffset());
+    store.complete(
+        unlisted,
+        step((complete, now) -> {
+          List<RemoteLogSegmentMetadata> deleted =
+              unlisted.stream().filter(not(Set.copyOf(complete)::contains)).toList();
+          List<RemoteLogSegmentMetadata> remoteOnly =
+              deleted.stream()
+                  .filter(each -> !isLocal(each) && each.endOffset() >= deletedBelow())
+                  .toList();
+          if (diverges && isCompacted()) {
+            neededBelow =
+                remoteOnly.isEmpty() && hasRemoteOffsets(now) ? 0 : log.localStartOffset();
+          }
+          write(
+              deleted.stream().filter(this::isLocal).map(this::discard).toList(),
+              plan(now.catalog()),
+              next -> requireReplacements(remoteOnly, next));
+        }));
+  }
+
+  /// A damaged manifest may be the only list of the replacements, and be readable later.
+  private void requireReplacements(List<RemoteLogSegmentMetadata> deleted, RecoveryPlan plan) {
+    if (damagedEpoch < 0
+        || Set.copyOf(plan.outdated(plan.lost(), List.of(), log.logStartOffset()))
+            .containsAll(deleted)) {
+      findExisting(plan);
+    } else {
+      then.onFailed(
+          new IOException(
+              "the store lacks segments, and its latest manifest is damaged. Put the objects back, or give the offsets up with millrace topic trim"));
+    }
+  }
+
+  private boolean isLocal(RemoteLogSegmentMetadata segment) {
+    return Math.max(segment.startOffset(), log.logStartOffset()) >= log.localStartOffset();
+  }
+
+  private boolean isCompacted() {
+    return log.compacted()
+        || manifest
+            .filter(it -> LogConfig.of(it.defaults()).with(it.settings()).compact())
+            .isPresent();
+  }
+
+  private boolean hasRemoteOffsets(RecoveryPlan plan) {
+    return plan.firstUncovered(startOffset()) >= log.localStartOffset();
   }
 
   /// The manifest may have been outdated, so only segments that still exist are restored.
   private void findExisting(RecoveryPlan plan) {
-    host.store().metadata().existing(plan.lost(), step(this::findPending));
+    store.existing(plan.lost(), step(this::saveUndone));
   }
 
-  private void findPending(List<RemoteLogSegmentMetadata> existing, RecoveryPlan plan) {
-    long start = Math.max(log.logStartOffset(), deletedBelow());
-    if (existing.isEmpty() && plan.firstUncovered(start) >= log.localStartOffset()) {
-      write(deletedCopies.stream().map(this::discard).toList(), plan);
+  private void saveUndone(List<RemoteLogSegmentMetadata> existing, RecoveryPlan plan) {
+    if (existing.isEmpty() || !isCompacted() || store.isReadOnly()) {
+      findPending(existing);
       return;
     }
-    host.store()
-        .metadata()
-        .readPending(
-            partition,
-            step((pending, now) ->
-                comparePending(
-                    existing,
-                    now.continuation(usable(pending, now), start, log.localStartOffset()),
-                    now)));
+    List<RemoteLogSegmentMetadata> segments =
+        listed().stream()
+            .filter(each ->
+                plan.isLost(each) && (each.endOffset() >= commonEnd || !isUsable(each, plan)))
+            .toList();
+    PartitionManifest listed =
+        manifest.orElseThrow().withSegments(log.isEmpty() ? 0 : commonEnd, segments);
+    var undone = new UndoneRecords(store, plan.catalog(), log);
+    boolean missesCompaction = !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty();
+    // In this order, a list whose upload was interrupted is written again before it is read.
+    undone
+        .saveListed(listed)
+        .flatMap(done -> missesCompaction ? undone.saveEarlier() : Call.of(done))
+        .start(step((_, _) -> findPending(existing)));
+  }
+
+  private void findPending(List<RemoteLogSegmentMetadata> existing) {
+    store.readPending(
+        partition,
+        step((found, plan) -> {
+          pending = found;
+          if (existing.isEmpty() && hasRemoteOffsets(plan)) {
+            finish(plan);
+          } else {
+            comparePending(
+                existing,
+                plan.continuation(usable(found, plan), startOffset(), log.localStartOffset()),
+                plan);
+          }
+        }));
   }
 
   private void comparePending(
@@ -170,16 +249,14 @@ public final class CatalogRecovery {
       List<RemoteLogSegmentMetadata> copies,
       RecoveryPlan plan) {
     List<Change> changes = new ArrayList<>();
-    Stream.concat(
-            deletedCopies.stream(), plan.outdated(existing, copies, log.logStartOffset()).stream())
-        .distinct()
+    plan.outdated(existing, copies, log.logStartOffset())
         .forEach(each -> changes.add(discard(each)));
     changes.addAll(
         announce(Stream.concat(copies.stream().filter(plan::isLost), existing.stream()).toList()));
     plan.replacedBy(copies, log.logStartOffset()).stream()
         .filter(each -> !plan.isLost(each) || existing.contains(each))
         .forEach(each -> changes.add(discard(each)));
-    write(changes, plan);
+    write(changes, plan, this::finish);
   }
 
   private Change discard(RemoteLogSegmentMetadata segment) {
@@ -189,14 +266,34 @@ public final class CatalogRecovery {
         RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
   }
 
+  /// A later recovery could restore an undone upload for offsets that have left the disk.
   private void finish(RecoveryPlan plan) {
-    then.onDone(
-        new Result(
-            generation,
-            manifest.map(PartitionManifest::leaderEpoch).orElse(-1),
-            diverges,
-            deletedBelow(),
-            plan.lost()));
+    List<RemoteLogSegmentMetadata> unknown =
+        pending.stream()
+            .filter(each -> plan.catalog().get(each.remoteLogSegmentId().id()) == null)
+            .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::endOffset))
+            .toList();
+    log.comparison()
+        .findCommonEnd(
+            unknown,
+            step((end, now) ->
+                then.onDone(
+                    new Result(
+                        generation,
+                        manifest.isPresent(),
+                        divergentEpoch(),
+                        deletedBelow(),
+                        now.lost(),
+                        unknown.stream().filter(each -> each.endOffset() >= end).toList()))));
+  }
+
+  private int divergentEpoch() {
+    int epoch = manifest.map(PartitionManifest::leaderEpoch).orElse(-1);
+    return Math.max(damagedEpoch, diverges || epoch > leaderEpoch ? epoch : -1);
+  }
+
+  private long startOffset() {
+    return Math.max(log.logStartOffset(), deletedBelow());
   }
 
   private long deletedBelow() {
@@ -214,9 +311,9 @@ public final class CatalogRecovery {
     return segments.stream().flatMap(segment -> Change.announcing(segment).stream()).toList();
   }
 
-  private void write(List<Change> changes, RecoveryPlan plan) {
+  private void write(List<Change> changes, RecoveryPlan plan, Consumer<RecoveryPlan> next) {
     if (changes.isEmpty()) {
-      finish(plan);
+      next.accept(plan);
       return;
     }
     List<Change> batch = changes.subList(0, Math.min(changes.size(), Catalog.MOST_CHANGES));
@@ -226,7 +323,7 @@ public final class CatalogRecovery {
         batch,
         step((_, now) -> {
           if (batch.stream().allMatch(change -> isApplied(change, now.catalog()))) {
-            write(changes.subList(batch.size(), changes.size()), now);
+            write(changes.subList(batch.size(), changes.size()), now, next);
           } else {
             then.onFailed(new IOException("another broker has written to " + Catalog.TOPIC));
           }
@@ -258,20 +355,22 @@ public final class CatalogRecovery {
     var all = new RecoveryPlan(segments, listed(), log.epochs());
     return new RecoveryPlan(
         segments,
-        all.limitedTo(usable(all.listed(), all), log.logStartOffset(), commonEnd),
+        all.limitedTo(
+            usable(all.listed(), all), log.logStartOffset(), Math.min(commonEnd, neededBelow)),
         log.epochs());
+  }
+
+  private List<RemoteLogSegmentMetadata> usable(
+      List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
+    return stored.stream().filter(each -> isUsable(each, plan)).toList();
   }
 
   /// An empty log continues after the segments of earlier leader epochs. Other segments would pass
   /// for copies of the records that it is about to accept.
-  private List<RemoteLogSegmentMetadata> usable(
-      List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
-    return stored.stream()
-        .filter(each ->
-            !log.isEmpty()
-                || !plan.isLost(each)
-                || each.segmentLeaderEpochs().lastKey() < leaderEpoch)
-        .toList();
+  private boolean isUsable(RemoteLogSegmentMetadata segment, RecoveryPlan plan) {
+    return !log.isEmpty()
+        || !plan.isLost(segment)
+        || segment.segmentLeaderEpochs().lastKey() < leaderEpoch;
   }
 
   private List<RemoteLogSegmentMetadata> listed() {

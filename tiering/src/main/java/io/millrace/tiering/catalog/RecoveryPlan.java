@@ -94,13 +94,11 @@ record RecoveryPlan(
         .toList();
   }
 
-  /// The live segments that the manifest lacks, and that serve no offset below the local start.
-  List<RemoteLogSegmentMetadata> unlistedCopies(LocalLog log) {
+  /// The live segments that reach the offset, and that the manifest lacks.
+  List<RemoteLogSegmentMetadata> unlisted(long offset) {
     Set<RemoteLogSegmentId> listedIds = idsOf(listed.stream());
     return catalog.all().stream()
-        .filter(each -> each.isLive() && each.endOffset() > log.localStartOffset())
-        .filter(
-            each -> Math.max(each.startOffset(), log.logStartOffset()) >= log.localStartOffset())
+        .filter(each -> each.isLive() && each.endOffset() > offset)
         .map(RemoteSegment::metadata)
         .filter(each -> !listedIds.contains(each.remoteLogSegmentId()))
         .toList();

@@ -68,12 +68,15 @@ final class GroupWriter implements ChainWalk.Visitor {
     long end = group.getLast().to();
     boolean changed =
         rewriter.takeChanged() || sources.size() > 1 || size != sources.getFirst().size();
+    // An unchanged segment keeps its offset, which spares the catalog a record.
+    long before = sources.getFirst().compacted() instanceof Compacted it ? it.belowOffset() : 0;
+    long below = changed ? mappedBelow : Math.max(before, Math.min(end, mappedBelow));
     return new CompactedGroup(
         sources,
         new SealedSegment(group.getFirst().from(), end, (int) size, timestampMs),
         file,
         rewriter.takeAborted(),
-        new Compacted(Math.min(end, mappedBelow), dueMs),
+        new Compacted(below, dueMs),
         changed);
   }
 }

@@ -5,7 +5,10 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.World;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore;
+import io.millrace.tiering.store.transfer.Call;
+import java.io.IOException;
 import java.util.function.Supplier;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// What the parts of tiered storage share on one broker.
 ///
@@ -73,6 +76,28 @@ public record TierHost(
     downloads.close();
     store.close();
     scratch.clear();
+  }
+
+  /// Reads a downloaded file. Blocks.
+  @FunctionalInterface
+  public interface FileReader<T> {
+    T read(DiskFile file) throws IOException;
+  }
+
+  /// Downloads a segment from a position on into a scratch file, and reads that on the lane.
+  public <T> Call<T> download(
+      RemoteLogSegmentMetadata segment, int position, TierLane lane, FileReader<T> reader) {
+    Call<DiskFile> create = then -> files.submit(scratch::create, then);
+    return create.flatMap(file ->
+        then -> {
+          Completion<T> end = dropping(file, then);
+          store.download(
+              segment,
+              position,
+              segment.segmentSizeInBytes() - position,
+              file,
+              end.after(_ -> lane.submit(() -> reader.read(file), end)));
+        });
   }
 
   /// A completion that drops a scratch file before it continues.

@@ -38,7 +38,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   /// From the wish for a pass until the pause after it is over.
   private boolean busy;
 
-  private boolean delayReported;
+  private boolean delayChecked;
   private @Nullable Result waiting;
 
   /// The result of the last [#begin], which saves reading the same snapshot again.
@@ -58,15 +58,19 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
 
   /// Logs once per leader epoch that a segment with undone records delays compaction.
   private void maybeReportDelay(TierView view) {
-    for (Chain.Link link : view.chain().links()) {
-      if (!delayReported && link.segment().endOffset() > view.chain().endOffset()) {
-        delayReported = true;
-        LOG.warn(
-            "Compaction pauses at the {}, whose later records were undone. It continues when offset {} has been uploaded again",
-            link.segment(),
-            link.segment().endOffset() - 1);
-      }
+    if (delayChecked || !view.isWhole()) {
+      return;
     }
+    delayChecked = true;
+    view.chain().links().stream()
+        .map(Chain.Link::segment)
+        .filter(segment -> segment.endOffset() > view.chain().endOffset())
+        .findFirst()
+        .ifPresent(segment ->
+            LOG.warn(
+                "Compaction pauses at the {}, whose later records were undone. It continues when offset {} has been uploaded again",
+                segment,
+                segment.endOffset() - 1));
   }
 
   void maybeBegin(TierView view) {

@@ -13,6 +13,7 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreMetadata;
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class Gaps implements Duty {
   private static final Logger LOG = LoggerFactory.getLogger(Gaps.class);
 
   private final Reign reign;
+  private final LocalLog.Saver saver;
 
   /// The generation of the catalog that was compared with the store.
   private int reconciled = -1;
@@ -36,8 +38,12 @@ final class Gaps implements Duty {
   /// The leader epoch of a stored manifest that may describe another history; otherwise -1.
   private int divergentEpoch = -1;
 
-  Gaps(Reign reign) {
+  /// Pending records that are deleted when the manifest is replaced.
+  private List<RemoteLogSegmentMetadata> undonePending = List.of();
+
+  Gaps(Reign reign, LocalLog.Saver saver) {
     this.reign = reign;
+    this.saver = saver;
   }
 
   /// Whether the catalog is known to have all stored segments that the manifest lists.
@@ -48,14 +54,19 @@ final class Gaps implements Duty {
   /// Whether the manifest must be replaced before an upload (invariant 11). Once local records are
   /// deleted, a later recovery has nothing to compare it with.
   boolean isManifestDivergent() {
-    return divergentEpoch >= 0;
+    return divergentEpoch >= 0 || !undonePending.isEmpty();
   }
 
   int divergentEpoch() {
     return divergentEpoch;
   }
 
+  List<RemoteLogSegmentMetadata> undonePending() {
+    return undonePending;
+  }
+
   void onManifestReplaced() {
+    undonePending = List.of();
     divergentEpoch = -1;
   }
 
@@ -79,17 +90,19 @@ final class Gaps implements Duty {
             new LocalLog(
                 log.logStartOffset(),
                 log.localStartOffset(),
+                log.logEndOffset(),
                 log.epochs(),
-                new RecordComparison(reign, log)),
+                view.config().compact(),
+                new RecordComparison(reign, log),
+                saver),
             reign.then(result -> onRecovered(result, then), then))
         .begin();
   }
 
   private void onRecovered(CatalogRecovery.Result result, Completion<Done> then) {
     reconciled = result.generation();
-    if (result.diverges() || result.manifestEpoch() > reign.leaderEpoch()) {
-      divergentEpoch = Math.max(divergentEpoch, result.manifestEpoch());
-    }
+    undonePending = result.undonePending();
+    divergentEpoch = Math.max(divergentEpoch, result.divergentEpoch());
     TierView view = reign.view();
     if (view == null || !isReconciled() || !hasGap(view)) {
       then.onDone(Done.DONE);
@@ -119,20 +132,20 @@ final class Gaps implements Duty {
     TierView view = reign.view();
     if (view == null || !isReconciled() || !hasGap(view)) {
       then.onDone(Done.DONE);
-    } else if (found.firstUnknownOffset() < view.log().localStartOffset()
-        || hasUncommittedCopy(view)) {
-      then.onFailed(unreadable(view, "the store has segments that no intact manifest lists"));
     } else {
-      searchReplicas(ReplicaSearch.Gap.lastOf(view), then);
+      boolean unlisted =
+          found.firstUnknownOffset() < view.log().localStartOffset() || hasUncommittedCopy(view);
+      searchReplicas(ReplicaSearch.Gap.lastOf(view), unlisted, then);
     }
   }
 
-  private void searchReplicas(ReplicaSearch.Gap gap, Completion<Done> then) {
+  /// @param unlisted whether the store may have the offsets, so that none may be given up
+  private void searchReplicas(ReplicaSearch.Gap gap, boolean unlisted, Completion<Done> then) {
     new ReplicaSearch(reign)
         .find(gap)
         .start(
             Completion.of(
-                holder -> onSearched(gap, holder.orElse(null), then),
+                holder -> onSearched(gap, unlisted, holder.orElse(null), then),
                 failure -> {
                   // Further uploads would move the local start away from the gap, and prevent its
                   // repair.
@@ -142,13 +155,18 @@ final class Gaps implements Duty {
   }
 
   private void onSearched(
-      ReplicaSearch.Gap gap, ReplicaSearch.@Nullable Holder holder, Completion<Done> then) {
+      ReplicaSearch.Gap gap,
+      boolean unlisted,
+      ReplicaSearch.@Nullable Holder holder,
+      Completion<Done> then) {
     TierView view = reign.view();
     if (view == null
         || !isReconciled()
         || !hasGap(view)
         || !gap.equals(ReplicaSearch.Gap.lastOf(view))) {
       then.onDone(Done.DONE);
+    } else if (unlisted && (holder == null || holder.start() > gap.from())) {
+      then.onFailed(unreadable(view, "the store has segments that no intact manifest lists"));
     } else if (holder == null) {
       giveUp(view, then);
     } else if (gap.from() == view.log().logStartOffset() && holder.start() > gap.from()) {

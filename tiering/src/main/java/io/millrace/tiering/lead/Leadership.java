@@ -56,7 +56,7 @@ public final class Leadership {
     this.reign = reign;
     this.turns = turns;
 
-    this.gaps = new Gaps(reign);
+    this.gaps = new Gaps(reign, TrashDownload.saver(reign, leader));
     this.compactions = new Compactions(reign, cache, compacting, this::look);
     this.manifests = new Manifests(reign, gaps, leader);
     this.audit = new StoreAudit(reign, gaps, manifests);

@@ -127,8 +127,13 @@ final class Manifests implements Duty {
         view,
         content,
         end.after(_ ->
-            store.deleteLaterManifests(
-                id, reign.leaderEpoch(), gaps.divergentEpoch(), this::confirmLeader, end)));
+            store.deleteDivergent(
+                id,
+                reign.leaderEpoch(),
+                gaps.divergentEpoch(),
+                gaps.undonePending(),
+                this::confirmLeader,
+                end)));
   }
 
   /// Any thread.

@@ -1,6 +1,8 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.LogRead;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.BatchScanner;
 import io.millrace.runtime.DiskFile;
 import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.host.TierHost;
@@ -27,10 +29,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// from disk snapshots reuses offsets and leader epochs, so only the records themselves show that.
 ///
 /// Histories that have diverged do not join again. The last batch of each segment is therefore
-/// compared, newest first, until one matches. Without a restore, that takes one small download.
+/// compared, newest first, until one matches. Without a restore, that takes one small download. A
+/// missing or damaged segment is no copy of local records, and counts as a mismatch.
 record RecordComparison(Reign reign, Chain.Extent log) implements LocalLog.Comparison {
 
   private static final long NO_MATCH = -1;
+  private static final int BUFFER_BYTES = 1 << 16;
 
   /// Bytes may also be damaged in transit.
   private static final int DAMAGED_ATTEMPTS = 3;
@@ -52,9 +56,11 @@ record RecordComparison(Reign reign, Chain.Extent log) implements LocalLog.Compa
       return;
     }
     RemoteLogSegmentMetadata segment = segments.next();
-    Call<byte[]> index = read -> reign.host().store().readIndex(segment, IndexType.OFFSET, read);
+    TierHost host = reign.host();
+    Call<byte[]> index = read -> host.store().readIndex(segment, IndexType.OFFSET, read);
     index
-        .flatMap(entries -> compareFrom(lastPosition(entries), segment))
+        .flatMap(entries ->
+            host.download(segment, lastPosition(entries), host.files(), this::compareLastBatch))
         .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
         .recover(DamagedObjectException.class, Call.of(NO_MATCH))
         .recover(NoSuchFileException.class, Call.of(NO_MATCH))
@@ -75,35 +81,26 @@ record RecordComparison(Reign reign, Chain.Extent log) implements LocalLog.Compa
     return at < 0 ? 0 : ByteBuffer.wrap(offsetIndex).getInt(at);
   }
 
-  private Call<Long> compareFrom(int position, RemoteLogSegmentMetadata segment) {
-    TierHost host = reign.host();
-    int length = segment.segmentSizeInBytes() - position;
-    Call<DiskFile> scratch = then -> host.files().submit(host.scratch()::create, then);
-    return scratch.flatMap(file ->
-        then -> {
-          Completion<Long> end = host.dropping(file, then);
-          host.store()
-              .download(
-                  segment,
-                  position,
-                  length,
-                  file,
-                  end.after(_ -> host.files().submit(() -> compareLastBatch(file, length), end)));
-        });
-  }
-
   /// Blocks.
   ///
   /// @return the offset after the last batch that has records, or [#NO_MATCH]
-  private long compareLastBatch(DiskFile file, int length) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(length);
-    file.read(bytes, 0);
-    try {
-      RecordBatch last = null;
-      for (RecordBatch batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
-        last = batch.iterator().hasNext() ? batch : last;
+  private long compareLastBatch(DiskFile file) throws IOException {
+    var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, false);
+    long position = file.size();
+    while (batches.next()) {
+      if (batches.magic() < 2 || BatchHeader.recordCount(batches.header(), batches.at()) > 0) {
+        position = batches.position();
       }
-      return last != null && isInLog(last) ? last.nextOffset() : NO_MATCH;
+    }
+    batches.seek(position);
+    if (!batches.next()) {
+      return NO_MATCH;
+    }
+    try {
+      RecordBatch last =
+          MemoryRecords.readableRecords(batches.whole().slice(batches.at(), batches.size()))
+              .firstBatch();
+      return isInLog(last) ? last.nextOffset() : NO_MATCH;
     } catch (KafkaException _) {
       return NO_MATCH;
     }

@@ -73,7 +73,7 @@ final class StoreAudit implements Duty {
                   reign.then(
                       manifest -> {
                         auditedNanos = reign.host().nanos();
-                        if (manifest.isEmpty()) {
+                        if (manifest.intact().isEmpty()) {
                           manifests.invalidate();
                         }
                         then.onDone(Done.DONE);

@@ -23,6 +23,11 @@ public record PartitionManifest(
     long logStartOffset,
     List<RemoteLogSegmentMetadata> segments) {
 
+  public PartitionManifest withSegments(long startOffset, List<RemoteLogSegmentMetadata> others) {
+    return new PartitionManifest(
+        partition, leaderEpoch, partitions, replicas, settings, defaults, startOffset, others);
+  }
+
   /// Stands in for a manifest that is lost.
   public static PartitionManifest empty(TopicIdPartition partition, int leaderEpoch) {
     return new PartitionManifest(

@@ -21,6 +21,12 @@ public interface StoreMetadata {
   /// @param firstUnknownOffset the lowest start offset of any other object, or [Long#MAX_VALUE]
   record Comparison(Map<Uuid, List<String>> problems, long firstUnknownOffset) {}
 
+  /// @param intact the latest manifest that is not damaged
+  /// @param damagedEpoch the leader epoch of the last damaged manifest after it, or -1
+  record LatestManifest(Optional<PartitionManifest> intact, int damagedEpoch) {
+    public static final LatestManifest NONE = new LatestManifest(Optional.empty(), -1);
+  }
+
   /// Whether this cluster is configured to leave the store unchanged.
   default boolean isReadOnly() {
     return false;
@@ -55,19 +61,28 @@ public interface StoreMetadata {
     then.onDone(Done.DONE);
   }
 
-  /// Reads the latest manifest that is not damaged.
-  default void readManifest(
-      TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
-    then.onDone(Optional.empty());
+  default void readManifest(TopicIdPartition partition, Completion<LatestManifest> then) {
+    then.onDone(LatestManifest.NONE);
   }
 
-  /// Deletes the manifests and deletion markers of the leader epochs in `(leaderEpoch, lastEpoch]`.
+  /// Keeps the list of the segments that a restore has undone, until the topic is deleted.
+  default void writeUndone(PartitionManifest undone, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  default void readUndone(TopicIdPartition partition, Completion<List<PartitionManifest>> then) {
+    then.onDone(List.of());
+  }
+
+  /// Deletes the manifests and deletion markers of the leader epochs in `(leaderEpoch, lastEpoch]`,
+  /// and the pending records of these segments.
   ///
   /// @param check must succeed between the listing and the deletion
-  default void deleteLaterManifests(
+  default void deleteDivergent(
       TopicIdPartition partition,
       int leaderEpoch,
       int lastEpoch,
+      List<RemoteLogSegmentMetadata> pending,
       Consumer<Completion<Done>> check,
       Completion<Done> then) {
     then.onDone(Done.DONE);
@@ -86,6 +101,12 @@ public interface StoreMetadata {
 
   /// Selects the segments of which at least one object exists.
   default void existing(
+      List<RemoteLogSegmentMetadata> segments, Completion<List<RemoteLogSegmentMetadata>> then) {
+    then.onDone(segments);
+  }
+
+  /// Selects the segments whose objects all exist.
+  default void complete(
       List<RemoteLogSegmentMetadata> segments, Completion<List<RemoteLogSegmentMetadata>> then) {
     then.onDone(segments);
   }

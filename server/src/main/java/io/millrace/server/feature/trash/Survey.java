@@ -40,7 +40,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     static Part of(TrashCause cause) {
       return switch (cause) {
         case TRIM, RETENTION, COMPACTION -> HEAD;
-        case UNCLEAN_ELECTION, CONFLICT -> TAIL;
+        case UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> TAIL;
         case TOPIC_DELETION, MISSED_DELETION, STAGED -> WHOLE;
       };
     }

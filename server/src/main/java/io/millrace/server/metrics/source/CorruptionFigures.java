@@ -45,7 +45,7 @@ public final class CorruptionFigures implements MetricSource {
     out.single(
         "millrace_replica_saved_tails",
         Kind.GAUGE,
-        "Folders with committed records that a follower had to truncate.",
+        "Folders with committed records that their partition's leader lacks.",
         trash.conflicts().size());
   }
 

@@ -4,6 +4,7 @@ import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata.LatestManifest;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.tiering.store.transfer.CallGroup;
 import io.millrace.tiering.store.transfer.Lane;
@@ -114,19 +115,54 @@ public final class Inventory {
 
   /// The latest manifest that is not damaged. An incomplete upload leaves its predecessor in place.
   public Call<Optional<PartitionManifest>> intactManifest(TopicIdPartition partition) {
+    return latestManifest(partition).map(LatestManifest::intact);
+  }
+
+  Call<LatestManifest> latestManifest(TopicIdPartition partition) {
     return manifestKeys(partition)
         .flatMap(keys -> {
-          Call<Optional<PartitionManifest>> latest = Call.of(Optional.empty());
+          Call<LatestManifest> latest = Call.of(LatestManifest.NONE);
           for (String key : keys) {
+            Call<LatestManifest> earlier =
+                latest.map(it -> new LatestManifest(it.intact(), (int) ObjectNames.numberOf(key)));
             latest =
-                readManifest(key)
-                    .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
-                    .map(Optional::of)
-                    .recover(DamagedObjectException.class, latest);
+                readIntact(key)
+                    .flatMap(it -> it.isEmpty() ? earlier : Call.of(new LatestManifest(it, -1)));
           }
           return latest;
         })
         .retry(NoSuchFileException.class, MANIFEST_ATTEMPTS);
+  }
+
+  Call<List<PartitionManifest>> undoneManifests(TopicIdPartition partition) {
+    return objects
+        .keysIn(lane, ObjectNames.manifests(partition))
+        .flatMap(keys ->
+            Call.all(
+                keys.stream()
+                    .filter(key -> key.endsWith(ObjectNames.UNDONE))
+                    .map(this::readUndone)
+                    .toList()));
+  }
+
+  private Call<PartitionManifest> readUndone(String key) {
+    return readIntact(key)
+        .flatMap(found ->
+            then ->
+                found.ifPresentOrElse(
+                    then::onDone,
+                    () ->
+                        then.onFailed(
+                            new DamagedObjectException(
+                                key
+                                    + " is damaged. Put it back, or remove it to give up the records that it lists"))));
+  }
+
+  private Call<Optional<PartitionManifest>> readIntact(String key) {
+    return readManifest(key)
+        .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
+        .map(Optional::of)
+        .recover(DamagedObjectException.class, Call.of(Optional.empty()));
   }
 
   /// The bytes of each of the partition's objects, by its key.

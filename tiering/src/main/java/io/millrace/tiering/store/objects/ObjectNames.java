@@ -22,6 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-TIME.manifest         the last in order counts
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.pending          a copy that no manifest lists yet
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-topic.trashed         the topic is in the trash
+/// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.undone           segments that a restore has undone
 /// owners/TOPIC/TOPIC-ID/PARTITION/EPOCH-CLUSTER-ID.owner         the last in order counts
 /// ```
 final class ObjectNames {
@@ -30,6 +31,7 @@ final class ObjectNames {
   static final String MANIFEST = ".manifest";
 
   static final String PENDING = ".pending";
+  static final String UNDONE = ".undone";
   static final String DELETED = "-topic.trashed";
   static final String SEGMENTS = "segments/";
   static final String OWNERS = "owners/";
@@ -65,6 +67,10 @@ final class ObjectNames {
 
   static String pending(RemoteLogSegmentMetadata segment) {
     return manifests(segment.topicIdPartition()) + segment.remoteLogSegmentId().id() + PENDING;
+  }
+
+  static String undone(RemoteLogSegmentMetadata last) {
+    return manifests(last.topicIdPartition()) + last.remoteLogSegmentId().id() + UNDONE;
   }
 
   static String segments(TopicIdPartition partition) {

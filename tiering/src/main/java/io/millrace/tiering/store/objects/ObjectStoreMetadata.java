@@ -72,15 +72,29 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
 
   @Override
   public void readManifest(
-      TopicIdPartition partition, Completion<Optional<PartitionManifest>> then) {
-    new Inventory(objects, lane).intactManifest(partition).start(then);
+      TopicIdPartition partition, Completion<StoreMetadata.LatestManifest> then) {
+    new Inventory(objects, lane).latestManifest(partition).start(then);
   }
 
   @Override
-  public void deleteLaterManifests(
+  public void writeUndone(PartitionManifest undone, Completion<Done> then) {
+    var content = new ManifestBytes(undone);
+    objects
+        .write(lane, ObjectNames.undone(undone.segments().getLast()), content.length(), content)
+        .start(then);
+  }
+
+  @Override
+  public void readUndone(TopicIdPartition partition, Completion<List<PartitionManifest>> then) {
+    new Inventory(objects, lane).undoneManifests(partition).start(then);
+  }
+
+  @Override
+  public void deleteDivergent(
       TopicIdPartition partition,
       int leaderEpoch,
       int lastEpoch,
+      List<RemoteLogSegmentMetadata> pending,
       Consumer<Completion<Done>> check,
       Completion<Done> then) {
     Predicate<String> isLater =
@@ -91,8 +105,10 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
     Call<Done> checked = check::accept;
     objects
         .keysIn(lane, ObjectNames.manifests(partition))
-        .flatMap(
-            keys -> checked.flatMap(_ -> objects.deleteAll(lane, keys.stream().filter(isLater))))
+        .map(keys ->
+            Stream.concat(
+                keys.stream().filter(isLater), pending.stream().map(ObjectNames::pending)))
+        .flatMap(keys -> checked.flatMap(_ -> objects.deleteAll(lane, keys)))
         .start(then);
   }
 
@@ -119,14 +135,21 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
         .readWhole(lane, key)
         .map(
             content -> (RemoteLogSegmentMetadata) new RemoteLogMetadataSerde().deserialize(content))
-        .flatMap(segment ->
-            Call.all(
-                    ObjectNames.all(segment).stream()
-                        .map(each -> objects.exists(lane, each))
-                        .toList())
-                .map(exist -> Optional.of(segment).filter(_ -> !exist.contains(false))))
+        .flatMap(this::ifComplete)
         .recover(NoSuchFileException.class, Call.of(Optional.empty()))
         .recover(DamagedObjectException.class, Call.of(Optional.empty()));
+  }
+
+  @Override
+  public void complete(
+      List<RemoteLogSegmentMetadata> segments, Completion<List<RemoteLogSegmentMetadata>> then) {
+    collect(segments.stream().map(this::ifComplete)).start(then);
+  }
+
+  private Call<Optional<RemoteLogSegmentMetadata>> ifComplete(RemoteLogSegmentMetadata segment) {
+    return Call.all(
+            ObjectNames.all(segment).stream().map(key -> objects.exists(lane, key)).toList())
+        .map(exist -> Optional.of(segment).filter(_ -> !exist.contains(false)));
   }
 
   @Override

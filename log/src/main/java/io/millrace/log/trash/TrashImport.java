@@ -1,0 +1,134 @@
+package io.millrace.log.trash;
+
+import io.millrace.log.LogOpenState;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.format.BatchScanner;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.shutdown.LastStop;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.Invariant;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Writes batches from remote storage into a [TrashCause#REMOTE_CONFLICT] item, which is not listed
+/// before it is complete. Used by one thread. Methods block.
+public final class TrashImport {
+  private static final int BUFFER_BYTES = 1 << 17;
+
+  private final Trash trash;
+  private final LogDirectory directory;
+  private final TopicIdPartition partition;
+  private final String sourceFile;
+  private @Nullable TrashItem item;
+  private @Nullable PartitionLog log;
+
+  TrashImport(Trash trash, LogDirectory directory, TopicIdPartition partition, Uuid source) {
+    this.trash = trash;
+    this.directory = directory;
+    this.partition = partition;
+    this.sourceFile = "source-" + source;
+  }
+
+  /// @return false if this broker has the records already
+  public boolean begin(long startOffset) throws IOException {
+    for (TrashItem earlier :
+        trash.itemsOf(partition.topicId(), it -> it.partition().equals(partition))) {
+      if (trash.disk.exists(earlier.folder().resolve(sourceFile))) {
+        if (earlier.note().cause() != TrashCause.STAGED) {
+          TrashItem.syncFolder(trash.disk, earlier.folder());
+          return false;
+        }
+        trash.purge(earlier);
+      }
+    }
+    item =
+        trash.create(
+            directory, note(TrashCause.STAGED, new LogExtent(0, 0, 0, 0, new TreeMap<>())));
+    trash.disk.overwrite(item.folder().resolve(sourceFile), new byte[0]);
+    log =
+        trash.open(
+            item.folder(),
+            false,
+            new LogOpenState(startOffset, 0, LastStop.UNKNOWN, partition.topicId()));
+    return true;
+  }
+
+  /// The item is never evicted, so it must leave room for the logs.
+  public long availableBytes() throws IOException {
+    return trash.disk.usableBytes(directory.path()) - trash.host.space(directory).lowBytes();
+  }
+
+  /// Appends the file's batches that follow the earlier ones and begin below `endOffset`.
+  public void append(DiskFile file, long endOffset) throws IOException {
+    PartitionLog target = Invariant.present(log, "an import that has begun");
+    var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, true);
+    while (batches.next()) {
+      if (batches.lastOffset() >= target.logEndOffset() && batches.baseOffset() < endOffset) {
+        append(target, batches.whole().slice(batches.at(), batches.size()));
+      }
+    }
+    if (batches.stop() != BatchScanner.Stop.END) {
+      throw new DamagedBatchException(file.path(), batches.position());
+    }
+  }
+
+  private static void append(PartitionLog target, ByteBuffer batch) throws IOException {
+    AppendOutcome outcome =
+        target.isSpannedBy(batch, 0, batch.limit())
+            ? target.beginWithin(batch, Integer.MAX_VALUE)
+            : target.appendAsFollower(batch, 0, batch.limit(), Integer.MAX_VALUE);
+    switch (outcome) {
+      case AppendOutcome.Appended _, AppendOutcome.Duplicate _ -> {}
+      case AppendOutcome.Failed failed -> throw failed.cause();
+      case AppendOutcome.Refused refused -> {
+        var cause = new IOException(refused.message());
+        throw refused.error() == Errors.KAFKA_STORAGE_ERROR
+            ? cause
+            : new DamagedBatchException(target.dir(), target.logEndOffset(), cause);
+      }
+    }
+  }
+
+  /// Makes the item durable, and lists it.
+  ///
+  /// @return its folder
+  public Path commit() throws IOException {
+    PartitionLog complete = Invariant.present(log, "an import that has begun");
+    TrashItem target = Invariant.present(item, "an import that has begun");
+    complete.close();
+    TrashItem.syncFolder(trash.disk, target.folder());
+    trash.disk.syncDirectory(directory.path());
+    LogExtent extent = LogExtent.of(complete, complete.logStartOffset(), complete.logEndOffset());
+    target.update(_ -> note(TrashCause.REMOTE_CONFLICT, extent));
+    TrashItem.syncFolder(trash.disk, target.folder());
+    return target.folder();
+  }
+
+  /// Deletes the item after a failure.
+  public void abort() throws IOException {
+    if (log != null) {
+      log.abandon();
+    }
+    if (item != null) {
+      trash.purge(item);
+    }
+  }
+
+  private TrashNote note(TrashCause cause, LogExtent extent) {
+    return TrashNote.of(
+        partition,
+        cause,
+        trash.world.clock().wallMs(),
+        trash.definition(partition.topicId()),
+        extent,
+        false);
+  }
+}

@@ -1,0 +1,61 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.audit.InvariantBroken;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Remote compaction cannot be undone. If a restore undoes the only remaining value of a key,
+/// `health` reports `keys_missing`, and that value returns from the trash.
+public final class MissingKeysReturn {
+  static final String PROBLEM = "keys_missing";
+
+  /// The possible replacements of each missing record.
+  private final Map<Write.Item, List<Write.Item>> expected = new LinkedHashMap<>();
+
+  /// Whether the record's absence is reported, or the operator may have dismissed the report.
+  static boolean explains(FinalState end, Write.Item item, ClusterView view) {
+    return (view.lacksKeys(item.partition()) || mayBeDismissed(end, item))
+        && end.mayBeCompacted(item.write().topic())
+        && !undoneSuccessors(end, item).isEmpty();
+  }
+
+  private static boolean mayBeDismissed(FinalState end, Write.Item item) {
+    return end.operator.any(
+        it -> it.is("trash/purge", "trash/restore") && it.has("topic", item.write().topic()));
+  }
+
+  private static List<Write.Item> undoneSuccessors(FinalState end, Write.Item item) {
+    return end.clients.items.values().stream()
+        .filter(other -> other.maySupersede(item) && end.restores.mayHaveDestroyed(other.write()))
+        .toList();
+  }
+
+  void expect(FinalState end) {
+    expected.clear();
+    end.replaced.stream()
+        .filter(item -> !mayBeDismissed(end, item))
+        .forEach(item -> expected.put(item, undoneSuccessors(end, item)));
+  }
+
+  public boolean isEmpty() {
+    return expected.isEmpty();
+  }
+
+  /// @param restored the partitions of all restored topics
+  public void check(List<ClusterView.Contents> restored) {
+    Set<String> values =
+        restored.stream()
+            .flatMap(log -> log.offsets().keySet().stream())
+            .collect(Collectors.toSet());
+    expected.forEach((item, successors) -> {
+      if (successors.stream().map(Write.Item::value).noneMatch(values::contains)) {
+        throw new InvariantBroken(
+                MissingKeysReturn.class, "the trash has no later value for " + item)
+            .at(item.partition());
+      }
+    });
+  }
+}

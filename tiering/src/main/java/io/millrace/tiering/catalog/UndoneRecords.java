@@ -1,0 +1,102 @@
+package io.millrace.tiering.catalog;
+
+import io.millrace.tiering.store.PartitionManifest;
+import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.StoreMetadata;
+import io.millrace.tiering.store.transfer.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// Selects the remote records that may be the only values of their keys, and saves them (invariant
+/// 12). Compaction removes a value because a later one exists. If the log then loses the later one,
+/// the key has no value at all.
+record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog log) {
+
+  /// After an unclean election, the catalog still has the segments, and records how far compaction
+  /// has read.
+  ///
+  /// @return the live segments that were compacted with the saved records
+  Call<List<RemoteSegment>> saveTruncated() {
+    List<RemoteLogSegmentMetadata> undone = truncated();
+    long start =
+        undone.isEmpty()
+            ? Long.MAX_VALUE
+            : Math.max(log.logStartOffset(), undone.getFirst().startOffset());
+    List<RemoteSegment> affected =
+        live()
+            .filter(
+                each -> each.compacted() instanceof Compacted pass && pass.belowOffset() > start)
+            .toList();
+    return affected.isEmpty()
+        ? Call.of(affected)
+        : log.saver().save(idOf(undone), start, undone).map(_ -> affected);
+  }
+
+  /// The live segments that the log lacks, without spare copies.
+  private List<RemoteLogSegmentMetadata> truncated() {
+    List<RemoteSegment> found = new ArrayList<>();
+    for (RemoteSegment next :
+        live()
+            .filter(log::lacks)
+            .sorted(Comparator.comparingLong(RemoteSegment::startOffset))
+            .toList()) {
+      if (found.isEmpty()
+          || next.endOffset() > found.getLast().endOffset()
+          || next.lastEpoch() > found.getLast().lastEpoch()) {
+        found.add(next);
+      }
+    }
+    return found.stream().map(RemoteSegment::metadata).toList();
+  }
+
+  /// After a restore of all disks, only the manifest has the segments. The store keeps their list,
+  /// because another restore would remove them from the trash.
+  Call<Done> saveListed(PartitionManifest undone) {
+    return undone.segments().isEmpty()
+        ? Call.of(Done.DONE)
+        : save(undone, undone.segments()).flatMap(_ -> then -> store.writeUndone(undone, then));
+  }
+
+  /// Repeats [#saveListed] for earlier restores that are newer than the restored catalog.
+  Call<Done> saveEarlier() {
+    long catalogMs = live().mapToLong(RemoteSegment::changedMs).max().orElse(0);
+    Call<List<PartitionManifest>> read = then -> store.readUndone(catalog.partition(), then);
+    return read.flatMap(all ->
+        all.stream()
+            .filter(undone -> uploadedMs(undone) > catalogMs)
+            .sorted(Comparator.comparingLong(UndoneRecords::uploadedMs))
+            .map(this::saveRemaining)
+            .reduce(Call.of(Done.DONE), (first, second) -> first.flatMap(_ -> second)));
+  }
+
+  /// The first segment may also have served the log, and been compacted since.
+  private Call<Done> saveRemaining(PartitionManifest undone) {
+    Call<List<RemoteLogSegmentMetadata>> remaining =
+        then -> store.complete(undone.segments(), then);
+    return remaining.flatMap(segments -> save(undone, segments));
+  }
+
+  private Call<Done> save(PartitionManifest undone, List<RemoteLogSegmentMetadata> segments) {
+    long start = Math.max(undone.logStartOffset(), undone.segments().getFirst().startOffset());
+    return log.saver().save(idOf(undone.segments()), start, segments);
+  }
+
+  private static long uploadedMs(PartitionManifest manifest) {
+    return manifest.segments().stream()
+        .mapToLong(RemoteLogSegmentMetadata::eventTimestampMs)
+        .max()
+        .orElse(0);
+  }
+
+  private static Uuid idOf(List<RemoteLogSegmentMetadata> segments) {
+    return segments.getLast().remoteLogSegmentId().id();
+  }
+
+  private Stream<RemoteSegment> live() {
+    return catalog.all().stream().filter(RemoteSegment::isLive);
+  }
+}
