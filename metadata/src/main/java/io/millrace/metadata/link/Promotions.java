@@ -1,8 +1,5 @@
 package io.millrace.metadata.link;
 
-import io.millrace.metadata.link.LinkUpdate.Put;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.image.MetadataImage;
@@ -36,17 +33,7 @@ public final class Promotions {
     offsets.putAll(changed);
     var text = new StringBuilder().append(topic.sinceLeaderEpoch());
     offsets.forEach((index, offset) -> text.append(' ').append(index).append(' ').append(offset));
-
-    String id = topic.topicId().toString();
-    Map<String, String> chunks = LongValues.entries(id, text.toString());
-    List<Put> puts = new ArrayList<>();
-    // The first absent chunk is a condition too, so that a longer value is never partly replaced.
-    int stored = LongValues.entries(id, text(image, topic)).size();
-    for (int index = 0; index <= Math.max(stored, chunks.size()); index++) {
-      String key = id + " " + index;
-      puts.add(Put.of(image, TABLE, key, chunks.get(key)));
-    }
-    return LinkUpdate.of(puts.toArray(Put[]::new));
+    return LongValues.replace(image, TABLE, topic.topicId().toString(), text.toString());
   }
 
   static String text(MetadataImage image, LinkedTopic topic) {
