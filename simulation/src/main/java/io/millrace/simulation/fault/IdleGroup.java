@@ -88,8 +88,6 @@ final class IdleGroup extends Incident {
     commit();
     steps.run(() -> damaged.add(preferredCoordinator()));
     restart(damaged);
-    // Otherwise, bits that flip in a dirty page would count as an unsynced write.
-    steps.run(() -> damaged.getFirst().setDamaged(ROOT));
     steps.run(() ->
         log(UnreadableBatch.damage(damaged.getFirst(), OFFSETS + "-" + shard(), name, random)));
     electPreferredCoordinator();

@@ -21,7 +21,7 @@ final class UnreadableBatch {
 
   private UnreadableBatch() {}
 
-  /// Damages the last batch of a log that contains the key.
+  /// Damages the last batch of a log that contains the key, and marks that log as damaged.
   ///
   /// @return a description for the timeline
   static String damage(SimulatedNode node, String log, String key, RandomGenerator random) {
@@ -34,6 +34,8 @@ final class UnreadableBatch {
           BitSet changed = BitSet.valueOf(bytes);
           changeCodec(ByteBuffer.wrap(bytes), keyAt, random.nextBoolean());
           changed.xor(BitSet.valueOf(bytes));
+          // Otherwise, bits that flip in a dirty page would count as an unsynced write.
+          node.setDamaged(file.getParent());
           flip(disk, file, changed);
           return file + " of " + node.name() + " is unreadable at " + keyAt;
         }
