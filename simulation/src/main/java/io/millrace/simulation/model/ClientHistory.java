@@ -6,7 +6,6 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,8 +24,8 @@ public final class ClientHistory {
   final List<Write> writes = new ArrayList<>();
   final Map<String, Write.Item> items = new LinkedHashMap<>();
 
-  /// The delivered values, by client name and cluster.
-  private final Map<List<String>, Set<String>> deliveries = new LinkedHashMap<>();
+  /// When each value was first delivered, by client name and cluster.
+  private final Map<List<String>, Map<String, Long>> deliveries = new LinkedHashMap<>();
 
   /// By cluster and topic, when [ClusterView#PRINCIPAL] last received records.
   final Map<List<String>, Long> guestReadNanos = new LinkedHashMap<>();
@@ -89,7 +88,7 @@ public final class ClientHistory {
   }
 
   public void delivered(Program.Client consumer, String cluster, String value) {
-    deliveredTo(consumer, cluster).add(item(value).value());
+    deliveryNanos(consumer, cluster).putIfAbsent(item(value).value(), nanos.getAsLong());
   }
 
   public void readByGuest(String cluster, String topic) {
@@ -101,8 +100,12 @@ public final class ClientHistory {
   }
 
   Set<String> deliveredTo(Program.Client consumer, String cluster) {
+    return deliveryNanos(consumer, cluster).keySet();
+  }
+
+  Map<String, Long> deliveryNanos(Program.Client consumer, String cluster) {
     return deliveries.computeIfAbsent(
-        List.of(consumer.name(), cluster), _ -> new LinkedHashSet<>());
+        List.of(consumer.name(), cluster), _ -> new LinkedHashMap<>());
   }
 
   Write.Item item(Record record) {
@@ -147,6 +150,6 @@ public final class ClientHistory {
   }
 
   public long deliveredRecords() {
-    return deliveries.values().stream().mapToLong(Set::size).sum();
+    return deliveries.values().stream().mapToLong(Map::size).sum();
   }
 }

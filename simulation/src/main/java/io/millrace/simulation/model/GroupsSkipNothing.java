@@ -6,6 +6,7 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
@@ -73,7 +74,7 @@ final class GroupsSkipNothing {
         .forEach((value, offset) -> {
           if (places.stream()
                   .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))
-              || end.isCompactable(end.clients.item(value), primary)) {
+              || mayHaveBeenCompacted(end.clients.item(value), primary)) {
             return;
           }
           List<Attempt> resets =
@@ -93,6 +94,29 @@ final class GroupsSkipNothing {
             fail(message);
           }
         });
+  }
+
+  /// Compaction explains no skip before the key was written again. That time is known only for a
+  /// group that reads in order: not with redeliveries, resets or switches.
+  private boolean mayHaveBeenCompacted(Write.Item item, ClusterView primary) {
+    if (!end.isCompactable(item, primary)) {
+      return false;
+    }
+    if (group.kind() == ClientKind.SHARE_CONSUMER
+        || !end.operator.switches().isEmpty()
+        || end.operator.any(it -> it.has("group", group.name()))
+        || end.isExpiredTombstone(item, primary)) {
+      return true;
+    }
+    long skippedNanos =
+        end.clients.deliveryNanos(group, primary.name()).entrySet().stream()
+            .filter(it ->
+                end.clients.item(it.getKey()).write().beganNanos > item.write().acknowledgedNanos)
+            .mapToLong(Map.Entry::getValue)
+            .min()
+            .orElse(Write.NEVER);
+    return end.clients.items.values().stream()
+        .anyMatch(other -> other.maySupersede(item) && other.write().beganNanos <= skippedNanos);
   }
 
   /// At a mirror, a regional group starts from copied offsets. It is independent once it has

@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 class ModelTest {
-  private static final TopicPartition EVENTS = new TopicPartition("events", 0);
+  private static final TopicPartition EVENTS = new TopicPartition("events", 1);
 
   private final Program program =
       Programs.parse(
@@ -70,6 +70,38 @@ class ModelTest {
     assertThat(excusedSeconds()).containsExactly(3L, 4L, 5L);
   }
 
+  @Test
+  void compactionExplainsOnlyASkipAfterTheKeyWasWrittenAgain() {
+    checkSkipOfFirstRecord(4);
+    assertThatThrownBy(() -> checkSkipOfFirstRecord(3)).hasMessageContaining("skipped");
+  }
+
+  /// The fourth record has the key of the first.
+  private void checkSkipOfFirstRecord(int writesBeforeSkip) {
+    Program compacted =
+        Programs.parse(
+            """
+            scenario faults=none topology=single
+            topic events partitions=4 cleanup.policy=compact
+            client idempotent events
+            client consumer events
+            """);
+    var run = new Model(compacted, () -> nanos++);
+    List<SimpleRecord> records = new ArrayList<>();
+    while (records.size() < 4) {
+      Write write = run.clients.begin(compacted.clients().getFirst(), "east");
+      records.add(run.clients.add(write, EVENTS.partition(), 0, null));
+      run.clients.acknowledged(write);
+      if (records.size() >= writesBeforeSkip) {
+        run.clients.items.keySet().stream()
+            .skip(1)
+            .forEach(value -> run.clients.delivered(compacted.clients().getLast(), "east", value));
+      }
+    }
+    GroupsSkipNothing.check(
+        new FinalState(run, Map.of("east", view("east", records.toArray(SimpleRecord[]::new)))));
+  }
+
   private Stream<Long> excusedSeconds() {
     return model.clients.writes.stream()
         .filter(model.restores::mayHaveDestroyed)
@@ -80,7 +112,7 @@ class ModelTest {
     nanos += SECOND;
     Write write = model.clients.begin(program.clients().getFirst(), "east");
     model.clients.acknowledged(write);
-    return model.clients.add(write, 0, 0, null);
+    return model.clients.add(write, EVENTS.partition(), 0, null);
   }
 
   private static ClusterView view(String name, SimpleRecord... records) {
