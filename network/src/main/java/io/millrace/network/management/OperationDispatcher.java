@@ -22,6 +22,9 @@ public final class OperationDispatcher {
   /// Below the default `request.timeout.ms` of clients.
   public static final int TIMEOUT_MS = 25_000;
 
+  /// Only releases the permit of a slow read that never ends.
+  private static final int SLOW_TIMEOUT_MS = 3_600_000;
+
   private static final int MAX_CONCURRENT_CALLS = 64;
 
   /// For callers without an ACL on the cluster.
@@ -145,6 +148,7 @@ public final class OperationDispatcher {
       return CompletableFuture.failedFuture(
           new ThrottlingQuotaExceededException("Too many concurrent management calls. Try again."));
     }
-    return Deadlines.run(loop, TIMEOUT_MS, work).whenComplete((_, _) -> permits.release());
+    int timeoutMs = registry.isSlow(operation) ? SLOW_TIMEOUT_MS : TIMEOUT_MS;
+    return Deadlines.run(loop, timeoutMs, work).whenComplete((_, _) -> permits.release());
   }
 }

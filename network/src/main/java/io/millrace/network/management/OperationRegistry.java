@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -28,6 +29,7 @@ public final class OperationRegistry {
       @Nullable ChangeHandler<Q, R> change) {}
 
   private final Map<String, Entry<?, ?>> byPath = new TreeMap<>();
+  private final Set<String> slowPaths = new TreeSet<>();
   private final BrokerFanOut brokers;
 
   public OperationRegistry(BrokerFanOut brokers) {
@@ -37,6 +39,17 @@ public final class OperationRegistry {
   /// Adds a read that the receiving broker answers itself.
   public <Q, R> void read(Operation<Q, R> operation, OperationHandler<Q, R> handler) {
     add(new Entry<>(operation, handler, null));
+  }
+
+  /// Like [#read], for work that grows with an external system. The caller chooses how long to
+  /// wait.
+  public <Q, R> void slowRead(Operation<Q, R> operation, OperationHandler<Q, R> handler) {
+    read(operation, handler);
+    slowPaths.add(operation.path());
+  }
+
+  boolean isSlow(Operation<?, ?> operation) {
+    return slowPaths.contains(operation.path());
   }
 
   /// Adds a read that the receiving broker collects from all brokers.

@@ -10,6 +10,7 @@ import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
+import io.millrace.network.management.OperationDispatcher;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -161,6 +162,23 @@ public final class BackupScenes {
     scene.bucket = new Bucket(_ -> {});
     scene.restart(scene.west);
     assertThat(scene.consentFor(ids, null)).containsExactly("loses-records");
+  }
+
+  public static void aReviewMayTakeLongerThanOtherOperations() {
+    var scene = new BackupScenes();
+    scene.fillTiered("orders");
+    List<String> ids = List.of(scene.east.topicId("orders").toString());
+    scene.east.cluster.nodes().forEach(SimulatedNode::kill);
+    var world = scene.clusters.world;
+    long startNanos = world.nanos();
+    world.at(
+        startNanos + SECOND,
+        () -> scene.west.cluster.nodes().getFirst().machine().pause(19 * SECOND));
+
+    assertThat(scene.consentFor(ids, null)).isEmpty();
+
+    assertThat(world.nanos() - startNanos)
+        .isGreaterThan(OperationDispatcher.TIMEOUT_MS * 1_000_000L);
   }
 
   public static void aFormerOwnerRefusesWritesUntilTheTakeoverIsUndone() {

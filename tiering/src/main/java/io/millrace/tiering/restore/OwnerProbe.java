@@ -25,7 +25,7 @@ public final class OwnerProbe {
   private static final int RESPONSE_CHECKS = 8;
 
   /// How long a probe without a response takes.
-  public static final Duration DURATION = Duration.ofMillis(RESPONSE_CHECKS * RESPONSE_CHECK_MS);
+  private static final Duration DURATION = Duration.ofMillis(RESPONSE_CHECKS * RESPONSE_CHECK_MS);
 
   private final ProbeObjects objects;
   private final TierLane lane;

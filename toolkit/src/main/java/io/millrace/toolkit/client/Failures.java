@@ -111,6 +111,9 @@ public final class Failures {
       case GroupNotEmptyException _ -> "stop the group's consumers first";
       case InvalidReplicationFactorException _ ->
           "a replication factor needs that many running brokers";
+      // The message of a broker's own limit, which `--timeout` does not change.
+      case TimeoutException _ when reason(thrown).startsWith("no response within") ->
+          "the broker has timed out; check the cluster with millrace health, and try again";
       case TimeoutException _ -> "check the cluster with millrace health, or raise --timeout";
       case AuthenticationException _ -> "give credentials by --command-config FILE";
       case AuthorizationException _ -> "ask for the missing ACL, or use other credentials";

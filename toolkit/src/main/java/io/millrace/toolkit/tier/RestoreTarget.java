@@ -5,7 +5,6 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
-import io.millrace.tiering.restore.OwnerProbe;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.ProbeObjects;
 import io.millrace.toolkit.CommandFailure;
@@ -107,11 +106,13 @@ public record RestoreTarget(Admin admin, String clusterId) {
   }
 
   private Review review(OpenStore store, TierRestoreRequest request, boolean drill) {
-    Deadline.current().renew();
-    // A request with its own time-out gets half of the remaining time.
-    Deadline.current().extend(OwnerProbe.DURATION.multipliedBy(2));
+    Deadline deadline = Deadline.current();
+    deadline.renew();
+    // A management call gets half of the remaining time, and this one needs all of `--timeout`.
+    deadline.remaining().ifPresent(deadline::extend);
+    var management = new ManagementClient(admin, Integer.MAX_VALUE);
     var response =
-        Map.of(request, management(admin).read(RecoveryOperations.REVIEW_TIER_RESTORE, request));
+        Map.of(request, management.read(RecoveryOperations.REVIEW_TIER_RESTORE, request));
     if (Stream.of(
             ResourceNotFoundException.class,
             InvalidTopicException.class,

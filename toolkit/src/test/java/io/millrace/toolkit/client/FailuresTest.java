@@ -32,6 +32,14 @@ class FailuresTest {
   }
 
   @Test
+  void aLongerTimeOutIsAdvisedOnlyForTheLimitOfTheClient() {
+    assertThat(Failures.of("backup", new TimeoutException("Timed out waiting")).remedy())
+        .contains("--timeout");
+    assertThat(Failures.of("backup", new TimeoutException("no response within 25000 ms")).remedy())
+        .doesNotContain("--timeout");
+  }
+
+  @Test
   void whatTheBrokerSaysIsRepeated() {
     assertThat(Failures.of("topic x", new InvalidTopicException("'x y' is invalid")).message())
         .isEqualTo("topic x: 'x y' is invalid");

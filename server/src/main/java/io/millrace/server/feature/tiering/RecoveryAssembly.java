@@ -70,7 +70,7 @@ final class RecoveryAssembly implements FeatureInstance {
   @Override
   public void registerOperations(OperationRegistry registry) {
     backups.register(registry);
-    registry.read(RecoveryOperations.REVIEW_TIER_RESTORE, (_, request) -> review(request));
+    registry.slowRead(RecoveryOperations.REVIEW_TIER_RESTORE, (_, request) -> review(request));
   }
 
   private CompletableFuture<Review> review(TierRestoreRequest request) {
