@@ -14,6 +14,7 @@ import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.tail.TailSaver;
+import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
@@ -107,7 +108,11 @@ public final class LinkCoordinator {
         });
     for (String table :
         List.of(
-            CaughtUpTimes.TABLE, SideTopics.TABLE, GroupOwners.ADOPTIONS_TABLE, Promotions.TABLE)) {
+            CaughtUpTimes.TABLE,
+            SideTopics.TABLE,
+            GroupOwners.ADOPTIONS_TABLE,
+            Promotions.TABLE,
+            FormerlyCompacted.TABLE)) {
       LinkStore.table(image, table).keySet().stream()
           .filter(key -> image.topics().getTopic(Uuid.fromString(key.split(" ", 2)[0])) == null)
           .forEach(key -> updates.add(LinkUpdate.of(Put.of(image, table, key, null))));

@@ -140,7 +140,7 @@ final class MirrorShard {
     } else if (remote.leaderEpoch() > position.leaderEpoch()) {
       raiseEpoch(partition, remote.leaderEpoch() + LeaderEpochSteps.MARGIN);
     } else if (position.isEmpty()
-        && position.config().compact()
+        && partition.link.mayBeCompacted()
         && !partition.link.isReplicated(position)) {
       // A follower that has not seen the empty log would keep its old copy.
       delay(partition, FIRST_BACKOFF_NANOS);

@@ -23,7 +23,7 @@ final class MissedTombstones {
         || log.endOffset() != offset) {
       return 0;
     }
-    if (!log.config().compact() || log.startOffset() == offset) {
+    if (!mirror.link.mayBeCompacted() || log.startOffset() == offset) {
       mirror.uninterrupted = true;
       return 0;
     }

@@ -45,7 +45,7 @@ record Truncation(
     AtomicInteger epoch = new AtomicInteger(-1);
     partition.query(
         log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
-    if (!mayBeCompacted() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+    if (!partition.link().mayBeCompacted() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
       return saveAndCut(offset);
     }
     var request =
@@ -165,14 +165,9 @@ record Truncation(
   /// values, although its records are below the divergence. So a compacted log is truncated before
   /// them.
   private long firstAffectedByCompaction(Map<Long, Long> aborted) {
-    return mayBeCompacted() && !aborted.isEmpty()
+    return partition.link().mayBeCompacted() && !aborted.isEmpty()
         ? Math.max(log.startOffset(), Collections.min(aborted.values()))
         : Long.MAX_VALUE;
-  }
-
-  /// The new primary may have changed `cleanup.policy` after this log was compacted.
-  private boolean mayBeCompacted() {
-    return log.config().compact() || partition.hosted().log().compactable().compactedBelow() > 0;
   }
 
   /// A compacted log that is truncated below its active segment is copied again.
@@ -180,7 +175,9 @@ record Truncation(
     AtomicBoolean sealed = new AtomicBoolean();
     partition.query(
         log.leaderEpoch(), (stored, _) -> sealed.set(offset < stored.activeSegmentBaseOffset()));
-    return mayBeCompacted() && sealed.get() ? Math.min(offset, log.startOffset()) : offset;
+    return partition.link().mayBeCompacted() && sealed.get()
+        ? Math.min(offset, log.startOffset())
+        : offset;
   }
 
   private CompletableFuture<Void> cutAt(long offset) {

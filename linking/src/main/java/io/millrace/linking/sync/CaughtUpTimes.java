@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
@@ -96,7 +97,8 @@ public record CaughtUpTimes(LinkHost host, Link link, Map<String, String> defaul
         .map(image.topics()::getTopic)
         .filter(topic ->
             setting(topic, TopicConfig.CLEANUP_POLICY_CONFIG)
-                .contains(TopicConfig.CLEANUP_POLICY_COMPACT))
+                    .contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                || FormerlyCompacted.contains(image, topic.name()))
         .toList();
   }
 

@@ -9,6 +9,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.SettingsChange;
@@ -145,9 +146,23 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
     changed.entrySet().removeAll(current.entrySet());
     List<String> deleted =
         current.keySet().stream().filter(key -> follows(key) && !wanted.containsKey(key)).toList();
-    return changed.isEmpty() && deleted.isEmpty()
-        ? completedFuture(null)
-        : host.update(link, List.of(LinkUpdate.of(new SettingsChange(topic, changed, deleted))));
+    if (changed.isEmpty() && deleted.isEmpty()) {
+      return completedFuture(null);
+    }
+    LinkUpdate update = LinkUpdate.of(new SettingsChange(topic, changed, deleted));
+    if (compacts(current)
+        && !compacts(wanted)
+        && host.image().topics().getTopic(topic) instanceof TopicImage local) {
+      update = LinkUpdate.merge(List.of(FormerlyCompacted.add(host.image(), local), update));
+    }
+    return host.update(link, List.of(update));
+  }
+
+  private boolean compacts(Map<String, String> overrides) {
+    String key = TopicConfig.CLEANUP_POLICY_CONFIG;
+    return overrides
+        .getOrDefault(key, host.broker().topicDefaults().get().getOrDefault(key, ""))
+        .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
   }
 
   /// Runs the action for each topic, even if it fails for others.

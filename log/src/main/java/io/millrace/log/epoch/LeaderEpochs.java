@@ -158,12 +158,6 @@ public final class LeaderEpochs {
     return index < 0 ? -1 : epochs[index];
   }
 
-  /// The next lower epoch than `epoch`, -1 when there is none.
-  public int epochBefore(int epoch) {
-    int index = firstHigher(epoch - 1) - 1;
-    return index < 0 ? -1 : epochs[index];
-  }
-
   /// Drops the epochs that begin at or behind the new log end.
   public void truncateFromEnd(long endOffset) {
     while (count > 0 && starts[count - 1] >= endOffset) {

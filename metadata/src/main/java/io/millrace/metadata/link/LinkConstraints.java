@@ -13,18 +13,20 @@ import org.jspecify.annotations.Nullable;
 /// @param switchOffsets by partition, from [Promotions]
 /// @param lease the lease that writes need; null for none
 /// @param clusterIsLinked whether any topic has been part of a link
+/// @param formerlyCompacted see [FormerlyCompacted]
 public record LinkConstraints(
     Map<Integer, PartitionCut> cuts,
     boolean cutIsFinal,
     Map<Integer, Long> switchOffsets,
     @Nullable String lease,
-    boolean clusterIsLinked) {
+    boolean clusterIsLinked,
+    boolean formerlyCompacted) {
 
   /// The key of the lease by topic id.
   public static final String LEASED_TABLE = "leased";
 
   public static final LinkConstraints NONE =
-      new LinkConstraints(Map.of(), false, Map.of(), null, false);
+      new LinkConstraints(Map.of(), false, Map.of(), null, false, false);
 
   public static LinkConstraints of(MetadataImage image, String topic) {
     return new LinkConstraints(
@@ -34,13 +36,15 @@ public record LinkConstraints(
             ? Promotions.offsets(image, linked)
             : Map.of(),
         lease(image, topic),
-        isLinked(image));
+        isLinked(image),
+        FormerlyCompacted.contains(image, topic));
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
     return !cuts(before, topic).equals(cuts(after, topic))
         || !promotion(before, topic).equals(promotion(after, topic))
         || isLinked(before) != isLinked(after)
+        || FormerlyCompacted.contains(before, topic) != FormerlyCompacted.contains(after, topic)
         || isFinal(before, topic) != isFinal(after, topic)
         || !Objects.equals(lease(before, topic), lease(after, topic));
   }

@@ -97,7 +97,7 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
       return fetched.logStartOffset < log.logStartOffset();
     }
     if (tombstonesChecked
-        || !log.config().compact()
+        || !replica.linkLimits.mayBeCompacted()
         || replica.state.isInSync(replica.brokerId)
         || !fetched.hasGapFrom(fetchOffset(), bytes)) {
       return false;
@@ -180,22 +180,20 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   long target(CutPoint point) {
     long target = point.target(this);
     if (((replica.isMirror() && !replica.linkLimits.cutIsFinal()) || mayHaveMissedHealing())
-        && mayBeCompacted()
+        && replica.linkLimits.mayBeCompacted()
         && !(point instanceof CutPoint.Unlike)
         && target < Math.min(replica.highWatermark(), replica.log.activeSegmentBaseOffset())) {
       // Compaction may have removed older values in favor of records that are truncated now.
       // That is impossible at a closed cut, because compaction stays below it.
       target = Math.min(target, replica.log.logStartOffset());
     }
-    if (point instanceof CutPoint.Diverged && mayBeCompacted() && mayHaveMissedHealing()) {
+    if (point instanceof CutPoint.Diverged
+        && replica.linkLimits.mayBeCompacted()
+        && mayHaveMissedHealing()) {
       // The leader may have copied a compacted log, whose epochs seem to begin later than they did.
       target = Math.min(target, replica.log.logStartOffset());
     }
     return target;
-  }
-
-  private boolean mayBeCompacted() {
-    return replica.log.config().compact() || replica.log.compactable().compactedBelow() > 0;
   }
 
   /// The same, and logs it.

@@ -39,6 +39,13 @@ final class LinkLimits {
     limitCompaction(confirmedBelow);
   }
 
+  /// Whether compaction may have removed records, possibly under an earlier `cleanup.policy`.
+  boolean mayBeCompacted() {
+    return replica.log.config().compact()
+        || replica.log.compactable().compactedBelow() > 0
+        || constraints.formerlyCompacted();
+  }
+
   long compactionLimit() {
     return replica.isMirror() ? confirmedBelow : Long.MAX_VALUE;
   }

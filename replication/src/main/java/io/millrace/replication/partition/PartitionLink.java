@@ -78,7 +78,7 @@ public final class PartitionLink {
           replica.highWatermark(),
           log.logEndOffset(),
           log.epochs().epochForOffset(log.logEndOffset() - 1),
-          replica.isPromoted() ? new SwitchOffset(replica).known() : -1,
+          replica.isPromoted() ? replica.switchOffset.known() : -1,
           new LinkedAppends(replica, topic).refusal() == Errors.NONE
               && !replica.linkLimits.lacksLease(),
           topic.mode() == Mode.FENCED && replica.stableOffset() == log.logEndOffset());
@@ -101,6 +101,13 @@ public final class PartitionLink {
   public boolean isMirror() {
     synchronized (replica) {
       return replica.isMirror();
+    }
+  }
+
+  /// Whether compaction may have removed records, possibly under an earlier `cleanup.policy`.
+  public boolean mayBeCompacted() {
+    synchronized (replica) {
+      return replica.linkLimits.mayBeCompacted();
     }
   }
 
@@ -177,7 +184,7 @@ public final class PartitionLink {
       replica.become(ReplicaRole.None.NONE, "its mirror is truncated", effects);
       effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
       replica.resignedEpoch = leaderEpoch;
-      if ((replica.log.config().compact() || replica.log.compactable().compactedBelow() > 0)
+      if (replica.linkLimits.mayBeCompacted()
           && !replica.linkLimits.cutIsFinal()
           && target <= replica.log.logStartOffset()
           && target < replica.log.logEndOffset()) {

@@ -32,7 +32,7 @@ final class PromotedProducers {
 
   /// Ends the transactions that were open when mirroring ended. No coordinator here knows them.
   void endMirroredTransactions() {
-    long switchOffset = new SwitchOffset(replica).inheritedBelow();
+    long switchOffset = replica.switchOffset.inheritedBelow();
     for (ActiveProducer producer : replica.log.producers().activeProducers()) {
       long start = producer.currentTxnStartOffset();
       if (ProducerCollision.hasMirroredTransaction(
@@ -51,8 +51,7 @@ final class PromotedProducers {
   /// @return the error that refuses the transaction, or NONE
   Errors beforeTransaction(long producerId) {
     return ProducerCollision.ofTransaction(
-                replica.log.producers().state(producerId),
-                new SwitchOffset(replica).inheritedBelow())
+                replica.log.producers().state(producerId), replica.switchOffset.inheritedBelow())
             == ProducerCollision.NONE
         ? Errors.NONE
         : reset(producerId);
@@ -71,7 +70,7 @@ final class PromotedProducers {
           replica.log.producers().state(producerId),
           bytes,
           position,
-          new SwitchOffset(replica).inheritedBelow(),
+          replica.switchOffset.inheritedBelow(),
           this::header)) {
         case NONE -> Errors.NONE;
         case OTHER_PRODUCER -> reset(producerId);

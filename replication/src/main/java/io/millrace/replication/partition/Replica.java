@@ -105,6 +105,7 @@ final class Replica {
   volatile boolean takenOver;
 
   final LinkLimits linkLimits = new LinkLimits(this);
+  final SwitchOffset switchOffset = new SwitchOffset(this);
 
   /// The leader epoch in which this replica stopped leading to truncate its mirror.
   int resignedEpoch = Integer.MIN_VALUE;

@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.LogRead;
 import java.util.Objects;
 
 /// The first offset of a promoted partition that was not mirrored. Used by the leader under the
@@ -8,27 +9,55 @@ import java.util.Objects;
 /// The leader epochs give an upper bound: it rises when the first local records are deleted, and in
 /// a log that was copied after their compaction. The recorded offset is too high after an unclean
 /// election has lost mirrored records. So the lower of the two applies.
-record SwitchOffset(Replica replica) {
+final class SwitchOffset {
+  private final Replica replica;
 
-  /// For reports; -1 if unknown.
+  /// A bound that is known to follow a gap, so that periodic calls do not read the log again.
+  private long boundAfterGap = -1;
+
+  SwitchOffset(Replica replica) {
+    this.replica = replica;
+  }
+
+  /// For reports; -1 if unknown. May read the log while no offset is recorded.
   long known() {
     long bound = upperBound();
-    boolean exact = hasMirroredEpoch() && !replica.log.config().compact();
     // The promotion has recorded the high watermark, but its first leader knows the log end.
-    if (bound == 0 || (exact && replica.state.leaderEpoch() == firstLocalEpoch())) {
+    if (bound == 0 || (replica.state.leaderEpoch() == firstLocalEpoch() && tookOverAt(bound))) {
       return bound;
     }
     long recorded = replica.linkLimits.recordedSwitchOffset();
     if (recorded >= 0) {
       return Math.min(recorded, bound);
     }
-    return exact ? bound : -1;
+    return tookOverAt(bound) || followsMirroredBatch(bound) ? bound : -1;
   }
 
   /// Producer state below this offset is inherited. Every mirrored batch in the log lies below it.
   long inheritedBelow() {
-    long offset = hasMirroredEpoch() ? -1 : known();
-    return offset < 0 ? upperBound() : offset;
+    long bound = upperBound();
+    long recorded = hasMirroredEpoch() ? -1 : replica.linkLimits.recordedSwitchOffset();
+    return recorded < 0 ? bound : Math.min(recorded, bound);
+  }
+
+  /// Whether the log ended at the bound, with a mirrored batch, when this leader's epoch began.
+  private boolean tookOverAt(long bound) {
+    return hasMirroredEpoch()
+        && replica.leader() instanceof LeaderReplica leader
+        && leader.epochStart() == bound;
+  }
+
+  /// A gap may have held local records, whatever `cleanup.policy` is now.
+  private boolean followsMirroredBatch(long bound) {
+    if (!hasMirroredEpoch() || bound == boundAfterGap) {
+      return false;
+    }
+    // A read of zero bytes only reports whether the range has a batch.
+    LogRead read = replica.log.read(bound - 1, 0, bound, false);
+    if (read.equals(LogRead.EMPTY)) {
+      boundAfterGap = bound;
+    }
+    return read.equals(LogRead.FULL);
   }
 
   private long upperBound() {
@@ -36,7 +65,8 @@ record SwitchOffset(Replica replica) {
   }
 
   private boolean hasMirroredEpoch() {
-    return replica.log.epochs().epochBefore(firstLocalEpoch()) >= 0;
+    int earliest = replica.log.epochs().earliestEpoch();
+    return earliest >= 0 && earliest < firstLocalEpoch();
   }
 
   private int firstLocalEpoch() {

@@ -33,7 +33,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /// Links of compacted and tiered topics.
 public final class LinkStorageScenes {
-  private static final Map<String, String> COMPACTED =
+  static final Map<String, String> COMPACTED =
       Map.of(
           "cleanup.policy",
           "compact",
@@ -61,6 +61,24 @@ public final class LinkStorageScenes {
 
     pair.await(() -> pair.west.values(ORDERS).contains("filler"));
     assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+  }
+
+  public static void aMissedTombstoneIsDetectedAfterTheSourceHasStoppedCompacting() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    pair.west.leader(ORDERS).kill();
+    overwrite(pair, null);
+    writeUntil(pair, () -> pair.east.records(ORDERS).stream().allMatch(Record::hasValue));
+    stopCompacting(pair, pair.east);
+    pair.clusters.start();
+    pair.runSeconds(15);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    List<String> warnings = pair.west.read(LinkOperations.RESUME, LINK).warnings();
+
+    pair.west.apply(LinkOperations.RESUME, LINK);
+
+    pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    assertThat(pair.west.values(ORDERS)).doesNotContain("a");
+    assertThat(warnings).anyMatch(it -> it.contains("copied again: orders"));
   }
 
   public static void aMirrorDoesNotCompactByAnOutdatedSetting() {
@@ -419,12 +437,16 @@ public final class LinkStorageScenes {
     return site.values(ORDERS);
   }
 
-  private static void restartUntilLeader(LinkPair pair, Site site, SimulatedNode node) {
+  static void restartUntilLeader(LinkPair pair, Site site, SimulatedNode node) {
     pair.await(() -> {
       pair.runSeconds(3);
       pair.restartLeader(site);
       return site.leader(ORDERS) == node;
     });
+  }
+
+  static void stopCompacting(LinkPair pair, Site site) {
+    new SiteAdmin(pair.clusters, site).set("orders", "cleanup.policy", "delete").maybeThrow();
   }
 
   private static long localStart(Site site) {

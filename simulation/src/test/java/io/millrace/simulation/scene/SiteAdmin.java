@@ -117,19 +117,17 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   }
 
   ApiMessage sendToController(ApiMessage request) {
+    return sendToController(site.name + 1, request);
+  }
+
+  ApiMessage sendToController(String host, ApiMessage request) {
     World machine = clusters.world.node(SimulatedCluster.CLIENTS);
     EventLoop loop = machine.loops().getFirst();
     List<ApiMessage> responses = new ArrayList<>();
     loop.execute(() ->
         new Peers(machine, "CONTROLLER")
             .connection(
-                site.name + 1,
-                SimulatedCluster.CONTROLLER_PORT,
-                loop,
-                "kafka",
-                5_000,
-                1,
-                PeerObserver.NONE)
+                host, SimulatedCluster.CONTROLLER_PORT, loop, "kafka", 5_000, 1, PeerObserver.NONE)
             .send(
                 PeerRequest.of(request),
                 5_000,

@@ -52,6 +52,36 @@ public final class SwitchOffsetScenes {
     pair.awaitProblem(pair.west, "the switch offset of 1 partition(s) is unknown");
   }
 
+  public static void aCopyOfAFormerlyCompactedLogDoesNotShowTheSwitchOffset() {
+    var pair = new LinkPair(3).mirroring(LinkStorageScenes.COMPACTED);
+    pair.west.apply(LinkOperations.PROMOTE, LINK);
+    pair.await(pair.west, LinkState.STOPPED);
+    SimulatedNode offline = pair.west.leader(ORDERS);
+    offline.kill();
+    pair.runSeconds(2);
+    compactSwitchOffset(pair);
+    LinkStorageScenes.stopCompacting(pair, pair.west);
+    pair.clusters.start();
+    LinkStorageScenes.restartUntilLeader(pair, pair.west, offline);
+    pair.runSeconds(1);
+    assertThat(switchOffsets(pair)).containsExactly(1L);
+
+    removeRecordedOffsets(pair);
+
+    assertThat(switchOffsets(pair)).containsOnlyNulls();
+  }
+
+  public static void aCompactedLogWithItsLastMirroredBatchShowsTheSwitchOffset() {
+    var pair = new LinkPair(1).mirroring(LinkStorageScenes.COMPACTED);
+    pair.reverseTo(pair.west);
+    compactSwitchOffset(pair);
+    pair.restartLeader(pair.west);
+
+    removeRecordedOffsets(pair);
+
+    assertThat(switchOffsets(pair)).containsExactly(1L);
+  }
+
   public static void leadersRecordMissingSwitchOffsets() {
     var pair = new LinkPair(3).mirroring(Map.of());
     var west = new SiteAdmin(pair.clusters, pair.west);
@@ -126,6 +156,14 @@ public final class SwitchOffsetScenes {
     return pair;
   }
 
+  private static void compactSwitchOffset(LinkPair pair) {
+    pair.await(() -> {
+      pair.write(pair.west, "local");
+      pair.runSeconds(1);
+      return pair.west.records(ORDERS).get(1).offset() > 1;
+    });
+  }
+
   private static void deleteSwitchOffsetAndRestart(LinkPair pair) {
     pair.write(pair.west, "local");
     pair.runSeconds(1);
@@ -139,10 +177,13 @@ public final class SwitchOffsetScenes {
 
   /// As after a promotion by an earlier release.
   private static void removeRecordedOffsets(LinkPair pair) {
+    var west = new SiteAdmin(pair.clusters, pair.west);
     LinkStore.table(pair.west.cluster.image(), TABLE)
-        .forEach((key, value) ->
-            new SiteAdmin(pair.clusters, pair.west)
-                .sendToController(LinkUpdate.of(new Put(TABLE, key, value, null)).toRequest()));
+        .forEach((key, value) -> {
+          var removal = LinkUpdate.of(new Put(TABLE, key, value, null)).toRequest();
+          // Only the active controller accepts it.
+          pair.west.cluster.nodes().forEach(node -> west.sendToController(node.name(), removal));
+        });
     pair.runSeconds(3);
   }
 
