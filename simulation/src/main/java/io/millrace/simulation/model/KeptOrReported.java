@@ -64,7 +64,9 @@ final class KeptOrReported {
       if (item.write().producer.kind() != ClientKind.PLAIN) {
         require(seen.add(item.value()), item, "is stored twice");
         require(
-            item.write().offset < 0 || item.write().offset == record.offset(),
+            item.write().offset < 0
+                || item.write().offset == record.offset()
+                || mayBeRetriedElsewhere(end, item.write()),
             item,
             "has changed its offset");
         require(
@@ -74,6 +76,18 @@ final class KeptOrReported {
         latestBeginNanos = Math.max(latestBeginNanos, item.write().beganNanos);
       }
     }
+  }
+
+  /// A retry may be acknowledged by a new topic of the same name, before a restore brings back the
+  /// old topic with the first attempt.
+  private static boolean mayBeRetriedElsewhere(FinalState end, Write write) {
+    return end.restores.mayHaveDestroyed(write)
+        && end.operator
+            .all("create-topics")
+            .anyMatch(it ->
+                it.has("topic", write.topic())
+                    && write.beganNanos < it.acceptedNanos
+                    && it.sentNanos < write.acknowledgedNanos);
   }
 
   private static void check(FinalState end, Write.Item item, ClusterView home) {

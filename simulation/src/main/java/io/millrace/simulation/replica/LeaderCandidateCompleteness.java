@@ -40,7 +40,8 @@ final class LeaderCandidateCompleteness {
           && !node.isDamaged(replica.hosted().log().dir())
           && replica.leaderEpoch() == state.leaderEpoch
           && isCandidate(node.id(), state)
-          && replica.logEndOffset() < led.highWatermark()) {
+          && replica.logEndOffset() < led.highWatermark()
+          && !wouldContinueAfterStore(replica, led)) {
         throw new InvariantBroken(
             LeaderCandidateCompleteness.class,
             String.format(
@@ -53,6 +54,13 @@ final class LeaderCandidateCompleteness {
                 state));
       }
     }
+  }
+
+  /// An empty replica that is elected continues after the remote segments, as this leader has.
+  private static boolean wouldContinueAfterStore(Partition replica, Partition led) {
+    return replica.logEndOffset() == 0
+        && led.tier().remote() != null
+        && led.highWatermark() <= led.hosted().log().localStartOffset();
   }
 
   private static boolean isCandidate(int broker, PartitionRegistration state) {
