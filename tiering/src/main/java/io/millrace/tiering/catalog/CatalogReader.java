@@ -128,6 +128,9 @@ final class CatalogReader {
     Errors error = Errors.forCode(answer.errorCode());
     if (error == Errors.NONE && FetchResponse.isDivergingEpoch(answer)) {
       onShortened(shard, answer.logStartOffset());
+    } else if (error == Errors.NONE && shard.startsAfter(answer.logStartOffset())) {
+      // A new leader has missed a trim. Brokers that never saw it do not restore the records.
+      readAnew(shard, answer.logStartOffset());
     } else if (error == Errors.NONE) {
       boolean loaded = shard.isLoaded();
       long skipped = shard.skippedRecords();

@@ -84,6 +84,11 @@ final class Shard {
     return logStartOffset > startOffset && logStartOffset > firstNeededOffset();
   }
 
+  /// Whether a log with this start has records from before the replay.
+  boolean startsAfter(long logStartOffset) {
+    return logStartOffset >= 0 && logStartOffset < startOffset;
+  }
+
   /// Whether it was read to its end once.
   boolean isLoaded() {
     return loaded;
