@@ -4,6 +4,7 @@ import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.trash.TrashEntry;
 import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -248,17 +250,18 @@ final class SharedWork {
               });
         });
     model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
-    if (!model.trash.isEmpty() || !model.keys.isEmpty()) {
-      eventually(
-          () ->
-              access.values().stream()
-                  .flatMap(site -> new ClusterReader(program, site, 0).readTrash().stream())
-                  .toList(),
-          restored -> {
-            model.trash.check(restored);
-            model.keys.check(restored);
-          });
+    if (!model.keys.isEmpty()) {
+      eventually(() -> readTrash(it -> it.cause().endsWith("conflict")), model.keys::check);
     }
+    if (!model.trash.isEmpty()) {
+      eventually(() -> readTrash(_ -> true), model.trash::check);
+    }
+  }
+
+  private List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
+    return access.values().stream()
+        .flatMap(site -> new ClusterReader(program, site, 0).readTrash(wanted).stream())
+        .toList();
   }
 
   private void requireWrites(long sinceNanos) {

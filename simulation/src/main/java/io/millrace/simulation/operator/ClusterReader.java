@@ -7,6 +7,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.trash.TrashEntry;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.program.Program;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -65,13 +67,14 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
   }
 
   /// Restores the whole trash, and reads all restored topics.
-  public List<ClusterView.Contents> readTrash() {
+  public List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
     TrashCommands.restoreAll(
         program,
         site,
         topics(MetadataRequest.Builder.allTopics()).stream()
             .map(MetadataResponseTopic::name)
-            .toList());
+            .toList(),
+        wanted);
     return topics(MetadataRequest.Builder.allTopics()).stream()
         .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
         .flatMap(topic ->

@@ -8,6 +8,7 @@ import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The changes of the trash. Topics are restored beside the originals, and keep all their records.
 final class TrashCommands {
@@ -49,12 +50,17 @@ final class TrashCommands {
         accept);
   }
 
-  /// Restores every entry of the shared topics that has not been restored yet.
-  static void restoreAll(Program program, ClusterAccess site, Collection<String> existing) {
+  /// Restores every wanted entry of the shared topics that has not been restored yet.
+  static void restoreAll(
+      Program program,
+      ClusterAccess site,
+      Collection<String> existing,
+      Predicate<TrashEntry> wanted) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
       String target = entry.name() + RESTORED + entry.id();
       if (!entry.isGroup()
+          && wanted.test(entry)
           && !existing.contains(target)
           && program.topicNames().stream().anyMatch(entry.name()::contains)) {
         site.apply(
