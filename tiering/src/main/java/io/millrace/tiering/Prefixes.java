@@ -18,13 +18,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches what a replica needs to begin behind a remote segment: leader epochs and producers.
 record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
 
   /// For a follower. The leader's last remote segment has the epochs of all before it, and these
   /// tell which segments are the leader's. A leader whose file of epochs is corrupt names no epoch.
-  void toFollow(LeaderTier leader, Completion<LogPrefix> then) {
+  ///
+  /// @param mayReplay whether a lagging catalog has had time to spare a [PrefixReplay]
+  void toFollow(LeaderTier leader, boolean mayReplay, Completion<LogPrefix> then) {
     RemoteSegment last =
         live()
             .filter(segment ->
@@ -33,6 +36,14 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
                         || segment.lastEpoch() == leader.lastRemoteEpoch()))
             .max(Comparator.comparingInt(RemoteSegment::lastEpoch))
             .orElse(null);
+    if (last == null && mayReplay && partialSegment(leader) instanceof RemoteSegment partial) {
+      read(
+          partial,
+          IndexType.LEADER_EPOCH,
+          then,
+          epochs -> new PrefixReplay(host, leader, epochs, then).begin(live().toList()));
+      return;
+    }
     if (last == null || last.endOffset() < leader.localStartOffset()) {
       then.onFailed(new IOException(Catalog.TOPIC + " lacks the leader's last segment so far"));
       return;
@@ -52,6 +63,17 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
                     .min(Comparator.comparingLong(RemoteSegment::endOffset))
                     .orElse(last),
         then);
+  }
+
+  /// The segment that serves the leader only up to its local start, as its last one.
+  private @Nullable RemoteSegment partialSegment(LeaderTier leader) {
+    long end = leader.localStartOffset();
+    return end != leader.lastRemoteOffset() + 1
+        ? null
+        : live()
+            .filter(segment -> segment.startOffset() < end && end < segment.endOffset())
+            .max(Comparator.comparingInt(RemoteSegment::lastEpoch))
+            .orElse(null);
   }
 
   /// For a leader with an empty log: all that the latest leader before it has copied.

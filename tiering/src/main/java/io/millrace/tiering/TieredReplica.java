@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class TieredReplica implements RemoteLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(TieredReplica.class);
+  private static final int FAILURES_BEFORE_REPLAY = 4;
 
   private final TierHost host;
   private final Catalog catalog;
@@ -211,8 +212,12 @@ final class TieredReplica implements RemoteLog {
     lane.execute(() ->
         prefixes.toFollow(
             leader,
+            failedPrefixes >= FAILURES_BEFORE_REPLAY,
             lane.then(
-                then::accept,
+                prefix -> {
+                  failedPrefixes = 0;
+                  then.accept(prefix);
+                },
                 failure -> {
                   onNoPrefix(failure);
                   then.accept(null);
@@ -229,10 +234,16 @@ final class TieredReplica implements RemoteLog {
   public RemoteRead read(
       long offset, long endOffset, int maxBytes, boolean minOneBatch, long abortedBelow) {
     Chain chain = keeper.chain();
-    return chain == null
-        ? RemoteRead.None.LOADING
-        : new ChainReader(chain, cache, wake)
-            .read(offset, endOffset, maxBytes, minOneBatch, abortedBelow);
+    if (chain == null) {
+      return RemoteRead.None.LOADING;
+    }
+    var reader = new ChainReader(chain, cache, wake);
+    RemoteRead read = reader.read(offset, endOffset, maxBytes, minOneBatch, abortedBelow);
+    return read == RemoteRead.None.EXHAUSTED
+            && offset < endOffset
+            && endOffset == partition.lastStableOffset()
+        ? reader.placeholder(endOffset, maxBytes, minOneBatch)
+        : read;
   }
 
   @Override

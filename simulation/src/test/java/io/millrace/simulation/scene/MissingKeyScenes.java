@@ -31,7 +31,7 @@ public final class MissingKeyScenes {
     for (int i = 0; i < 2; i++) {
       restore(c, snapshot);
       c.powerCycle();
-      expectInTrash(c);
+      expectInTrash(c, "new");
     }
   }
 
@@ -58,16 +58,68 @@ public final class MissingKeyScenes {
     c.bucket.delete(last, c.clusters.world.nanos());
 
     restore(c, snapshot);
-    assertThat(health(c)).contains("set trash.enable=false");
+    assertThat(health(c)).contains("remote_unreadable", "set trash.enable=false");
     assertThat(c.causes()).isEmpty();
     c.admin.set("orders", "trash.enable", "false").maybeThrow();
     c.run(5);
 
-    expectInTrash(c);
+    expectInTrash(c, "new");
+  }
+
+  public static void theTrashHasATransactionWhoseCommitARestoreUndid() {
+    var c = compacted("100");
+    Runnable commit = overwriteInTransaction(c);
+    DiskSnapshot snapshot = c.disk().snapshot();
+    commit.run();
+
+    restore(c, snapshot);
+
+    expectInTrash(c, "account");
+  }
+
+  public static void theTrashHasATransactionWhoseCommitAnUncleanElectionUndid() {
+    var c = compacted("100");
+    electUncleanly(c, overwriteInTransaction(c));
+
+    expectInTrash(c, "account");
+  }
+
+  public static void aConsumerReachesTheEndOfALogThatLacksItsLastBatch() {
+    var c = compacted("100");
+    c.admin.set("orders", "local.retention.ms", "1000").maybeThrow();
+    produce(c, "account", "old");
+    long end = c.site.leaderReplica(ORDERS).highWatermark();
+    c.clusters.await("an empty disk", () -> localStartOffset(c) == end);
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+
+    restore(c, snapshot);
+
+    assertThat(c.site.batches(ORDERS).getLast().nextOffset()).isEqualTo(end);
+    expectInTrash(c, "new");
+  }
+
+  public static void theReportDoesNotReturnAfterARestart() {
+    var c = compacted("100");
+    fillSegment(c);
+    produce(c, "account", "old");
+    write(c, "other", "later");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+
+    restore(c, snapshot);
+
+    expectInTrash(c, "new");
   }
 
   public static void theTrashHasTheValueAfterAnUncleanElection() {
     var c = compacted("100");
+    electUncleanly(c, () -> overwrite(c));
+
+    expectInTrash(c, "new");
+  }
+
+  private static void electUncleanly(TrashCluster c, Runnable undone) {
     SimulatedNode first = c.site.cluster.addBroker();
     SimulatedNode second = c.site.cluster.addBroker();
     c.clusters.start();
@@ -76,15 +128,15 @@ public final class MissingKeyScenes {
     c.run(40);
     second.powerOff();
     c.run(15);
-    overwrite(c);
+    undone.run();
     first.powerOff();
     c.admin.set("orders", "unclean.leader.election.enable", "true").maybeThrow();
     second.start();
     c.run(20);
     c.clusters.start();
-    c.run(5);
-
-    expectInTrash(c);
+    c.clusters.await("the former leader is in sync", c.site.cluster::isWhole);
+    c.run(40);
+    c.powerCycle();
   }
 
   private static TrashCluster compacted(String deleteDelayMs) {
@@ -100,8 +152,32 @@ public final class MissingKeyScenes {
                 "trash.enable",
                 "true"));
     write(c, "account", "old");
-    assertThat(c.site.leaderReplica(ORDERS).hosted().log().localStartOffset()).isPositive();
+    assertThat(localStartOffset(c)).isPositive();
     return c;
+  }
+
+  private static long localStartOffset(TrashCluster c) {
+    return c.site.leaderReplica(ORDERS).hosted().log().localStartOffset();
+  }
+
+  /// Compaction cannot merge earlier records with later ones afterwards.
+  private static void fillSegment(TrashCluster c) {
+    c.admin.set("orders", "segment.bytes", "1048576").maybeThrow();
+    produce(c, "a".repeat(600_000), "large");
+    produce(c, "b".repeat(600_000), "large");
+  }
+
+  /// The value equals the key.
+  ///
+  /// @return commits the transaction, and waits for compaction
+  private static Runnable overwriteInTransaction(TrashCluster c) {
+    Runnable commit = c.admin.beginTransaction("transfer", ORDERS, "account");
+    fillSegment(c);
+    return () -> {
+      commit.run();
+      write(c, "other", "later");
+      assertThat(c.site.values(ORDERS)).contains("account").doesNotContain("old");
+    };
   }
 
   private static void overwrite(TrashCluster c) {
@@ -112,18 +188,19 @@ public final class MissingKeyScenes {
   /// Two more keys close the segment.
   private static void write(TrashCluster c, String key, String value) {
     for (String suffix : List.of("", value + 1, value + 2)) {
-      var record =
-          new SimpleRecord(
-              c.clusters.world.clock().wallMs(),
-              Utils.utf8(key + suffix),
-              Utils.utf8(value + suffix));
-      c.site.produce(ORDERS, MemoryRecords.withRecords(Compression.NONE, record)).maybeThrow();
-      c.run(3);
+      produce(c, key + suffix, value + suffix);
     }
   }
 
-  private static void expectInTrash(TrashCluster c) {
-    assertThat(c.site.values(ORDERS)).isNotEmpty().doesNotContain("old", "new");
+  private static void produce(TrashCluster c, String key, String value) {
+    var record =
+        new SimpleRecord(c.clusters.world.clock().wallMs(), Utils.utf8(key), Utils.utf8(value));
+    c.site.produce(ORDERS, MemoryRecords.withRecords(Compression.NONE, record)).maybeThrow();
+    c.run(3);
+  }
+
+  private static void expectInTrash(TrashCluster c, String value) {
+    assertThat(c.site.values(ORDERS)).isNotEmpty().doesNotContain("old", value);
     assertThat(health(c)).contains("keys_missing");
     List<TrashEntry> entries =
         TrashCluster.list(c.site).entries().stream()
@@ -134,7 +211,7 @@ public final class MissingKeyScenes {
     c.restore(entries.getFirst().id(), "copy");
     c.powerCycle();
 
-    assertThat(c.site.values(COPY)).contains("new");
+    assertThat(c.site.values(COPY)).contains(value);
     assertThat(health(c)).doesNotContain("keys_missing", "remote_unreadable");
   }
 

@@ -308,6 +308,8 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch())
             .setCommitted(true);
-    return () -> assertThat(((EndTxnResponseData) site.send(commit)).errorCode()).isZero();
+    return () ->
+        clusters.await(
+            "the commit", () -> ((EndTxnResponseData) site.send(commit)).errorCode() == 0);
   }
 }

@@ -95,6 +95,24 @@ public final class TierRecoveryScenes {
     assertThat(c.objects()).noneMatch(isPending);
   }
 
+  public static void aRestoredLogBeginsAfterTheSegmentsThatWereDeletedSince() {
+    var c = tiered(Map.of("local.retention.bytes", "1"));
+    c.write(20);
+    c.run(3);
+    long localStart = c.site.leaderReplica(ORDERS).hosted().log().localStartOffset();
+    assertThat(localStart).isPositive();
+    DiskSnapshot snapshot = c.disk().snapshot();
+    c.admin.deleteRecords(ORDERS, localStart).maybeThrow();
+    c.clusters.await(
+        "the deletion", () -> c.objects().stream().noneMatch(it -> it.endsWith(".log")));
+    List<String> records = read(c.site, ORDERS);
+
+    restore(c, snapshot);
+
+    c.expect(ORDERS, records);
+    assertThat(c.site.leaderReplica(ORDERS).logStartOffset()).isEqualTo(localStart);
+  }
+
   static void restore(TrashCluster c, DiskSnapshot snapshot) {
     SimulatedNode node = c.site.leader(ORDERS);
     node.powerOff();

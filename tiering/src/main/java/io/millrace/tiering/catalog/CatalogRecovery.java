@@ -100,14 +100,16 @@ public final class CatalogRecovery {
         }));
   }
 
-  /// The affected segments count as uncompacted afterwards, so the next leader does not repeat
-  /// this.
   private void saveTruncated(RecoveryPlan plan) {
     new UndoneRecords(store, plan.catalog(), log)
         .saveTruncated()
-        .map(
-            affected -> affected.stream().map(each -> Change.of(host, each, each.state())).toList())
-        .start(step((changes, now) -> write(changes, now, this::compareListed)));
+        .start(step((affected, now) -> markUncompacted(affected, now, this::compareListed)));
+  }
+
+  /// Keeps the next leader from saving the same records again.
+  private void markUncompacted(
+      List<RemoteSegment> segments, RecoveryPlan plan, Consumer<RecoveryPlan> next) {
+    write(segments.stream().map(each -> Change.of(host, each, each.state())).toList(), plan, next);
   }
 
   private void compareListed(RecoveryPlan plan) {
@@ -126,7 +128,8 @@ public final class CatalogRecovery {
                     partition.topicPartition(),
                     commonEnd);
               }
-              if (diverges || (damagedEpoch >= 0 && !log.isEmpty())) {
+              boolean mayMissDeletions = damagedEpoch >= 0 || deletedBelow() > log.logStartOffset();
+              if (diverges || (mayMissDeletions && !log.isEmpty())) {
                 findDeletedCopies(now);
               } else {
                 findExisting(plan(now.catalog()));
@@ -146,19 +149,38 @@ public final class CatalogRecovery {
         step((complete, now) -> {
           List<RemoteLogSegmentMetadata> deleted =
               unlisted.stream().filter(not(Set.copyOf(complete)::contains)).toList();
+          long expiredEnd = expiredEnd(deleted);
           List<RemoteLogSegmentMetadata> remoteOnly =
               deleted.stream()
-                  .filter(each -> !isLocal(each) && each.endOffset() >= deletedBelow())
+                  .filter(each -> !isLocal(each) && each.endOffset() >= expiredEnd)
                   .toList();
           if (diverges && isCompacted()) {
             neededBelow =
                 remoteOnly.isEmpty() && hasRemoteOffsets(now) ? 0 : log.localStartOffset();
           }
           write(
-              deleted.stream().filter(this::isLocal).map(this::discard).toList(),
+              Stream.concat(
+                      unlisted.stream().filter(each -> each.endOffset() < expiredEnd),
+                      deleted.stream().filter(this::isLocal))
+                  .distinct()
+                  .map(this::discard)
+                  .toList(),
               plan(now.catalog()),
               next -> requireReplacements(remoteOnly, next));
         }));
+  }
+
+  /// The end of the last remote-only segment that retention or a trim has deleted, or 0. Only the
+  /// manifest's log start proves that, so the log start must rise before the manifest is replaced.
+  private long expiredEnd(List<RemoteLogSegmentMetadata> deleted) {
+    long listedStart =
+        listed().stream()
+            .mapToLong(RemoteLogSegmentMetadata::startOffset)
+            .reduce(deletedBelow(), Math::min);
+    return deleted.stream()
+        .filter(each -> !isLocal(each) && each.endOffset() < listedStart)
+        .mapToLong(each -> each.endOffset() + 1)
+        .reduce(0, Math::max);
   }
 
   /// A damaged manifest may be the only list of the replacements, and be readable later.
@@ -199,19 +221,21 @@ public final class CatalogRecovery {
       findPending(existing);
       return;
     }
+    // Matching records may belong to a transaction whose commit was undone.
+    long from = diverges ? Math.max(plan.lastLiveStart(), log.localStartOffset()) : commonEnd;
     List<RemoteLogSegmentMetadata> segments =
         listed().stream()
-            .filter(each ->
-                plan.isLost(each) && (each.endOffset() >= commonEnd || !isUsable(each, plan)))
+            .filter(
+                each -> plan.isLost(each) && (each.endOffset() >= from || !isUsable(each, plan)))
             .toList();
     PartitionManifest listed =
-        manifest.orElseThrow().withSegments(log.isEmpty() ? 0 : commonEnd, segments);
+        manifest.orElseThrow().withSegments(log.isEmpty() ? 0 : from, segments);
     var undone = new UndoneRecords(store, plan.catalog(), log);
     boolean missesCompaction = !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty();
     // In this order, a list whose upload was interrupted is written again before it is read.
     undone
         .saveListed(listed)
-        .flatMap(done -> missesCompaction ? undone.saveEarlier() : Call.of(done))
+        .flatMap(done -> missesCompaction ? undone.saveEarlier(!segments.isEmpty()) : Call.of(done))
         .start(step((_, _) -> findPending(existing)));
   }
 
@@ -256,7 +280,12 @@ public final class CatalogRecovery {
     plan.replacedBy(copies, log.logStartOffset()).stream()
         .filter(each -> !plan.isLost(each) || existing.contains(each))
         .forEach(each -> changes.add(discard(each)));
-    write(changes, plan, this::finish);
+    write(changes, plan, diverges ? this::finishDivergent : this::finish);
+  }
+
+  /// A restored segment with undone records looks like the result of an unclean election.
+  private void finishDivergent(RecoveryPlan plan) {
+    markUncompacted(new UndoneRecords(store, plan.catalog(), log).affected(), plan, this::finish);
   }
 
   private Change discard(RemoteLogSegmentMetadata segment) {

@@ -10,11 +10,13 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// The leader's log, as far as a [CatalogRecovery] needs it.
 ///
+/// @param firstOpenOffset the start of the first open transaction, or [Long#MAX_VALUE]
 /// @param compacted whether the topic's policy is `compact` now
 public record LocalLog(
     long logStartOffset,
     long localStartOffset,
     long logEndOffset,
+    long firstOpenOffset,
     LeaderEpochs epochs,
     boolean compacted,
     Comparison comparison,
@@ -40,6 +42,7 @@ public record LocalLog(
   public static LocalLog empty(Saver saver) {
     return new LocalLog(
         0,
+        Long.MAX_VALUE,
         Long.MAX_VALUE,
         Long.MAX_VALUE,
         new LeaderEpochs(),

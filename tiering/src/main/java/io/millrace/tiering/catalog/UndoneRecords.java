@@ -22,26 +22,38 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
   /// @return the live segments that were compacted with the saved records
   Call<List<RemoteSegment>> saveTruncated() {
     List<RemoteLogSegmentMetadata> undone = truncated();
-    long start =
-        undone.isEmpty()
-            ? Long.MAX_VALUE
-            : Math.max(log.logStartOffset(), undone.getFirst().startOffset());
-    List<RemoteSegment> affected =
-        live()
-            .filter(
-                each -> each.compacted() instanceof Compacted pass && pass.belowOffset() > start)
-            .toList();
+    List<RemoteSegment> affected = affected();
     return affected.isEmpty()
         ? Call.of(affected)
-        : log.saver().save(idOf(undone), start, undone).map(_ -> affected);
+        : log.saver().save(idOf(undone), startOf(undone), undone).map(_ -> affected);
   }
 
-  /// The live segments that the log lacks, without spare copies.
+  /// The live segments whose compaction has read a segment with undone records.
+  List<RemoteSegment> affected() {
+    long start = startOf(truncated());
+    return live()
+        .filter(each -> each.compacted() instanceof Compacted pass && pass.belowOffset() > start)
+        .toList();
+  }
+
+  private long startOf(List<RemoteLogSegmentMetadata> undone) {
+    return undone.isEmpty()
+        ? Long.MAX_VALUE
+        : Math.max(log.logStartOffset(), undone.getFirst().startOffset());
+  }
+
+  /// The live segments that the log lacks, without spare copies. They may have the commit of a
+  /// transaction that is open again, so its segments precede them.
   private List<RemoteLogSegmentMetadata> truncated() {
+    long firstLacking =
+        live().filter(log::lacks).mapToLong(RemoteSegment::startOffset).min().orElse(0);
     List<RemoteSegment> found = new ArrayList<>();
     for (RemoteSegment next :
         live()
-            .filter(log::lacks)
+            .filter(each ->
+                log.lacks(each)
+                    || (each.endOffset() > log.firstOpenOffset()
+                        && each.startOffset() < firstLacking))
             .sorted(Comparator.comparingLong(RemoteSegment::startOffset))
             .toList()) {
       if (found.isEmpty()
@@ -62,22 +74,25 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
   }
 
   /// Repeats [#saveListed] for earlier restores that are newer than the restored catalog.
-  Call<Done> saveEarlier() {
+  ///
+  /// @param reported whether this restore has an entry, so that an empty one adds nothing
+  Call<Done> saveEarlier(boolean reported) {
     long catalogMs = live().mapToLong(RemoteSegment::changedMs).max().orElse(0);
     Call<List<PartitionManifest>> read = then -> store.readUndone(catalog.partition(), then);
     return read.flatMap(all ->
         all.stream()
             .filter(undone -> uploadedMs(undone) > catalogMs)
             .sorted(Comparator.comparingLong(UndoneRecords::uploadedMs))
-            .map(this::saveRemaining)
+            .map(undone -> saveRemaining(undone, reported))
             .reduce(Call.of(Done.DONE), (first, second) -> first.flatMap(_ -> second)));
   }
 
   /// The first segment may also have served the log, and been compacted since.
-  private Call<Done> saveRemaining(PartitionManifest undone) {
+  private Call<Done> saveRemaining(PartitionManifest undone, boolean reported) {
     Call<List<RemoteLogSegmentMetadata>> remaining =
         then -> store.complete(undone.segments(), then);
-    return remaining.flatMap(segments -> save(undone, segments));
+    return remaining.flatMap(
+        segments -> reported && segments.isEmpty() ? Call.of(Done.DONE) : save(undone, segments));
   }
 
   private Call<Done> save(PartitionManifest undone, List<RemoteLogSegmentMetadata> segments) {

@@ -13,6 +13,7 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreMetadata;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +42,20 @@ final class Gaps implements Duty {
   /// Pending records that are deleted when the manifest is replaced.
   private List<RemoteLogSegmentMetadata> undonePending = List.of();
 
+  private volatile boolean saving;
+
   Gaps(Reign reign, LocalLog.Saver saver) {
     this.reign = reign;
-    this.saver = saver;
+    this.saver =
+        (id, startOffset, segments) -> {
+          saving = true;
+          return saver.save(id, startOffset, segments);
+        };
+  }
+
+  /// Whether the recovery waits for undone records to be saved.
+  boolean isSaving() {
+    return saving;
   }
 
   /// Whether the catalog is known to have all stored segments that the manifest lists.
@@ -91,6 +103,7 @@ final class Gaps implements Duty {
                 log.logStartOffset(),
                 log.localStartOffset(),
                 log.logEndOffset(),
+                firstOpenOffset(view),
                 log.epochs(),
                 view.config().compact(),
                 new RecordComparison(reign, log),
@@ -99,7 +112,17 @@ final class Gaps implements Duty {
         .begin();
   }
 
+  private static long firstOpenOffset(TierView view) {
+    return Stream.ofNullable(
+            TierView.ask(view.partition(), log -> log.producers().activeProducers()))
+        .flatMap(List::stream)
+        .mapToLong(producer -> producer.currentTxnStartOffset())
+        .filter(offset -> offset >= 0)
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
   private void onRecovered(CatalogRecovery.Result result, Completion<Done> then) {
+    saving = false;
     reconciled = result.generation();
     undonePending = result.undonePending();
     divergentEpoch = Math.max(divergentEpoch, result.divergentEpoch());

@@ -100,6 +100,11 @@ public final class Leadership {
     if (lastRefusal instanceof EmptyStoreException empty && hasRemoteRecords(view)) {
       return "cannot read a remote segment: " + empty.getMessage();
     }
+    if (gaps.isSaving()) {
+      return failure() instanceof String cause
+          ? cause
+          : "is saving undone records in the trash; wait for that";
+    }
     if (view.missing() == 0) {
       return audit.problem(view);
     }

@@ -2,11 +2,13 @@ package io.millrace.tiering.read;
 
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.tier.RemoteRead;
+import io.millrace.runtime.FileSlice;
 import io.millrace.tiering.catalog.RemoteSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,24 @@ public record ChainReader(Chain chain, RemoteCache cache, Runnable wake) {
             maxBytes < place.batch.size() && !minOneBatch
                 ? RemoteRead.None.FULL
                 : batches(place, offset, endOffset, maxBytes, abortedBelow));
+  }
+
+  /// Compaction keeps the last batch of a segment, but not that of a partial link. Consumers get an
+  /// empty one instead, since they could not reach the end of the log otherwise.
+  public RemoteRead placeholder(long endOffset, int maxBytes, boolean minOneBatch) {
+    if (chain.endOffset() != endOffset || !chain.links().getLast().isPartial()) {
+      return RemoteRead.None.EXHAUSTED;
+    }
+    if (maxBytes < DefaultRecordBatch.RECORD_BATCH_OVERHEAD && !minOneBatch) {
+      return RemoteRead.None.FULL;
+    }
+    try {
+      Piece piece = cache.placeholder(chain.links().getLast(), wake);
+      return new RemoteRead.Batches(
+          new FileSlice(piece.file(), 0, piece.size()), endOffset, List.of());
+    } catch (NotCached e) {
+      return e.answer;
+    }
   }
 
   /// The first batch in `[offset, endOffset)` with a timestamp at or after the target.

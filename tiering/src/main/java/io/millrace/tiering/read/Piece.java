@@ -5,10 +5,16 @@ import io.millrace.log.format.BatchScanner;
 import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
+import io.millrace.tiering.host.Scratch;
 import io.millrace.tiering.store.transfer.ThreadBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// Whole batches of a remote segment in a file of the cache, with a sparse index in memory.
@@ -54,6 +60,35 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
       throw new DamagedBatchException(file.path(), batches.position());
     }
     return new Piece(file, size, List.copyOf(blocks), transactional);
+  }
+
+  /// Writes an empty batch with the link's last offset. Blocks.
+  static Piece placeholder(Scratch scratch, Chain.Link link) throws IOException {
+    long offset = link.to() - 1;
+    var epochs = new TreeMap<>(link.segment().metadata().segmentLeaderEpochs());
+    epochs.tailMap(epochs.firstKey(), false).values().removeIf(start -> start > offset);
+    ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        RecordBatch.MAGIC_VALUE_V2,
+        RecordBatch.NO_PRODUCER_ID,
+        RecordBatch.NO_PRODUCER_EPOCH,
+        RecordBatch.NO_SEQUENCE,
+        offset,
+        offset,
+        epochs.lastKey(),
+        TimestampType.CREATE_TIME,
+        RecordBatch.NO_TIMESTAMP,
+        false,
+        false);
+    DiskFile file = scratch.create();
+    try {
+      file.write(batch.flip(), 0);
+      return scan(file, batch.capacity(), false);
+    } catch (IOException e) {
+      scratch.drop(file);
+      throw e;
+    }
   }
 
   /// The first offset behind its batches.

@@ -107,6 +107,14 @@ public final class RemoteCache {
     return piece;
   }
 
+  /// As [#piece], with an empty batch at the link's last offset. Its number is negative.
+  Piece placeholder(Chain.Link link, Runnable wake) throws NotCached {
+    int number = (int) (link.segment().startOffset() - link.to());
+    Consumer<Completion<Piece>> load =
+        then -> host.downloads().submit(() -> Piece.placeholder(host.scratch(), link), then);
+    return pieces.get(new Shelf.Order<>(link.segment(), number, 0, load), wake);
+  }
+
   void prefetch(RemoteSegment segment, Layout layout, int number) {
     pieces.prefetch(order(segment, layout, number));
   }

@@ -10,7 +10,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// What a manifest says of a partition, for people and programs.
 ///
-/// @param end behind the last remote offset
+/// @param end behind the last remote offset. An earlier segment may reach further with undone
+///   records
 public record StoredPartition(TopicIdPartition id, long start, long end, int segments, long bytes) {
 
   public static StoredPartition of(PartitionManifest manifest) {
@@ -21,7 +22,7 @@ public record StoredPartition(TopicIdPartition id, long start, long end, int seg
     return new StoredPartition(
         manifest.partition(),
         start,
-        segments.stream().mapToLong(each -> each.endOffset() + 1).reduce(start, Math::max),
+        segments.isEmpty() ? start : Math.max(start, segments.getLast().endOffset() + 1),
         segments.size(),
         segments.stream().mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes).sum());
   }
