@@ -168,6 +168,15 @@ public final class RangeRepair {
       next = BatchHeader.lastOffset(bytes, at) + 1;
       at += size;
     }
+    // A less compacted replica can fill the bytes with only some of the range's offsets.
+    if (at > from
+        && at - from == range.length()
+        && next < range.nextOffset()
+        && (log.inventory.isIncomplete(range.segmentOffset())
+            || end - at < BatchHeader.SIZE
+            || BatchHeader.baseOffset(bytes, at) < range.nextOffset())) {
+      return RangeFit.other("the offsets below " + next + " do not fill the corrupt range");
+    }
     return at > from
         ? RangeFit.upTo(at - from, next)
         : RangeFit.unsound("no complete batch was received");
@@ -191,12 +200,7 @@ public final class RangeRepair {
         end
             ? left > 0 || (left == 0 && last + 1 >= range.nextOffset())
             : last < range.nextOffset() && (left > 0 ? last + 1 < range.nextOffset() : left == 0);
-    // A less compacted replica can fill the bytes of a lost file with only some of its offsets.
-    boolean endsEarly =
-        left == 0
-            && last + 1 < range.nextOffset()
-            && log.inventory.isIncomplete(range.segmentOffset());
-    if (!fills || endsEarly) {
+    if (!fills) {
       return "offsets " + base + " to " + last + " do not fill the corrupt range";
     }
     // Epochs that seem to begin within a damaged end have no records.

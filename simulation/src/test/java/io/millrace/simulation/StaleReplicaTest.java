@@ -88,7 +88,8 @@ class StaleReplicaTest {
         "anUnlinkedActiveSegmentIsWrittenBack",
         "theLostSegmentSpansTheLogStart",
         "aFollowerWithoutItsUnflushedHeadCopiesTheLeader",
-        "aCompactedSegmentIsRepairedFromAnUncompactedOne"
+        "aCompactedSegmentIsRepairedFromAnUncompactedOne",
+        "aCompactedSegmentIsRepairedAfterAPolicyChange"
       })
   void aLostFileScenePasses(String scene) {
     run(LostFileScenes.class, scene);

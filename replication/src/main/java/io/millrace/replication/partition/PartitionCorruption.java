@@ -123,7 +123,7 @@ public final class PartitionCorruption {
   public @Nullable CorruptRange replaceable(CorruptRange range) {
     synchronized (replica) {
       if (!replica.isUsable()
-          || !(replica.log.config().compact()
+          || !(replica.linkLimits.mayBeCompacted()
               || replica.log.inventory().isIncomplete(range.segmentOffset()))) {
         return null;
       }

@@ -214,6 +214,30 @@ public final class LostFileScenes {
   }
 
   public static void aCompactedSegmentIsRepairedFromAnUncompactedOne() {
+    ReplicaPair pair = compactFirstReplica();
+    loseFirstSegment(pair, "all");
+    expectRepair(pair, pair.written);
+  }
+
+  public static void aCompactedSegmentIsRepairedAfterAPolicyChange() {
+    ReplicaPair pair = compactFirstReplica();
+    pair.set("cleanup.policy", "delete");
+    pair.run(60);
+    pair.end(pair.second, "stop");
+    pair.end(pair.first, "stop");
+    pair.first.beforeNextStart(disk -> {
+      Path log = LogFiles.file(FOLDER, 0, LogFiles.LOG);
+      disk.replace(log, new byte[disk.read(log).length]);
+    });
+    pair.start(pair.first);
+    pair.start(pair.second);
+    replica(pair.first).suspect(0);
+    pair.run(10);
+    check(replica(pair.first).isLeader(), "the intact replica leads");
+    pair.expect(pair.written);
+  }
+
+  private static ReplicaPair compactFirstReplica() {
     ReplicaPair pair = new ReplicaPair(1);
     pair.end(pair.second, "stop");
     pair.second.configure(Map.of("log.cleaner.backoff.ms", "3600000"));
@@ -228,8 +252,7 @@ public final class LostFileScenes {
     pair.run(15);
     pair.expect(pair.written.subList(90, 110));
     pair.first.configure(Map.of("log.cleaner.backoff.ms", "3600000"));
-    loseFirstSegment(pair, "all");
-    expectRepair(pair, pair.written);
+    return pair;
   }
 
   private static void writeFourSegments(ReplicaPair pair) {
