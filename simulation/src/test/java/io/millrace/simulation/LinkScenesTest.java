@@ -4,6 +4,7 @@ import io.millrace.simulation.scene.ClosedCutScenes;
 import io.millrace.simulation.scene.DeletedLinkScenes;
 import io.millrace.simulation.scene.GroupOwnerScenes;
 import io.millrace.simulation.scene.IncompleteMirrorScenes;
+import io.millrace.simulation.scene.LastBatchScenes;
 import io.millrace.simulation.scene.LeaseScenes;
 import io.millrace.simulation.scene.LedgerScenes;
 import io.millrace.simulation.scene.LinkPermissionScenes;
@@ -42,6 +43,7 @@ class LinkScenesTest {
         IncompleteMirrorScenes.class,
         LinkStorageScenes.class,
         LostHistoryScenes.class,
+        LastBatchScenes.class,
         ThirdClusterScenes.class,
         LinkSecurityScenes.class);
   }

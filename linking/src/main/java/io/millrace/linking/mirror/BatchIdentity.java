@@ -1,11 +1,18 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.remote.Requests;
 import io.millrace.log.LogRead;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.ReadAnswer;
+import io.millrace.replication.partition.ReadRequest;
 import io.millrace.runtime.FileSlice;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a batch of the mirror with one of the source. A source that was restored from a backup
@@ -26,24 +33,52 @@ record BatchIdentity(
             && !BatchHeader.hasDeleteHorizon(bytes, at));
   }
 
-  /// The first batch that ends at or above the offset. Null if the local disk has none.
-  static @Nullable BatchIdentity read(Partition partition, long offset) {
-    AtomicReference<@Nullable BatchIdentity> found = new AtomicReference<>();
-    partition.query(
-        -1,
-        (log, _) -> {
-          if (log.read(offset, BatchHeader.SIZE, log.logEndOffset(), true)
-              instanceof LogRead.Data(FileSlice batch, _)) {
-            var header = new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE);
-            ByteBuffer bytes = new LogRead.Data(header, false).load();
-            found.set(bytes.limit() == BatchHeader.SIZE ? of(bytes, 0) : null);
-          }
-        });
-    return found.get();
+  /// The result of [Requests#oneBatch]. Throws if it has no batch.
+  static BatchIdentity firstOf(ApiMessage response) {
+    if (Requests.fetched(response, "read a batch").records() instanceof MemoryRecords records
+        && records.sizeInBytes() >= BatchHeader.SIZE) {
+      return of(records.buffer().slice(), 0);
+    }
+    throw new KafkaStorageException("The source has sent no batch.");
   }
 
-  /// Whether the batches have different records at an offset, although their leader epochs match.
+  /// The first batch that ends at or above the offset, local or remote. Null if the log has none.
+  ///
+  /// @throws KafkaStorageException if the batch is unreadable, or is still being downloaded
+  static @Nullable BatchIdentity read(Partition partition, long offset) {
+    var request = new ReadRequest();
+    request.fetchOffset = offset;
+    request.maxBytes = BatchHeader.SIZE;
+    request.minOneBatch = true;
+    request.countsTraffic = false;
+    request.isolation = ReadRequest.Isolation.LOG_END;
+    var answer = new ReadAnswer();
+    partition.read(request, answer);
+    String failure = "Cannot read offset " + offset + " of the mirror.";
+    if (answer.takeSlice() instanceof FileSlice batch) {
+      var header = new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE);
+      try {
+        ByteBuffer bytes = new LogRead.Data(header, false).load();
+        if (bytes.limit() == BatchHeader.SIZE) {
+          return of(bytes, 0);
+        }
+      } catch (IOException e) {
+        partition.suspect(offset);
+        throw new KafkaStorageException(failure, e);
+      }
+    } else if (answer.error() == Errors.OFFSET_OUT_OF_RANGE
+        || (answer.error() == Errors.NONE && answer.remoteWaitMs() == 0)) {
+      return null;
+    }
+    throw new KafkaStorageException(failure);
+  }
+
+  /// Whether the source's batch at or after this one shows a divergence that the end of this leader
+  /// epoch does not: the epoch has other records there, or begins later.
   boolean conflictsWith(BatchIdentity other) {
+    if (other.leaderEpoch >= 0 && other.leaderEpoch < leaderEpoch) {
+      return true;
+    }
     return original
         && other.original
         && leaderEpoch == other.leaderEpoch

@@ -51,7 +51,6 @@ final class MirrorFetcher {
   private boolean pipelined;
   private boolean pacing;
   private boolean restarted;
-  private long lastResponseWithRecords = -1;
   private volatile long readNanos = Long.MIN_VALUE;
   private volatile long respondedNanos = Long.MIN_VALUE;
 
@@ -196,14 +195,9 @@ final class MirrorFetcher {
         (fetched, records) -> {
           var key = new MirrorPartition.Key(fetched.topicId, fetched.index);
           session.onReported(key, fetched);
-          if (fetched.recordsLength > 0) {
-            lastResponseWithRecords = number;
-          }
           if (partitions.get(key) instanceof MirrorPartition partition
               && partition.restartedIn <= number) {
-            handle(
-                new PartitionResponse(shard, this, partition, fetched, records, sent.nanos()),
-                true);
+            handle(new PartitionResponse(shard, this, partition, fetched, records, sent.nanos()));
           }
         });
     if (reader.error() != Errors.NONE) {
@@ -245,15 +239,20 @@ final class MirrorFetcher {
           && session.omitted(partition.key) instanceof FetchedPartition fetched) {
         handle(
             new PartitionResponse(
-                shard, this, partition, fetched, ByteBuffer.allocate(0), sentNanos),
-            lastResponseWithRecords == number);
+                shard, this, partition, fetched, ByteBuffer.allocate(0), sentNanos));
       }
     }
   }
 
-  /// @param mayBeFull whether other partitions may have taken the room for this one's records
-  private void handle(PartitionResponse response, boolean mayBeFull) {
-    if (!mayBeFull || !response.lacksOverlap()) {
+  private void handle(PartitionResponse response) {
+    if (response.lacksOverlap()) {
+      // The source is downloading the batch, or other partitions have filled the response.
+      LastBatchCheck check = response.partition().lastBatch;
+      check.onUnreadable(shard.nanos());
+      if (!check.isPending()) {
+        add(response.partition());
+      }
+    } else {
       unanswered.remove(response.partition());
       response.apply();
     }

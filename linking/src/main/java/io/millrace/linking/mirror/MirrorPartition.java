@@ -20,6 +20,7 @@ final class MirrorPartition {
   final Partition partition;
   final PartitionLink link;
   final Key key;
+  final LastBatchCheck lastBatch = new LastBatchCheck(this);
 
   @Nullable MirrorFetcher fetcher;
   int leaderEpoch;
@@ -45,12 +46,6 @@ final class MirrorPartition {
 
   /// Whether the log was empty or complete at some time since the last interruption.
   boolean uninterrupted;
-
-  /// Whether the last batch was compared with the source's since the last interruption.
-  boolean compared;
-
-  /// The last batch, while it is being fetched again for that comparison.
-  @Nullable BatchIdentity overlap;
 
   /// Whether this leader has seen records in the log, whose leader epochs locate a divergence.
   boolean hadRecords;
@@ -136,12 +131,12 @@ final class MirrorPartition {
   void onInterrupted() {
     updatedBy = null;
     uninterrupted = false;
-    compared = false;
+    lastBatch.require();
   }
 
   /// The source's log does not continue this one.
   void onMismatch() {
-    compared = false;
+    lastBatch.require();
     confirmedBy = null;
     verified = false;
     sourceEnd = -1;

@@ -114,8 +114,11 @@ final class MirrorSession {
             .setFetchOffset(position.endOffset())
             .setLastFetchedEpoch(position.lastEpoch())
             .setPartitionMaxBytes(MAX_BYTES);
-    if (partition.overlap instanceof BatchIdentity last) {
+    if (partition.lastBatch.overlap instanceof BatchIdentity last) {
       entry.setFetchOffset(last.lastOffset()).setPartitionMaxBytes(last.size());
+    } else if (partition.lastBatch.isPending()) {
+      // The records will be discarded.
+      entry.setPartitionMaxBytes(1);
     } else if (partition.streaming) {
       entry.unknownTaggedFields().add(PIPELINING);
     }

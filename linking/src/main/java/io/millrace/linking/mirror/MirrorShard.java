@@ -2,7 +2,9 @@ package io.millrace.linking.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.plan.Risk;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -90,6 +92,9 @@ final class MirrorShard {
     }
     for (MirrorPartition partition : next) {
       if (!assigned.contains(partition)) {
+        if (partition.lastBatch.isReported() && wasResumedAcceptingUnknown()) {
+          partition.lastBatch.waive();
+        }
         partition.error = null;
       }
       if (!assigned.contains(partition) || (partition.fetcher != null && isOutdated(partition))) {
@@ -111,6 +116,11 @@ final class MirrorShard {
           .filter(MirrorFetcher::isEmpty)
           .forEach(MirrorFetcher::close);
     }
+  }
+
+  private boolean wasResumedAcceptingUnknown() {
+    LedgerEntry last = host.ledger(mirror.link()).last();
+    return last.cause() == LedgerEntry.Cause.RESUME && last.accepts(Risk.Kind.UNKNOWN);
   }
 
   private boolean isOutdated(MirrorPartition partition) {
@@ -151,11 +161,7 @@ final class MirrorShard {
         unsettled.add(partition);
       }
       partition.hadRecords |= !position.isEmpty();
-      partition.overlap =
-          partition.compared || position.isEmpty()
-              ? null
-              : BatchIdentity.read(partition.partition, position.endOffset() - 1);
-      partition.compared = partition.overlap == null;
+      partition.lastBatch.maybeStart(position);
       fetchers
           .computeIfAbsent(leader, _ -> new MirrorFetcher(this, leader, metadata))
           .add(partition);
@@ -205,12 +211,16 @@ final class MirrorShard {
   }
 
   void retry(MirrorPartition partition, String error) {
-    delay(partition, FIRST_BACKOFF_NANOS << Math.min(MAX_DOUBLINGS, partition.failures++));
+    backOff(partition);
     partition.onInterrupted();
     if (partition.failures >= REPORTED_FAILURES) {
       partition.error = error;
     }
     mirror.requestMetadata();
+  }
+
+  void backOff(MirrorPartition partition) {
+    delay(partition, FIRST_BACKOFF_NANOS << Math.min(MAX_DOUBLINGS, partition.failures++));
   }
 
   void delay(MirrorPartition partition, long delayNanos) {

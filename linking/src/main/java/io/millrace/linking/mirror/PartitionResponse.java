@@ -21,16 +21,16 @@ record PartitionResponse(
 
   /// Whether the source has the offsets of the batch to compare, but has not sent them.
   boolean lacksOverlap() {
-    return partition.overlap instanceof BatchIdentity last
+    return partition.lastBatch.overlap instanceof BatchIdentity last
         && fetched.error == Errors.NONE
         && fetched.divergingEpoch < 0
-        && fetched.recordsLength == 0
+        && fetched.recordsLength < BatchHeader.SIZE
         && fetched.highWatermark > last.lastOffset();
   }
 
   void apply() {
     boolean outOfRange = fetched.error == Errors.OFFSET_OUT_OF_RANGE;
-    if (partition.overlap instanceof BatchIdentity last) {
+    if (partition.lastBatch.overlap instanceof BatchIdentity last) {
       compare(last);
     } else if (partition.streaming && (outOfRange || fetched.divergingEpoch >= 0)) {
       // Only a response about the current log end may truncate.
@@ -41,13 +41,21 @@ record PartitionResponse(
       retry();
     } else if (fetched.divergingEpoch >= 0) {
       var sourceEnd = new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset);
-      shard.repair(partition, truncation -> truncation.toDivergence(sourceEnd));
+      boolean waived = partition.lastBatch.isWaived() && partition.lastBatch.isReported();
+      shard.repair(partition, truncation -> truncation.toDivergence(sourceEnd, waived));
     } else if (fetched.logStartOffset < partition.partition.logStartOffset()
         && partition.link.position() instanceof PartitionLink.Position log
         && log.skipsRecordsFrom(fetched.logStartOffset)) {
       restartAtSourceStart();
-    } else {
+    } else if (!partition.lastBatch.isPending()) {
       append();
+    } else if (fetched.logStartOffset >= partition.sentOffset) {
+      // The source has deleted all records that could be compared.
+      partition.lastBatch.finish();
+      fetcher.add(partition);
+    } else {
+      partition.lastBatch.onUnreadable(shard.nanos());
+      shard.backOff(partition);
     }
   }
 
@@ -63,7 +71,6 @@ record PartitionResponse(
     shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound, hasFetched));
   }
 
-  /// If the source cannot provide the batch, only the leader epochs are compared.
   private void compare(BatchIdentity last) {
     if (fetched.error != Errors.NONE
         && fetched.error != Errors.OFFSET_OUT_OF_RANGE
@@ -71,18 +78,21 @@ record PartitionResponse(
         && fetched.error != Errors.UNKNOWN_SERVER_ERROR
         && fetched.error != Errors.KAFKA_STORAGE_ERROR) {
       retry();
-    } else if (fetched.recordsLength >= BatchHeader.SIZE
-        && last.conflictsWith(BatchIdentity.of(records.clear(), fetched.recordsAt))) {
-      partition.onMismatch();
-      shard.retry(
-          partition,
-          "The source has other records in the same leader epoch, as after a restore from a backup."
-              + " The mirror keeps its data. To copy again, delete the topic and the link in this cluster, then create the link.");
+    } else if (fetched.recordsLength < BatchHeader.SIZE) {
+      // The check stays pending during a fetch at the log end.
+      partition.lastBatch.overlap = null;
+      fetcher.add(partition);
+    } else if (last.conflictsWith(BatchIdentity.of(records.clear(), fetched.recordsAt))) {
+      stopAtConflict();
     } else {
-      partition.overlap = null;
-      partition.compared = true;
+      partition.lastBatch.finish();
       fetcher.add(partition);
     }
+  }
+
+  private void stopAtConflict() {
+    partition.onMismatch();
+    shard.retry(partition, LastBatchCheck.CONFLICT);
   }
 
   private void append() {
@@ -106,15 +116,15 @@ record PartitionResponse(
       return;
     }
     switch (partition.link.append(
-        partition.leaderEpoch, offset, records, fetched.recordsAt, fetched.recordsLength)) {
+        partition.leaderEpoch, offset, records.clear(), fetched.recordsAt, fetched.recordsLength)) {
       case TAKEN -> fetcher.onAppended(partition, fetched, sentNanos);
       case STALE -> shard.delay(partition, 0);
       case SPANS_START -> {
         CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
         shard.repair(partition, truncation -> truncation.cut(within));
       }
-      case REFUSED, FAILED, REFILLS, UNLIKE, COPY_AGAIN ->
-          shard.retry(partition, describeRefusal(offset));
+      case UNLIKE -> stopAtConflict();
+      case REFUSED, FAILED, REFILLS, COPY_AGAIN -> shard.retry(partition, describeRefusal(offset));
     }
   }
 

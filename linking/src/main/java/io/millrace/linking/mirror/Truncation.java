@@ -17,10 +17,13 @@ import io.millrace.replication.partition.PartitionLink;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.slf4j.Logger;
@@ -39,14 +42,17 @@ record Truncation(
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
 
   /// If this log lacks the source's epoch, the divergence may lie in an earlier one. It is located
-  /// before the tail is saved, because the first truncation can empty a compacted log.
-  CompletableFuture<Void> toDivergence(EpochEnd sourceEnd) {
+  /// before the tail is saved, because the first truncation can empty a compacted or tiered log.
+  ///
+  /// @param waived whether the operator accepts that an unreadable batch is not compared
+  CompletableFuture<Void> toDivergence(EpochEnd sourceEnd, boolean waived) {
     long offset = partition.link().divergence(sourceEnd);
     AtomicInteger epoch = new AtomicInteger(-1);
     partition.query(
         log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
-    if (!partition.link().mayBeCompacted() || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
-      return saveAndCut(offset);
+    boolean mayEmpty = partition.link().mayBeCompacted() || leavesOnlyRemote(offset);
+    if (!mayEmpty || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+      return saveAndCut(offset, waived);
     }
     var request =
         Requests.oneBatch(
@@ -61,17 +67,17 @@ record Truncation(
           try {
             var earlier = Requests.fetched(response, "locate the divergence").divergingEpoch();
             return earlier.epoch() < 0
-                ? saveAndCut(offset)
-                : toDivergence(new EpochEnd(earlier.epoch(), earlier.endOffset()));
+                ? saveAndCut(offset, waived)
+                : toDivergence(new EpochEnd(earlier.epoch(), earlier.endOffset()), waived);
           } catch (OffsetOutOfRangeException _) {
             // The source has deleted the records that would show it.
-            return saveAndCut(log.startOffset());
+            return saveAndCut(log.startOffset(), waived);
           }
         });
   }
 
   /// The source has other records from this offset on: after a failover or an unclean election.
-  private CompletableFuture<Void> saveAndCut(long divergence) {
+  private CompletableFuture<Void> saveAndCut(long divergence, boolean waived) {
     // A batch that spans the offset is removed whole, so it must be saved whole.
     long offset =
         BatchIdentity.read(partition, divergence) instanceof BatchIdentity batch
@@ -83,7 +89,12 @@ record Truncation(
             // The source has deleted the records that would show where the logs diverged.
             return discardLog(start);
           }
-          return abortedAcross(Math.max(offset, start))
+          CompletableFuture<?> compared =
+              offset > start && leavesOnlyRemote(offset)
+                  ? compareBatch(offset - 1, waived)
+                  : completedFuture(null);
+          return compared
+              .thenCompose(_ -> abortedAcross(Math.max(offset, start)))
               .thenCompose(aborted -> {
                 long end = Math.min(offset, Math.max(start, firstAffectedByCompaction(aborted)));
                 return tails
@@ -93,6 +104,50 @@ record Truncation(
                     .thenCompose(_ -> recordRecopy(endAfterCut(end), offset))
                     .thenCompose(_ -> cutAt(end));
               });
+        });
+  }
+
+  /// Such a truncation empties the log, so [LastBatchCheck] has no batch to compare afterwards. But
+  /// the new copy reuses the remote segments whose leader epochs match.
+  private boolean leavesOnlyRemote(long offset) {
+    AtomicBoolean remote = new AtomicBoolean();
+    partition.query(
+        log.leaderEpoch(), (stored, _) -> remote.set(offset <= stored.localStartOffset()));
+    return offset > log.startOffset() && remote.get();
+  }
+
+  private CompletableFuture<?> compareBatch(long offset, boolean waived) {
+    var own =
+        completedFuture(offset)
+            .thenApply(_ -> Optional.ofNullable(BatchIdentity.read(partition, offset)));
+    var request =
+        Requests.oneBatch(
+            partition.id().topicId(),
+            partition.id().partition(),
+            offset,
+            IsolationLevel.READ_UNCOMMITTED);
+    return host.remote(link)
+        .send(source.leader(partition.id()), Requests.byTopicId(request))
+        .thenApply(BatchIdentity::firstOf)
+        .thenCombine(
+            own,
+            (other, batch) ->
+                batch
+                    .filter(it -> it.baseOffset() <= offset && it.conflictsWith(other))
+                    .isPresent())
+        .exceptionally(failure -> {
+          if (!waived) {
+            throw new KafkaStorageException(
+                LastBatchCheck.unreadable(!own.isCompletedExceptionally()), failure);
+          }
+          LOG.warn(
+              "{} is truncated without comparing offset {} with the source", partition, offset);
+          return false;
+        })
+        .thenAccept(conflicts -> {
+          if (conflicts) {
+            throw new InvalidRequestException(LastBatchCheck.CONFLICT);
+          }
         });
   }
 

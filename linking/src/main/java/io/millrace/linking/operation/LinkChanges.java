@@ -96,6 +96,10 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
         draft.step("Cancel the switch. The source remains the primary.");
       } else if (draft.changesState()) {
         draft.step("Continue at the end of each mirror.");
+        if (accepted.contains(Risk.Kind.UNKNOWN.toString())) {
+          draft.step(
+              "Where the status reports an unreadable last batch, continue without comparing it.");
+        }
         new SwitchWarnings(host, link)
             .compactedTopics()
             .forEach(it -> draft.risk(Risk.Kind.WEAKENS_GUARANTEE, it));

@@ -5,6 +5,7 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.metadata.link.PartitionCut;
@@ -12,6 +13,7 @@ import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// The operations of a cluster link on a partition that this broker leads. Any thread.
@@ -123,6 +125,9 @@ public final class PartitionLink {
       if (length == 0) {
         return FetchedOutcome.TAKEN;
       }
+      if (lowersEpoch(bytes, position, length)) {
+        return FetchedOutcome.UNLIKE;
+      }
       effects = replica.begin();
       if (appendUnchanged(replica, bytes, position, length) instanceof AppendOutcome.Appended) {
         replica.traffic.recordsIn += replica.log.logEndOffset() - fetchOffset;
@@ -138,6 +143,18 @@ public final class PartitionLink {
     }
     effects.run(partition, replica);
     return outcome;
+  }
+
+  /// After a restore, the source may begin this log's last leader epoch at a later offset.
+  private boolean lowersEpoch(ByteBuffer bytes, int position, int length) {
+    long last = replica.log.logEndOffset() - 1;
+    if (last < replica.log.logStartOffset()
+        || length < BatchHeader.SIZE
+        || BatchHeader.magic(bytes, position) < RecordBatch.MAGIC_VALUE_V2) {
+      return false;
+    }
+    int epoch = BatchHeader.leaderEpoch(bytes, position);
+    return epoch >= 0 && epoch < replica.log.epochs().epochForOffset(last);
   }
 
   /// Under the guard, within a step.

@@ -416,6 +416,10 @@ public final class LinkStorageScenes {
   }
 
   private static LinkPair tiered(int nodes, UnaryOperator<String> store) {
+    return tiered(nodes, store, new Bucket(_ -> {}), new Bucket(_ -> {}));
+  }
+
+  static LinkPair tiered(int nodes, UnaryOperator<String> store, Bucket east, Bucket west) {
     var clusters =
         new LinkedClusters(
             2,
@@ -427,8 +431,7 @@ public final class LinkStorageScenes {
             },
             List.of("east", "west"));
 
-    Map<Boolean, Bucket> buckets = Map.of(true, new Bucket(_ -> {}), false, new Bucket(_ -> {}));
-    clusters.objectStores(node -> buckets.get(node.startsWith("east")));
+    clusters.objectStores(node -> node.startsWith("east") ? east : west);
     return new LinkPair(clusters);
   }
 
@@ -449,7 +452,7 @@ public final class LinkStorageScenes {
     new SiteAdmin(pair.clusters, site).set("orders", "cleanup.policy", "delete").maybeThrow();
   }
 
-  private static long localStart(Site site) {
+  static long localStart(Site site) {
     return site.leaderReplica(ORDERS).hosted().log().localStartOffset();
   }
 

@@ -70,6 +70,25 @@ public final class LostHistoryScenes {
     pair.write(pair.east, "not fenced");
   }
 
+  public static void aSourceThatReusesAnEpochAtALaterOffsetStopsItsMirror() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    Runnable restore = backUp(pair, pair.east);
+    pair.restartLeader(pair.east);
+    int epoch = pair.east.leaderReplica(ORDERS).leaderEpoch();
+    pair.write(pair.east, "b");
+    pair.awaitEqual(ORDERS);
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    restore.run();
+    pair.write(pair.east, "x");
+    pair.restartLeader(pair.east);
+    assertThat(pair.east.leaderReplica(ORDERS).leaderEpoch()).isEqualTo(epoch);
+    pair.write(pair.east, "y");
+    pair.west.apply(LinkOperations.RESUME, LINK);
+
+    pair.awaitProblem(pair.west, "other records in the same leader epoch");
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+  }
+
   public static void aBatchThatSpansTheDivergenceIsSavedWhole() {
     var pair = rewriteHistory("x");
 
@@ -83,6 +102,12 @@ public final class LostHistoryScenes {
   /// The mirror has the batch `b, c` at offset 1, and the source these values in the same epoch.
   private static LinkPair rewriteHistory(String... values) {
     var pair = new LinkPair(1).mirroring(Map.of());
+    pauseAndRewriteHistory(pair, values);
+    pair.west.apply(LinkOperations.RESUME, LINK);
+    return pair;
+  }
+
+  static void pauseAndRewriteHistory(LinkPair pair, String... values) {
     Runnable restore = backUp(pair, pair.east);
     int epoch = pair.east.leaderReplica(ORDERS).leaderEpoch();
     assertThat(pair.east.produce(ORDERS, "b", "c")).isEqualTo(Errors.NONE);
@@ -91,8 +116,6 @@ public final class LostHistoryScenes {
     restore.run();
     assertThat(pair.east.leaderReplica(ORDERS).leaderEpoch()).isEqualTo(epoch);
     assertThat(pair.east.produce(ORDERS, values)).isEqualTo(Errors.NONE);
-    pair.west.apply(LinkOperations.RESUME, LINK);
-    return pair;
   }
 
   public static void aFormerPrimaryThatLostTheSwitchIsReportedAndDemotedAgain() {
@@ -185,7 +208,7 @@ public final class LostHistoryScenes {
   }
 
   /// @return restores the backup
-  private static Runnable backUp(LinkPair pair, Site site) {
+  static Runnable backUp(LinkPair pair, Site site) {
     SimulatedNode node = site.cluster.nodes().getFirst();
     Path root = Path.of("/");
     Map<Path, byte[]> files = new TreeMap<>();

@@ -1,0 +1,103 @@
+package io.millrace.linking.mirror;
+
+import io.millrace.replication.partition.PartitionLink;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The comparison of a mirror's last batch with the source's, which follows each interruption.
+/// Nothing is appended while it is pending. If either side cannot read the batch, the mirror still
+/// fetches at its log end, because a truncation or the source's retention may make it irrelevant.
+final class LastBatchCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(LastBatchCheck.class);
+  private static final long NEVER = Long.MIN_VALUE;
+
+  /// Allows for a download from remote storage, or a repair.
+  private static final long GRACE_NANOS = 5_000_000_000L;
+
+  static final String CONFLICT =
+      "The source has other records in the same leader epoch, as after a restore from a backup."
+          + " The mirror keeps its data. To copy again, delete the topic and the link in this cluster, then create the link.";
+
+  private static final String UNREADABLE =
+      " cannot read the last mirrored batch, so a divergence cannot be ruled out. Check its disks and remote storage."
+          + " To continue without the comparison, pause the link and resume it with --accept unknown.";
+
+  private final MirrorPartition mirror;
+  private boolean pending = true;
+  private boolean readLocally;
+  private long unreadableSinceNanos = NEVER;
+  private long waivedEndOffset = -1;
+
+  /// The last batch, while it is being fetched again.
+  @Nullable BatchIdentity overlap;
+
+  LastBatchCheck(MirrorPartition mirror) {
+    this.mirror = mirror;
+  }
+
+  boolean isPending() {
+    return pending;
+  }
+
+  void require() {
+    pending = true;
+    unreadableSinceNanos = NEVER;
+  }
+
+  void maybeStart(PartitionLink.Position log) {
+    overlap = null;
+    try {
+      if (pending && !log.isEmpty()) {
+        overlap = BatchIdentity.read(mirror.partition, log.endOffset() - 1);
+      }
+      pending = overlap != null;
+      readLocally = true;
+    } catch (KafkaStorageException _) {
+      readLocally = false;
+    }
+  }
+
+  void finish() {
+    pending = false;
+    overlap = null;
+  }
+
+  /// After the grace period, reports the batch, or finishes if the operator has waived the check.
+  void onUnreadable(long nowNanos) {
+    if (unreadableSinceNanos == NEVER) {
+      unreadableSinceNanos = nowNanos;
+    }
+    if (nowNanos - unreadableSinceNanos < GRACE_NANOS) {
+      return;
+    }
+    if (isWaived()) {
+      LOG.warn(
+          "{} continues at offset {} without comparing its last batch with the source's",
+          mirror.partition,
+          waivedEndOffset);
+      finish();
+    } else {
+      mirror.verified = false;
+      mirror.error = unreadable(readLocally);
+    }
+  }
+
+  static String unreadable(boolean atSource) {
+    return (atSource ? "The source" : "This cluster") + UNREADABLE;
+  }
+
+  boolean isWaived() {
+    return waivedEndOffset == mirror.partition.logEndOffset();
+  }
+
+  boolean isReported() {
+    return mirror.error instanceof String error && error.endsWith(UNREADABLE);
+  }
+
+  /// Applies only to the current last batch.
+  void waive() {
+    waivedEndOffset = mirror.partition.logEndOffset();
+  }
+}
