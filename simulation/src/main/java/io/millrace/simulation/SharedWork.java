@@ -198,6 +198,12 @@ final class SharedWork {
   void execute(Step step) {
     if (step.isFault()) {
       model.operator.onFault(step);
+      if (step.action().equals("lost-catalog") && program.scenario().nodes() > 1) {
+        // Otherwise, all nodes recover at the same speed, and always in the same order.
+        storeFaults.slowDown(
+            clusters.site(step.cluster()).cluster.host(step.options().integer("node")),
+            step.options().nanos("for"));
+      }
     } else if (WanFault.isOne(step)) {
       wanFaults.merge(Words.one(WanFault.class, step.action()).name(), 1, Integer::sum);
       WanFault.inject(clusters, step);

@@ -2,6 +2,7 @@ package io.millrace.simulation.bucket;
 
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ public final class StoreWeather {
   private final RandomGenerator random;
   private final Timeline timeline;
   private final List<StoreFault> faults;
+  private final List<String> slowMachines = new ArrayList<>();
   private long spoiled;
   private @Nullable StoreFault fault;
   private int oneIn = 1;
@@ -47,6 +49,17 @@ public final class StoreWeather {
   public void settle(@Nullable StoreFault lasting) {
     settled = true;
     set(lasting, 1);
+  }
+
+  /// Gives all requests of one machine the fault [StoreFault#SLOW] for a time.
+  public void slowDown(String machine, long nanos) {
+    timeline.tell("store", "is slow for " + machine);
+    slowMachines.add(machine);
+    world.at(world.nanos() + nanos, () -> slowMachines.remove(machine));
+  }
+
+  boolean isSlowFor(String machine) {
+    return !settled && slowMachines.contains(machine);
   }
 
   private void set(@Nullable StoreFault next, int share) {

@@ -117,7 +117,9 @@ public final class VirtualObjectStore implements ObjectStore {
     if (has(StoreFault.HANG)) {
       return;
     }
-    long wayNanos = random.nextLong(USUAL_NANOS) + (has(StoreFault.SLOW) ? SLOW_NANOS : 0);
+    long wayNanos =
+        random.nextLong(USUAL_NANOS)
+            + (has(StoreFault.SLOW) || weather.isSlowFor(process.name()) ? SLOW_NANOS : 0);
     underWay++;
     world.at(world.nanos() + delayNanos + wayNanos, () -> arrive(effect, then));
   }

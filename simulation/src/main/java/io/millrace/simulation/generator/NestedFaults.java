@@ -24,11 +24,18 @@ record NestedFaults(StepGenerator steps, Choices random, String cluster, int nod
     List<FaultKind> lasting = kinds.stream().filter(it -> it != FaultKind.LOST_CATALOG).toList();
     int fromMs = random.between(durationMs / 10, durationMs / 4);
     int forMs = random.between(durationMs / 6, durationMs / (restores ? 3 : 2));
-    add(restores ? List.of(FaultKind.RESTORE_CLUSTER) : lasting, fromMs, forMs);
+    List<FaultKind> outer =
+        restores
+            ? List.of(FaultKind.RESTORE_CLUSTER)
+            : random.shuffled(lasting).stream().limit(1).toList();
+    add(outer, fromMs, forMs);
 
+    // The end of a fault of the same kind could end the long one.
     // No incident begins after a lost disk, or during another incident.
     List<FaultKind> inner =
-        kinds.stream().filter(it -> !it.isIncident() && it != FaultKind.DISK_LOSS).toList();
+        kinds.stream()
+            .filter(it -> !outer.contains(it) && !it.isIncident() && it != FaultKind.DISK_LOSS)
+            .toList();
     for (int count = restores ? random.between(0, 2) : random.between(2, 5); count > 0; count--) {
       add(inner, fromMs + random.between(forMs / 4, forMs), random.between(100, 2_000));
     }

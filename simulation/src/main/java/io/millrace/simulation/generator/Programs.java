@@ -168,14 +168,25 @@ public final class Programs {
     if (expires) {
       settings += " retention.ms=" + (slow ? 600_000 : 15_000);
     }
-    if (selects(random, 4, Workload.TIERED) || required.has("tiering")) {
+    boolean tiered = selects(random, 4, Workload.TIERED) || required.has("tiering");
+    if (tiered) {
       settings += " remote.storage.enable=true " + tierSettings(name, compacted);
     }
     if (selects(random, 5) || required.has("sync")) {
       settings += " flush.messages=1";
     }
-    return new Program.SharedTopic(
-        name, slow && compacted && required.equals(Effects.NONE) ? 40 : 4, Options.parse(settings));
+    int partitions = required.equals(Effects.NONE) ? partitions(name, compacted, tiered) : 4;
+    return new Program.SharedTopic(name, partitions, Options.parse(settings));
+  }
+
+  private int partitions(String topic, boolean compacted, boolean tiered) {
+    if (scenario.hasDefaultTimers() && compacted) {
+      return 40;
+    }
+    // With 12, a node usually leads partitions of every catalog shard.
+    return tiered && scenario.nodes() > 1 && scenario.faults().contains(FaultKind.LOST_CATALOG)
+        ? new Choices(seed, scenario, "partitions " + topic).of(List.of(4, 12))
+        : 4;
   }
 
   /// Most programs read from the store as early as possible. A recovery of the catalog also depends

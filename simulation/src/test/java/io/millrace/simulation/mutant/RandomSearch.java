@@ -52,13 +52,15 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "durability=page-cache faults=restore-files workloads=operator"),
           single(
               "tiering lets a deposed leader delete its successor's manifest",
-              "seconds=16 faults=lost-catalog,cut-pair workloads=mixed,tiered"),
-          single(
-              "tiering relies on copies that were deleted after a backup",
-              "nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
-              COMPACTED,
-              "file.delete.delay.ms",
-              "local.retention.bytes=4000"),
+              "durability=page-cache seconds=24 faults=lost-catalog,cut-pair workloads=mixed,tiered",
+              "partitions=12",
+              "!transactional",
+              "!copier",
+              "!" + COMPACTED),
+          tieredRestore(
+              "relies on copies that were deleted after a backup", "local.retention.bytes=4000"),
+          tieredRestore("does not save the records that a restore undid", "deleter"),
+          tieredRestore("overwrites a manifest that it could not read", "local.retention.bytes=1"),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),
@@ -108,6 +110,15 @@ record RandomSearch(String bug, String options, List<String> needs) {
         bug,
         override("topology=single nodes=3 seconds=8 workloads=mixed", options),
         List.of(needs));
+  }
+
+  private static RandomSearch tieredRestore(String bug, String need) {
+    return single(
+        "tiering " + bug,
+        "nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
+        COMPACTED,
+        "file.delete.delay.ms",
+        need);
   }
 
   private static RandomSearch linked(String bug, String options, String... needs) {

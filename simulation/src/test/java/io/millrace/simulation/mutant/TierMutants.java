@@ -26,6 +26,10 @@ final class TierMutants {
     return Mutant.of("tiering " + name, scenario, edits).caught(seed, Set.of(by));
   }
 
+  private static Mutant inScene(String name, String scene, Edit edit) {
+    return of(name, Garden.SCENE + scene, 1, "Scene", edit);
+  }
+
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
@@ -38,18 +42,37 @@ final class TierMutants {
                 """,
                 in("tiering.catalog.CatalogRecovery", "plan").misreads("commonEnd", Long.MAX_VALUE))
             .caught(1, Set.of("KeptOrReported")),
-        of(
+        inScene(
             "lets a deposed leader delete its successor's manifest",
-            Garden.SCENE + "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
-            1,
-            "Scene",
+            "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
             in("tiering.lead.Manifests", "confirmLeader").assumesDone("LeaderCheck.confirm")),
-        of(
+        inScene(
             "relies on copies that were deleted after a backup",
-            Garden.SCENE + "TierRecoveryScenes.aRestoredLogOutlivesTheCompactionOfItsCopies",
-            1,
-            "Scene",
+            "TierRecoveryScenes.aRestoredLogOutlivesTheCompactionOfItsCopies",
             in("tiering.catalog.RecoveryPlan", "unlisted").takes("isLive", false)),
+        inScene(
+            "does not save the records that a restore undid",
+            "MissingKeyScenes.theTrashHasTheValueAfterEachRestore",
+            in("tiering.catalog.UndoneRecords", "saveListed").takes("isEmpty", true)),
+        inScene(
+            "does not save the records that an earlier restore undid",
+            "MissingKeyScenes.aSecondRestoreSavesTheSegmentsThatTheManifestNoLongerLists",
+            in("tiering.catalog.UndoneRecords", "saveEarlier").takes("uploadedMs", 0L)),
+        inScene(
+            "does not save the records that an unclean election undid",
+            "MissingKeyScenes.theTrashHasTheValueAfterAnUncleanElection",
+            in("tiering.catalog.UndoneRecords", "saveTruncated").takes("isEmpty", true)),
+        of(
+            "overwrites a manifest that it could not read",
+            """
+            scenario nodes=1 seconds=18 faults=restore-cluster
+            topic events partitions=4 cleanup.policy=compact file.delete.delay.ms=100 local.retention.bytes=1 min.cleanable.dirty.ratio=0 remote.storage.enable=true segment.ms=1500
+            client idempotent events
+            step 0 at 4.612 east restore-cluster node=1 other=2 for=5.229 detail=154056
+            """,
+            25,
+            "KafkaStorageException",
+            in("tiering.catalog.CatalogRecovery", "begin").doesNotStore("damagedEpoch")),
         of(
             "counts twice what is both local and remote",
             CALM,
@@ -143,7 +166,7 @@ final class TierMutants {
         of(
             "takes tombstones at once",
             CALM,
-            1,
+            2,
             "LatestValuesStay",
             in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)),
         of(

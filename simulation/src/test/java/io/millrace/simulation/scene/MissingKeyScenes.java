@@ -14,6 +14,7 @@ import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -33,6 +34,26 @@ public final class MissingKeyScenes {
       c.powerCycle();
       expectInTrash(c, "new");
     }
+  }
+
+  public static void aSecondRestoreSavesTheSegmentsThatTheManifestNoLongerLists() {
+    var c = compacted("100");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+    c.admin.set("orders", "min.compaction.lag.ms", "3600000").maybeThrow();
+    write(c, "account", "latest");
+
+    restore(c, snapshot);
+    restore(c, snapshot);
+
+    assertThat(TrashCluster.list(c.site).entries())
+        .filteredOn(entry -> entry.cause().equals("remote_conflict"))
+        .flatMap(entry -> {
+          String copy = "copy-" + entry.id();
+          c.restore(entry.id(), copy);
+          return c.site.values(new TopicPartition(copy, 0));
+        })
+        .contains("latest");
   }
 
   public static void aRestoreKeepsSegmentsThatAwaitTheirDeletion() {
