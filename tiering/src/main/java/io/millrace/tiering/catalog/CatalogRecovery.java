@@ -143,7 +143,10 @@ public final class CatalogRecovery {
   /// A lost segment may also lack values that only undone records have replaced. It is therefore
   /// restored only if neither the disk nor the catalog's own segments have its offsets.
   private void findDeletedCopies(RecoveryPlan plan) {
-    List<RemoteLogSegmentMetadata> unlisted = plan.unlisted(log.logStartOffset());
+    // The predecessor of a damaged manifest may list deleted segments.
+    RecoveryPlan current =
+        damagedEpoch < 0 ? plan : new RecoveryPlan(plan.catalog(), List.of(), log.epochs());
+    List<RemoteLogSegmentMetadata> unlisted = current.unlisted(log.logStartOffset());
     store.complete(
         unlisted,
         step((complete, now) -> {
@@ -185,15 +188,22 @@ public final class CatalogRecovery {
 
   /// A damaged manifest may be the only list of the replacements, and be readable later.
   private void requireReplacements(List<RemoteLogSegmentMetadata> deleted, RecoveryPlan plan) {
-    if (damagedEpoch < 0
-        || Set.copyOf(plan.outdated(plan.lost(), List.of(), log.logStartOffset()))
-            .containsAll(deleted)) {
+    if (damagedEpoch < 0) {
       findExisting(plan);
-    } else {
-      then.onFailed(
-          new IOException(
-              "the store lacks segments, and its latest manifest is damaged. Put the objects back, or give the offsets up with millrace topic trim"));
+      return;
     }
+    store.complete(
+        plan.lost(),
+        step((complete, now) -> {
+          if (Set.copyOf(now.outdated(complete, List.of(), log.logStartOffset()))
+              .containsAll(deleted)) {
+            findExisting(now);
+          } else {
+            then.onFailed(
+                new IOException(
+                    "the store lacks segments, and its latest manifest is damaged. Put the objects back, or give the offsets up with millrace topic trim"));
+          }
+        }));
   }
 
   private boolean isLocal(RemoteLogSegmentMetadata segment) {
