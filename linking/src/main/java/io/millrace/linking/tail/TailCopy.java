@@ -71,19 +71,23 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
         .thenApply(_ -> open);
   }
 
-  CompletableFuture<?> write() {
+  /// Continues after the side topic's last record, unless that may belong to another tail.
+  ///
+  /// @param higher the saved tails of this partition that begin after this one
+  CompletableFuture<?> write(List<SavedTail> higher) {
     var side = new SideTopic(host, partition.topicPartition());
-    return side.create().thenCompose(_ -> writeRest(side));
+    return side.create().thenCompose(_ -> writeRest(side, higher));
   }
 
-  private CompletableFuture<Void> writeRest(SideTopic side) {
+  private CompletableFuture<Void> writeRest(SideTopic side, List<SavedTail> higher) {
     return side.end()
         .thenCompose(end -> {
           long saved = end.originOffset();
           boolean resumes =
               saved >= firstOffset()
                   && saved < log.endOffset()
-                  && epochAt(saved) == end.originEpoch();
+                  && epochAt(saved) == end.originEpoch()
+                  && higher.stream().noneMatch(it -> saved < it.toOffset());
           List<SimpleRecord> records = new ArrayList<>();
           return read(
                   resumes ? saved + 1 : firstOffset(),
@@ -92,7 +96,7 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
               .thenCompose(_ ->
                   records.isEmpty()
                       ? completedFuture(null)
-                      : side.append(end, records).thenCompose(_ -> writeRest(side)));
+                      : side.append(end, records).thenCompose(_ -> writeRest(side, List.of())));
         });
   }
 

@@ -133,7 +133,14 @@ public final class TailSaver {
           if (summary.records() == 0) {
             return completedFuture(null);
           }
-          return copy.write()
+          List<SavedTail> higher =
+              saved(host.image(), log.topic().link()).stream()
+                  .filter(it ->
+                      it.topic().equals(summary.topic())
+                          && it.partition() == summary.partition()
+                          && it.fromOffset() > offset)
+                  .toList();
+          return copy.write(higher)
               .thenCompose(_ ->
                   host.update(
                       LinkUpdate.of(Put.of(host.image(), TABLE, key, ApiJson.write(summary)))))
