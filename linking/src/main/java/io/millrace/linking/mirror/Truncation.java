@@ -25,6 +25,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +55,7 @@ record Truncation(
     if (!mayEmpty || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
       return saveAndCut(offset, waived);
     }
-    var request =
-        Requests.oneBatch(
-            partition.id().topicId(),
-            partition.id().partition(),
-            offset,
-            IsolationLevel.READ_UNCOMMITTED);
+    var request = batchRequest(offset);
     request.topics().getFirst().partitions().getFirst().setLastFetchedEpoch(epoch.get());
     return host.remote(link)
         .send(source.leader(partition.id()), Requests.byTopicId(request))
@@ -116,16 +112,19 @@ record Truncation(
     return offset > log.startOffset() && remote.get();
   }
 
+  private FetchRequestData batchRequest(long offset) {
+    return Requests.oneBatch(
+        partition.id().topicId(),
+        partition.id().partition(),
+        offset,
+        IsolationLevel.READ_UNCOMMITTED);
+  }
+
   private CompletableFuture<?> compareBatch(long offset, boolean waived) {
     var own =
         completedFuture(offset)
             .thenApply(_ -> Optional.ofNullable(BatchIdentity.read(partition, offset)));
-    var request =
-        Requests.oneBatch(
-            partition.id().topicId(),
-            partition.id().partition(),
-            offset,
-            IsolationLevel.READ_UNCOMMITTED);
+    var request = batchRequest(offset);
     return host.remote(link)
         .send(source.leader(partition.id()), Requests.byTopicId(request))
         .thenApply(BatchIdentity::firstOf)

@@ -66,7 +66,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
   }
 
-  /// Restores the whole trash, and reads all restored topics.
+  /// Restores the wanted entries of the trash, and reads all restored topics.
   public List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
     TrashCommands.restoreAll(
         program,

@@ -22,7 +22,7 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
   /// @return the live segments that were compacted with the saved records
   Call<List<RemoteSegment>> saveTruncated() {
     List<RemoteLogSegmentMetadata> undone = truncated();
-    List<RemoteSegment> affected = affected();
+    List<RemoteSegment> affected = compactedBeyond(startOf(undone));
     return affected.isEmpty()
         ? Call.of(affected)
         : log.saver().save(idOf(undone), startOf(undone), undone).map(_ -> affected);
@@ -30,7 +30,10 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
 
   /// The live segments whose compaction has read a segment with undone records.
   List<RemoteSegment> affected() {
-    long start = startOf(truncated());
+    return compactedBeyond(startOf(truncated()));
+  }
+
+  private List<RemoteSegment> compactedBeyond(long start) {
     return live()
         .filter(each -> each.compacted() instanceof Compacted pass && pass.belowOffset() > start)
         .toList();

@@ -36,9 +36,6 @@ record RecordComparison(Reign reign, Chain.Extent log) implements LocalLog.Compa
   private static final long NO_MATCH = -1;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// Bytes may also be damaged in transit.
-  private static final int DAMAGED_ATTEMPTS = 3;
-
   @Override
   public void findCommonEnd(List<RemoteLogSegmentMetadata> ascending, Completion<Long> then) {
     compareNext(ascending.reversed().stream().filter(this::endsOnDisk).iterator(), then);
@@ -61,7 +58,7 @@ record RecordComparison(Reign reign, Chain.Extent log) implements LocalLog.Compa
     index
         .flatMap(entries ->
             host.download(segment, lastPosition(entries), host.files(), this::compareLastBatch))
-        .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
+        .retry(DamagedObjectException.class, DamagedObjectException.READ_ATTEMPTS)
         .recover(DamagedObjectException.class, Call.of(NO_MATCH))
         .recover(NoSuchFileException.class, Call.of(NO_MATCH))
         .start(

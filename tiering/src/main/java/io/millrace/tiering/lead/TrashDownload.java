@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class TrashDownload {
   private static final Logger LOG = LoggerFactory.getLogger(TrashDownload.class);
 
-  /// Bytes may also be damaged in transit.
-  private static final int DAMAGED_ATTEMPTS = 3;
-
   private final Reign reign;
   private final TierHost host;
   private final TierLane lane;
@@ -109,7 +106,7 @@ public final class TrashDownload {
               target.append(file, end);
               return Done.DONE;
             })
-        .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
+        .retry(DamagedObjectException.class, DamagedObjectException.READ_ATTEMPTS)
         .start(lane.then(_ -> next(), failure -> onCopyFailed(segment, failure)));
   }
 

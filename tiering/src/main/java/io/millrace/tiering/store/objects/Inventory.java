@@ -25,9 +25,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 
 /// What a store holds, as it can be told without a cluster. Changes nothing.
 public final class Inventory {
-  /// Bytes may also be damaged in transit.
-  private static final int DAMAGED_ATTEMPTS = 3;
-
   /// A running leader may replace the manifest between the listing and the read.
   private static final int MANIFEST_ATTEMPTS = 10;
 
@@ -160,7 +157,7 @@ public final class Inventory {
 
   private Call<Optional<PartitionManifest>> readIntact(String key) {
     return readManifest(key)
-        .retry(DamagedObjectException.class, DAMAGED_ATTEMPTS)
+        .retry(DamagedObjectException.class, DamagedObjectException.READ_ATTEMPTS)
         .map(Optional::of)
         .recover(DamagedObjectException.class, Call.of(Optional.empty()));
   }
