@@ -289,8 +289,11 @@ final class SharedWork {
   /// @return that cluster and its problems, or an empty string
   private String read(int replica) {
     probes.forEach(probe -> probe.report(model));
-    for (ClusterAccess site : access.values()) {
-      ClusterView view = new ClusterReader(program, site, replica).read();
+    for (var entry : access.entrySet()) {
+      ClusterAccess site = entry.getValue();
+      ClusterView view =
+          new ClusterReader(program, site, replica)
+              .read(model.mayHaveUndoneHealing(entry.getKey()));
       views.put(view.name(), view);
       model.checkSafety(view);
       if (model.operator.isPrimary(view.name())) {

@@ -17,6 +17,7 @@ import io.millrace.simulation.scene.ReviewScenes;
 import io.millrace.simulation.scene.SwitchOffsetScenes;
 import io.millrace.simulation.scene.SwitchScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
+import io.millrace.simulation.scene.UndoneHealingScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ class LinkScenesTest {
         LinkStorageScenes.class,
         LostHistoryScenes.class,
         LastBatchScenes.class,
+        UndoneHealingScenes.class,
         ThirdClusterScenes.class,
         LinkSecurityScenes.class);
   }

@@ -29,6 +29,8 @@ public record ClusterView(
   /// The subject of the operator's ACLs.
   public static final String PRINCIPAL = "User:" + SignIn.CONTRACTOR;
 
+  public static final String REMOTE_UNREADABLE = "remote_unreadable";
+
   /// A partition, read with `read_committed`.
   ///
   /// @param stable whether no transaction is open
@@ -58,9 +60,12 @@ public record ClusterView(
   }
 
   boolean lacksKeys(TopicPartition partition) {
+    return reports(health, MissingKeysReturn.PROBLEM, partition);
+  }
+
+  public static boolean reports(HealthReport health, String kind, TopicPartition partition) {
     return health.problems().stream()
-        .anyMatch(it ->
-            it.kind().equals(MissingKeysReturn.PROBLEM) && it.partitions().contains(partition));
+        .anyMatch(it -> it.kind().equals(kind) && it.partitions().contains(partition));
   }
 
   boolean warnsOfLinks() {

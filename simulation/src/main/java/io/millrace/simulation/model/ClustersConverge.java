@@ -18,7 +18,7 @@ final class ClustersConverge {
     for (ClusterView view : end.views()) {
       require(
           view.health().problems().stream()
-              .noneMatch(it -> it.severity().equals("error") && !isExpected(end, it.kind())),
+              .noneMatch(it -> it.severity().equals("error") && !isExpected(end, view, it.kind())),
           view,
           view.health().problems());
       require(view.health().skipped().isEmpty(), view, view.health().skipped());
@@ -42,9 +42,11 @@ final class ClustersConverge {
     }
   }
 
-  /// Other rules judge links, which an operator may have broken, and missing keys.
-  private static boolean isExpected(FinalState end, String kind) {
+  /// Other rules judge links, which an operator may have broken, and missing records.
+  private static boolean isExpected(FinalState end, ClusterView view, String kind) {
     return kind.equals("link_broken")
+        || (kind.equals(ClusterView.REMOTE_UNREADABLE)
+            && end.restores.mayHaveUndoneHealing(view.name(), end.operator))
         || (kind.equals(MissingKeysReturn.PROBLEM)
             && end.operator.any(it -> it.is("restore-cluster") || it.has("type", "unclean")));
   }

@@ -68,6 +68,14 @@ final class FinalState {
         && !MissingKeysReturn.explains(this, item, view);
   }
 
+  /// Whether `health` reports that the record's remote segment may be gone, and a restore explains
+  /// that.
+  boolean isReportedUnreadable(Write.Item item, ClusterView view) {
+    return restores.mayHaveUndoneHealing(view.name(), operator)
+        && ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
+        && Math.max(0, item.write().offset) < view.log(item.partition()).startOffset();
+  }
+
   /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.
   boolean isAfterBackup(Write.Item item) {
     Write write = item.write();

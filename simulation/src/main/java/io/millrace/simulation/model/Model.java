@@ -58,6 +58,10 @@ public final class Model {
     restores.add(cluster, RestoreWindow.find(steps, acknowledged, isKept));
   }
 
+  public boolean mayHaveUndoneHealing(String cluster) {
+    return restores.mayHaveUndoneHealing(cluster, operator);
+  }
+
   /// Checks what must hold in every read. Waiting would only let retention remove the evidence.
   public void checkSafety(ClusterView view) {
     KeptOrReported.checkLogs(new FinalState(this, Map.of(view.name(), view)), view);

@@ -39,6 +39,15 @@ final class RestoresAreReported {
     return of(write.cluster).anyMatch(it -> it.mayUndo(write));
   }
 
+  /// Healing deletes the remote segments of a diverged tail. A restore to the time before needs
+  /// them again, and also undoes the side topic.
+  boolean mayHaveUndoneHealing(String cluster, OperatorHistory operator) {
+    return of(cluster)
+        .anyMatch(restore ->
+            operator.any(
+                it -> it.isFailover() && !it.isAt(cluster) && it.sentNanos < restore.toNanos()));
+  }
+
   void check(FinalState end) {
     if (end.operator.any(it -> it.is("links/delete", "links/resume"))) {
       return;

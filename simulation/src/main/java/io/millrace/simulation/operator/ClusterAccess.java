@@ -97,13 +97,18 @@ public final class ClusterAccess implements BlockingClient {
   /// @param replica 0 for the leader, otherwise that in-sync follower, if it exists
   ClusterView.Contents fetchAll(
       MetadataResponseTopic topic, MetadataResponsePartition state, int replica) {
+    return fetchFrom(ListOffsetsRequest.EARLIEST_TIMESTAMP, topic, state, replica);
+  }
+
+  /// @param timestamp selects the first offset, as in ListOffsets
+  ClusterView.Contents fetchFrom(
+      long timestamp, MetadataResponseTopic topic, MetadataResponsePartition state, int replica) {
     var partition = new TopicPartition(topic.name(), state.partitionIndex());
     int leader = state.leaderId();
     List<Integer> followers =
         state.isrNodes().stream().filter(id -> id != leader).sorted().toList();
     int source = replica == 0 || replica > followers.size() ? leader : followers.get(replica - 1);
-    var lookup =
-        Requests.offset(partition, -1, ListOffsetsRequest.EARLIEST_TIMESTAMP, READ_COMMITTED);
+    var lookup = Requests.offset(partition, -1, timestamp, READ_COMMITTED);
     var earliest = (ListOffsetsResponseData) send(leader, lookup);
     Requests.error(earliest).maybeThrow();
     long start = earliest.topics().getFirst().partitions().getFirst().offset();

@@ -23,10 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /// Reads a [ClusterView] through the Kafka protocol.
@@ -34,8 +37,9 @@ import org.apache.kafka.common.requests.MetadataRequest;
 /// @param replica the source of the records: 0 for the leaders, otherwise that in-sync follower
 public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
+  /// @param healingUndone whether the cluster may have deleted remote segments that it needs again
   /// @throws ApiException if a request fails
-  public ClusterView read() {
+  public ClusterView read(boolean healingUndone) {
     HealthReport health = site.read(HealthReport.OPERATION, new NoParameters());
     List<LinkStatus> links = site.read(LinkOperations.STATUS, new LinkQuery(null));
     Map<String, LinkReport> reports = new TreeMap<>();
@@ -60,10 +64,28 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
       for (var partition : topic.partitions()) {
         logs.put(
             new TopicPartition(Topology.sharedName(topic.name()), partition.partitionIndex()),
-            site.fetchAll(topic, partition, replica));
+            fetchReadable(healingUndone, health, topic, partition));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
+  }
+
+  /// Reads only the local records if `health` has announced the failure.
+  private ClusterView.Contents fetchReadable(
+      boolean healingUndone,
+      HealthReport health,
+      MetadataResponseTopic topic,
+      MetadataResponsePartition state) {
+    try {
+      return site.fetchAll(topic, state, replica);
+    } catch (KafkaStorageException e) {
+      var partition = new TopicPartition(topic.name(), state.partitionIndex());
+      if (!ClusterView.reports(health, ClusterView.REMOTE_UNREADABLE, partition)
+          || !healingUndone) {
+        throw e;
+      }
+      return site.fetchFrom(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, topic, state, replica);
+    }
   }
 
   /// Restores the wanted entries of the trash, and reads all restored topics.

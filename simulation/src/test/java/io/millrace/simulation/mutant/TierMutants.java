@@ -43,6 +43,23 @@ final class TierMutants {
                 in("tiering.catalog.CatalogRecovery", "plan").misreads("commonEnd", Long.MAX_VALUE))
             .caught(1, Set.of("KeptOrReported")),
         inScene(
+            "serves the remote segments of a healing that a restore undid",
+            "UndoneHealingScenes.divergedSegmentsThatStillExistAreServedAndSavedAgain",
+            in("tiering.catalog.StoredSegments", "isRewritten").returns(false)),
+        of(
+            "replaces local records with those of a healing that a restore undid",
+            """
+            scenario nodes=1 seconds=14 faults=restore-cluster clusters=2
+            topic events partitions=4 cleanup.policy=compact file.delete.delay.ms=100 local.retention.bytes=1000 min.cleanable.dirty.ratio=0 remote.storage.enable=true segment.ms=500
+            client idempotent events
+            step 0 at 2.6 east wan-cut for=4
+            step 1 at 3.7 west links/failover link=east-west
+            step 2 at 4 east restore-cluster node=1 other=2 for=4 detail=242437
+            """,
+            1,
+            "KeptOrReported",
+            in("tiering.catalog.RemoteSegment", "isUnverified").returns(false)),
+        inScene(
             "lets a deposed leader delete its successor's manifest",
             "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
             in("tiering.lead.Manifests", "confirmLeader").assumesDone("LeaderCheck.confirm")),

@@ -2,7 +2,6 @@ package io.millrace.tiering.catalog;
 
 import static java.util.function.Predicate.not;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
@@ -60,7 +59,7 @@ public final class CatalogRecovery {
   private final LocalLog log;
   private final Completion<Result> then;
 
-  private Optional<PartitionManifest> manifest = Optional.empty();
+  private StoredSegments stored;
   private int damagedEpoch = -1;
 
   /// Below this offset the manifest has the history of the log.
@@ -88,13 +87,14 @@ public final class CatalogRecovery {
     this.generation = catalog.generation(partition);
     this.log = log;
     this.then = then;
+    this.stored = new StoredSegments(Optional.empty(), log, leaderEpoch);
   }
 
   public void begin() {
     store.readManifest(
         partition,
         step((found, _) -> {
-          manifest = found.intact();
+          stored = new StoredSegments(found.intact(), log, leaderEpoch);
           damagedEpoch = found.damagedEpoch();
           catalog.confirm(partition, step((_, plan) -> saveTruncated(plan)));
         }));
@@ -121,14 +121,18 @@ public final class CatalogRecovery {
             unknown,
             step((end, now) -> {
               commonEnd = Math.max(known, end);
-              diverges = unknown.stream().anyMatch(each -> each.endOffset() >= commonEnd);
+              long rewritten = stored.firstRewritten(now);
+              diverges =
+                  rewritten < Long.MAX_VALUE
+                      || unknown.stream().anyMatch(each -> each.endOffset() >= commonEnd);
               if (diverges) {
                 LOG.warn(
                     "The remote segments of {} do not match its log from offset {} on, as after a restore of all disks. The local records are kept, and those segments stay in the store",
                     partition.topicPartition(),
-                    commonEnd);
+                    Math.min(rewritten, commonEnd));
               }
-              boolean mayMissDeletions = damagedEpoch >= 0 || deletedBelow() > log.logStartOffset();
+              boolean mayMissDeletions =
+                  damagedEpoch >= 0 || stored.deletedBelow() > log.logStartOffset();
               if (diverges || (mayMissDeletions && !log.isEmpty())) {
                 findDeletedCopies(now);
               } else {
@@ -152,38 +156,25 @@ public final class CatalogRecovery {
         step((complete, now) -> {
           List<RemoteLogSegmentMetadata> deleted =
               unlisted.stream().filter(not(Set.copyOf(complete)::contains)).toList();
-          long expiredEnd = expiredEnd(deleted);
+          long expiredEnd = stored.expiredEnd(deleted);
           List<RemoteLogSegmentMetadata> remoteOnly =
               deleted.stream()
-                  .filter(each -> !isLocal(each) && each.endOffset() >= expiredEnd)
+                  .filter(each -> !stored.isLocal(each) && each.endOffset() >= expiredEnd)
                   .toList();
-          if (diverges && isCompacted()) {
+          if (diverges && stored.isCompacted()) {
             neededBelow =
-                remoteOnly.isEmpty() && hasRemoteOffsets(now) ? 0 : log.localStartOffset();
+                remoteOnly.isEmpty() && stored.hasRemoteOffsets(now) ? 0 : log.localStartOffset();
           }
           write(
               Stream.concat(
                       unlisted.stream().filter(each -> each.endOffset() < expiredEnd),
-                      deleted.stream().filter(this::isLocal))
+                      deleted.stream().filter(stored::isLocal))
                   .distinct()
                   .map(this::discard)
                   .toList(),
               plan(now.catalog()),
               next -> requireReplacements(remoteOnly, next));
         }));
-  }
-
-  /// The end of the last remote-only segment that retention or a trim has deleted, or 0. Only the
-  /// manifest's log start proves that, so the log start must rise before the manifest is replaced.
-  private long expiredEnd(List<RemoteLogSegmentMetadata> deleted) {
-    long listedStart =
-        listed().stream()
-            .mapToLong(RemoteLogSegmentMetadata::startOffset)
-            .reduce(deletedBelow(), Math::min);
-    return deleted.stream()
-        .filter(each -> !isLocal(each) && each.endOffset() < listedStart)
-        .mapToLong(each -> each.endOffset() + 1)
-        .reduce(0, Math::max);
   }
 
   /// A damaged manifest may be the only list of the replacements, and be readable later.
@@ -206,46 +197,26 @@ public final class CatalogRecovery {
         }));
   }
 
-  private boolean isLocal(RemoteLogSegmentMetadata segment) {
-    return Math.max(segment.startOffset(), log.logStartOffset()) >= log.localStartOffset();
-  }
-
-  private boolean isCompacted() {
-    return log.compacted()
-        || manifest
-            .filter(it -> LogConfig.of(it.defaults()).with(it.settings()).compact())
-            .isPresent();
-  }
-
-  private boolean hasRemoteOffsets(RecoveryPlan plan) {
-    return plan.firstUncovered(startOffset()) >= log.localStartOffset();
-  }
-
   /// The manifest may have been outdated, so only segments that still exist are restored.
   private void findExisting(RecoveryPlan plan) {
     store.existing(plan.lost(), step(this::saveUndone));
   }
 
   private void saveUndone(List<RemoteLogSegmentMetadata> existing, RecoveryPlan plan) {
-    if (existing.isEmpty() || !isCompacted() || store.isReadOnly()) {
+    if (existing.isEmpty() || !stored.isCompacted() || store.isReadOnly()) {
       findPending(existing);
       return;
     }
     // Matching records may belong to a transaction whose commit was undone.
     long from = diverges ? Math.max(plan.lastLiveStart(), log.localStartOffset()) : commonEnd;
-    List<RemoteLogSegmentMetadata> segments =
-        listed().stream()
-            .filter(
-                each -> plan.isLost(each) && (each.endOffset() >= from || !isUsable(each, plan)))
-            .toList();
-    PartitionManifest listed =
-        manifest.orElseThrow().withSegments(log.isEmpty() ? 0 : from, segments);
+    PartitionManifest listed = stored.undoneFrom(from, plan);
     var undone = new UndoneRecords(store, plan.catalog(), log);
     boolean missesCompaction = !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty();
     // In this order, a list whose upload was interrupted is written again before it is read.
     undone
         .saveListed(listed)
-        .flatMap(done -> missesCompaction ? undone.saveEarlier(!segments.isEmpty()) : Call.of(done))
+        .flatMap(done ->
+            missesCompaction ? undone.saveEarlier(!listed.segments().isEmpty()) : Call.of(done))
         .start(step((_, _) -> findPending(existing)));
   }
 
@@ -254,12 +225,13 @@ public final class CatalogRecovery {
         partition,
         step((found, plan) -> {
           pending = found;
-          if (existing.isEmpty() && hasRemoteOffsets(plan)) {
+          if (existing.isEmpty() && stored.hasRemoteOffsets(plan)) {
             finish(plan);
           } else {
             comparePending(
                 existing,
-                plan.continuation(usable(found, plan), startOffset(), log.localStartOffset()),
+                plan.continuation(
+                    stored.usable(found, plan), stored.startOffset(), log.localStartOffset()),
                 plan);
           }
         }));
@@ -319,24 +291,18 @@ public final class CatalogRecovery {
                 then.onDone(
                     new Result(
                         generation,
-                        manifest.isPresent(),
+                        stored.manifest().isPresent(),
                         divergentEpoch(),
-                        deletedBelow(),
+                        stored.deletedBelow(),
                         now.lost(),
-                        unknown.stream().filter(each -> each.endOffset() >= end).toList()))));
+                        unknown.stream()
+                            .filter(each -> each.endOffset() >= end || stored.isRewritten(each))
+                            .toList()))));
   }
 
   private int divergentEpoch() {
-    int epoch = manifest.map(PartitionManifest::leaderEpoch).orElse(-1);
+    int epoch = stored.manifest().map(PartitionManifest::leaderEpoch).orElse(-1);
     return Math.max(damagedEpoch, diverges || epoch > leaderEpoch ? epoch : -1);
-  }
-
-  private long startOffset() {
-    return Math.max(log.logStartOffset(), deletedBelow());
-  }
-
-  private long deletedBelow() {
-    return manifest.map(PartitionManifest::logStartOffset).orElse(0L);
   }
 
   private List<Change> announce(List<RemoteLogSegmentMetadata> segments) {
@@ -391,31 +357,13 @@ public final class CatalogRecovery {
   }
 
   private RecoveryPlan plan(PartitionSegments segments) {
-    var all = new RecoveryPlan(segments, listed(), log.epochs());
+    var all = new RecoveryPlan(segments, stored.listed(), log.epochs());
     return new RecoveryPlan(
         segments,
         all.limitedTo(
-            usable(all.listed(), all), log.logStartOffset(), Math.min(commonEnd, neededBelow)),
+            stored.usable(all.listed(), all),
+            log.logStartOffset(),
+            Math.min(commonEnd, neededBelow)),
         log.epochs());
-  }
-
-  private List<RemoteLogSegmentMetadata> usable(
-      List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
-    return stored.stream().filter(each -> isUsable(each, plan)).toList();
-  }
-
-  /// An empty log continues after the segments of earlier leader epochs. Other segments would pass
-  /// for copies of the records that it is about to accept.
-  private boolean isUsable(RemoteLogSegmentMetadata segment, RecoveryPlan plan) {
-    return !log.isEmpty()
-        || !plan.isLost(segment)
-        || segment.segmentLeaderEpochs().lastKey() < leaderEpoch;
-  }
-
-  private List<RemoteLogSegmentMetadata> listed() {
-    return manifest.stream()
-        .flatMap(found -> found.segments().stream())
-        .filter(segment -> segment.endOffset() >= log.logStartOffset())
-        .toList();
   }
 }

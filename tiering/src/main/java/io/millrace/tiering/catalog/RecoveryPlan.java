@@ -48,8 +48,8 @@ record RecoveryPlan(
 
   /// Leaves out the lost segments that could replace local records from `commonEnd` on.
   ///
-  /// A segment that also has earlier offsets is needed. It loses the epochs that begin later, and
-  /// therefore does not [belong to][RemoteSegment#belongsTo] a log that has reused them.
+  /// A segment that also has earlier offsets is needed. Its later epochs become
+  /// [unverified][RemoteSegment#unverifiedFrom].
   List<RemoteLogSegmentMetadata> limitedTo(
       List<RemoteLogSegmentMetadata> stored, long logStartOffset, long commonEnd) {
     return stored.stream()
@@ -57,14 +57,12 @@ record RecoveryPlan(
             !isLost(each)
                 || Math.max(each.startOffset(), logStartOffset) < commonEnd
                 || each.endOffset() < commonEnd)
-        .map(each -> isLost(each) ? withEpochsBelow(commonEnd, each) : each)
+        .map(each -> isLost(each) ? unverifiedFrom(commonEnd, each) : each)
         .toList();
   }
 
-  private static RemoteLogSegmentMetadata withEpochsBelow(
+  private static RemoteLogSegmentMetadata unverifiedFrom(
       long offset, RemoteLogSegmentMetadata segment) {
-    var epochs = new TreeMap<>(segment.segmentLeaderEpochs());
-    epochs.tailMap(epochs.firstKey(), false).values().removeIf(start -> start >= offset);
     return new RemoteLogSegmentMetadata(
         segment.remoteLogSegmentId(),
         segment.startOffset(),
@@ -75,7 +73,7 @@ record RecoveryPlan(
         segment.segmentSizeInBytes(),
         segment.customMetadata(),
         segment.state(),
-        epochs,
+        RemoteSegment.unverifiedFrom(offset, segment.segmentLeaderEpochs()),
         segment.isTxnIdxEmpty());
   }
 
@@ -166,10 +164,11 @@ record RecoveryPlan(
         : validEnd(RemoteSegment.of(catalog.partition(), listed.getLast(), 0));
   }
 
-  /// A segment's records were undone from the offset at which the log has a later epoch.
+  /// A segment's records were undone from the offset at which the log has another epoch.
   private long validEnd(RemoteSegment segment) {
     return Math.min(
-        segment.endOffset(), epochs.startOffsetFor(segment.lastEpoch() + 1, Long.MAX_VALUE));
+        segment.servableEnd(epochs),
+        epochs.startOffsetFor(segment.lastEpoch() + 1, Long.MAX_VALUE));
   }
 
   private static Set<RemoteLogSegmentId> idsOf(Stream<RemoteLogSegmentMetadata> segments) {

@@ -4,6 +4,7 @@ import io.millrace.log.epoch.LeaderEpochs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timestampMs the largest of its records
 /// @param lastEpoch leader epoch of its last offset
 /// @param epochs leader epochs and their first offsets in turn; empty where one epoch has all
-///   offsets
+///   offsets. [Unverified][#unverifiedFrom] epochs come first
 /// @param custom what the store wants to be told with each call
 /// @param changedMs when it came into its state
 /// @param recordOffset of its first record in `__remote_log_metadata`
@@ -112,7 +113,46 @@ public record RemoteSegment(
   /// Whether it holds the records of a log with these epochs. Two logs with the same epoch at an
   /// offset are equal up to there, so the last offset decides.
   public boolean belongsTo(LeaderEpochs history) {
-    return Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch;
+    return !isUnverified(0) && Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch;
+  }
+
+  /// Marks the epochs that begin at or above the offset as unverified, except for the first. A
+  /// restored log may reuse them for other records, or lack them, so the segment then [belongs
+  /// to][#belongsTo] no log. They are stored as their complements, which Kafka's format permits.
+  static Map<Integer, Long> unverifiedFrom(long offset, NavigableMap<Integer, Long> epochs) {
+    int first = epochs.tailMap(0).firstKey();
+    Map<Integer, Long> marked = new TreeMap<>();
+    epochs.forEach(
+        (epoch, start) -> marked.put(epoch > first && start >= offset ? ~epoch : epoch, start));
+    return marked;
+  }
+
+  private boolean isUnverified(int index) {
+    return index < epochs.length && epochs[index] < 0;
+  }
+
+  /// The start of the first unverified epoch at which the log has an earlier one, and therefore
+  /// other records. Otherwise the segment's end.
+  public long servableEnd(LeaderEpochs history) {
+    long end = endOffset;
+    for (int i = 0; isUnverified(i); i += 2) {
+      int own = history.epochForOffset(epochs[i + 1]);
+      if (own >= 0 && own < ~epochs[i]) {
+        end = Math.min(end, epochs[i + 1]);
+      }
+    }
+    return end;
+  }
+
+  /// The last verified leader epoch that begins at or below the offset, or else the first.
+  public int epochAt(long offset) {
+    int epoch = lastEpoch;
+    for (int i = epochs.length - 2;
+        i > 0 && epochs[i + 1] > offset && !isUnverified(i - 2);
+        i -= 2) {
+      epoch = (int) epochs[i - 2];
+    }
+    return epoch;
   }
 
   /// As stores take it.

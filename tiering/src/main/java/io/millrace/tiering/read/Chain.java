@@ -98,7 +98,7 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
   /// other records, it serves only until an own one begins.
   private static @Nullable Link linkAt(
       long at, List<RemoteSegment> begun, List<RemoteSegment> later, Extent log) {
-    begun.removeIf(segment -> segment.endOffset() <= at);
+    begun.removeIf(segment -> segment.servableEnd(log.epochs) <= at);
     RemoteSegment own = null;
     for (RemoteSegment segment : begun) {
       if (log.has(segment) && (own == null || segment.endOffset() > own.endOffset())) {
@@ -113,7 +113,7 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
     }
     RemoteSegment newest =
         Collections.max(begun, Comparator.comparingInt(RemoteSegment::lastEpoch));
-    long end = Math.min(newest.endOffset(), log.localStartOffset);
+    long end = Math.min(newest.servableEnd(log.epochs), log.localStartOffset);
     boolean knowsEpoch = log.epochs.epochForOffset(end - 1) >= 0;
     return new Link(
         newest,

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -65,8 +64,6 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
   /// Writes an empty batch with the link's last offset. Blocks.
   static Piece placeholder(Scratch scratch, Chain.Link link) throws IOException {
     long offset = link.to() - 1;
-    var epochs = new TreeMap<>(link.segment().metadata().segmentLeaderEpochs());
-    epochs.tailMap(epochs.firstKey(), false).values().removeIf(start -> start > offset);
     ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
     DefaultRecordBatch.writeEmptyHeader(
         batch,
@@ -76,7 +73,7 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
         RecordBatch.NO_SEQUENCE,
         offset,
         offset,
-        epochs.lastKey(),
+        link.segment().epochAt(offset),
         TimestampType.CREATE_TIME,
         RecordBatch.NO_TIMESTAMP,
         false,

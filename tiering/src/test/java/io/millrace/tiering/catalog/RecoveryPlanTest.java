@@ -68,7 +68,7 @@ class RecoveryPlanTest {
 
     assertThat(plan(listed).limitedTo(listed, 0, 20))
         .<Map<Integer, Long>>map(RemoteLogSegmentMetadata::segmentLeaderEpochs)
-        .containsExactly(Map.of(0, 0L), Map.of(1, 10L));
+        .containsExactly(Map.of(0, 0L), Map.of(1, 10L, ~2, 20L));
   }
 
   @Test

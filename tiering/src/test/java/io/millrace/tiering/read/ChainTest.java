@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// 300.
 class ChainTest {
 
-  private static RemoteSegment segment(long start, long end, int lastEpoch) {
+  private static RemoteSegment segment(long start, long end, int lastEpoch, long... epochs) {
     return new RemoteSegment(
         new TopicIdPartition(new Uuid(1, 2), 0, "orders"),
         start,
@@ -24,7 +24,7 @@ class ChainTest {
         (int) (end - start),
         0,
         lastEpoch,
-        new long[0],
+        epochs,
         false,
         null,
         null,
@@ -56,6 +56,16 @@ class ChainTest {
   @Test
   void aSegmentOfAnotherHistoryIsNoCopyOfLocalRecords() {
     assertThat(chain(0, 0, segment(0, 50, 0), segment(50, 150, 0)).endOffset()).isEqualTo(50);
+  }
+
+  @Test
+  void aSegmentWithAnUnverifiedEpochIsNoCopyAndEndsWhereTheLogLacksThatEpoch() {
+    RemoteSegment rewritten = segment(0, 70, 0, ~7, 35, 0, 0);
+
+    assertThat(ranges(chain(0, 20, rewritten))).containsExactly("0-20");
+    assertThat(ranges(chain(0, 50, rewritten))).containsExactly("0-35");
+    assertThat(chain(0, 50, rewritten).missing()).isEqualTo(15);
+    assertThat(rewritten.epochAt(40)).isZero();
   }
 
   @Test

@@ -1,0 +1,102 @@
+package io.millrace.tiering.catalog;
+
+import io.millrace.log.config.LogConfig;
+import io.millrace.tiering.store.PartitionManifest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/// Relates a partition's stored segments to its leader's log, for a [CatalogRecovery].
+///
+/// @param manifest the latest intact one
+record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int leaderEpoch) {
+  List<RemoteLogSegmentMetadata> listed() {
+    return manifest.stream()
+        .flatMap(found -> found.segments().stream())
+        .filter(segment -> segment.endOffset() >= log.logStartOffset())
+        .toList();
+  }
+
+  long deletedBelow() {
+    return manifest.map(PartitionManifest::logStartOffset).orElse(0L);
+  }
+
+  long startOffset() {
+    return Math.max(log.logStartOffset(), deletedBelow());
+  }
+
+  /// The end of the last remote-only segment that retention or a trim has deleted, or 0. Only the
+  /// manifest's log start proves that, so the log start must rise before the manifest is replaced.
+  long expiredEnd(List<RemoteLogSegmentMetadata> deleted) {
+    long listedStart =
+        listed().stream()
+            .mapToLong(RemoteLogSegmentMetadata::startOffset)
+            .reduce(deletedBelow(), Math::min);
+    return deleted.stream()
+        .filter(each -> !isLocal(each) && each.endOffset() < listedStart)
+        .mapToLong(each -> each.endOffset() + 1)
+        .reduce(0, Math::max);
+  }
+
+  boolean isLocal(RemoteLogSegmentMetadata segment) {
+    return Math.max(segment.startOffset(), log.logStartOffset()) >= log.localStartOffset();
+  }
+
+  boolean isCompacted() {
+    return log.compacted()
+        || manifest
+            .filter(it -> LogConfig.of(it.defaults()).with(it.settings()).compact())
+            .isPresent();
+  }
+
+  boolean hasRemoteOffsets(RecoveryPlan plan) {
+    return plan.firstUncovered(startOffset()) >= log.localStartOffset();
+  }
+
+  List<RemoteLogSegmentMetadata> usable(List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
+    return stored.stream().filter(each -> isUsable(each, plan)).toList();
+  }
+
+  /// An empty log continues after the segments of earlier leader epochs. Other segments would pass
+  /// for copies of the records that it is about to accept.
+  private boolean isUsable(RemoteLogSegmentMetadata segment, RecoveryPlan plan) {
+    if (!plan.isLost(segment)) {
+      return true;
+    }
+    return log.isEmpty()
+        ? segment.segmentLeaderEpochs().lastKey() < leaderEpoch
+        : !isRewritten(segment);
+  }
+
+  /// Whether the segment has other records at offsets that have left the disk: the log was
+  /// truncated there and continued, and a restore has undone that. No local record can be compared,
+  /// but leader epochs never decrease within a log.
+  ///
+  /// The first offsets of the epochs are not compared, because replicas of a compacted log differ
+  /// in them.
+  boolean isRewritten(RemoteLogSegmentMetadata segment) {
+    int localEpoch = log.epochs().epochForOffset(log.localStartOffset());
+    Map.Entry<Integer, Long> later = segment.segmentLeaderEpochs().higherEntry(localEpoch);
+    return localEpoch >= 0 && later != null && later.getValue() < log.localStartOffset();
+  }
+
+  /// The start of the first lost segment that [is rewritten][#isRewritten], or [Long#MAX_VALUE].
+  long firstRewritten(RecoveryPlan plan) {
+    return listed().stream()
+        .filter(each -> plan.isLost(each) && isRewritten(each))
+        .mapToLong(RemoteLogSegmentMetadata::startOffset)
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  /// The manifest with only those lost segments that reach the offset or cannot serve the log.
+  PartitionManifest undoneFrom(long offset, RecoveryPlan plan) {
+    List<RemoteLogSegmentMetadata> segments =
+        listed().stream()
+            .filter(
+                each -> plan.isLost(each) && (each.endOffset() >= offset || !isUsable(each, plan)))
+            .toList();
+    long start = log.isEmpty() ? 0 : Math.min(offset, firstRewritten(plan));
+    return manifest.orElseThrow().withSegments(start, segments);
+  }
+}
