@@ -4,7 +4,6 @@ import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.producer.ProducerTable;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.remote.LeaderTier;
 import io.millrace.runtime.DiskFile;
@@ -57,13 +56,10 @@ record PrefixReplay(TierHost host, LeaderTier leader, byte[] epochs, Completion<
   private static ProducerTable replay(DiskFile file, Chain.Link link, ProducerTable producers)
       throws IOException {
     var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, true);
-    while (batches.next()) {
+    while (batches.nextIntact()) {
       if (batches.lastOffset() >= link.from() && batches.lastOffset() < link.to()) {
         producers.replay(batches.whole(), batches.at(), batches.size());
       }
-    }
-    if (batches.stop() != BatchScanner.Stop.END) {
-      throw new DamagedBatchException(file.path(), batches.position());
     }
     producers.onHighWatermark(link.to());
     return producers;

@@ -1,5 +1,6 @@
 package io.millrace.log.format;
 
+import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,6 +125,17 @@ public final class BatchScanner {
     lastSize = announced;
     stop = Stop.NONE;
     return true;
+  }
+
+  /// Like [#next], for callers that need every batch up to the end.
+  ///
+  /// @throws DamagedBatchException if the next batch is invalid or incomplete
+  public boolean nextIntact() throws IOException {
+    boolean found = next();
+    if (!found && stop != Stop.END) {
+      throw new DamagedBatchException(file.path(), position);
+    }
+    return found;
   }
 
   /// Reads no more than a header at first: the caller expects a large batch.

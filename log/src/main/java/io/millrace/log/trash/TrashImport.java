@@ -70,17 +70,16 @@ public final class TrashImport {
   public void append(DiskFile file, long endOffset) throws IOException {
     PartitionLog target = Invariant.present(log, "an import that has begun");
     var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, true);
-    while (batches.next()) {
+    while (batches.nextIntact()) {
       if (batches.lastOffset() >= target.logEndOffset() && batches.baseOffset() < endOffset) {
-        append(target, batches.whole().slice(batches.at(), batches.size()));
+        append(target, file.path(), batches);
       }
-    }
-    if (batches.stop() != BatchScanner.Stop.END) {
-      throw new DamagedBatchException(file.path(), batches.position());
     }
   }
 
-  private static void append(PartitionLog target, ByteBuffer batch) throws IOException {
+  private static void append(PartitionLog target, Path source, BatchScanner batches)
+      throws IOException {
+    ByteBuffer batch = batches.whole().slice(batches.at(), batches.size());
     AppendOutcome outcome =
         target.isSpannedBy(batch, 0, batch.limit())
             ? target.beginWithin(batch, Integer.MAX_VALUE)
@@ -92,7 +91,7 @@ public final class TrashImport {
         var cause = new IOException(refused.message());
         throw refused.error() == Errors.KAFKA_STORAGE_ERROR
             ? cause
-            : new DamagedBatchException(target.dir(), target.logEndOffset(), cause);
+            : new DamagedBatchException(source, batches.position(), cause);
       }
     }
   }

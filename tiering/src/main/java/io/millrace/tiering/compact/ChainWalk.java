@@ -1,7 +1,6 @@
 package io.millrace.tiering.compact;
 
 import io.millrace.log.format.BatchScanner;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.runtime.FileSlice;
 import io.millrace.tiering.host.TierHost;
@@ -86,14 +85,11 @@ final class ChainWalk {
               slice.position() + slice.length(),
               BUFFER_BYTES,
               true);
-      while (batches.next()) {
+      while (batches.nextIntact()) {
         if (!visitor.visit(batches)) {
           then.onDone(Done.DONE);
           return;
         }
-      }
-      if (batches.stop() != BatchScanner.Stop.END) {
-        throw new DamagedBatchException(slice.file().path(), batches.position());
       }
       offset = read.endOffset();
       double bytesPerSecond = source.host.settings().compaction().bytesPerSecond();

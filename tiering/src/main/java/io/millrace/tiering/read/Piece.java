@@ -2,7 +2,6 @@ package io.millrace.tiering.read;
 
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.tiering.host.Scratch;
@@ -44,7 +43,7 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
     boolean transactional = false;
     int position = 0;
     long timestampMs = -1;
-    while (batches.next()) {
+    while (batches.nextIntact()) {
       transactional |=
           batches.magic() >= 2 && BatchHeader.isTransactional(batches.header(), batches.at());
       timestampMs = Math.max(timestampMs, batches.maxTimestamp());
@@ -54,9 +53,6 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
         position = end;
         timestampMs = -1;
       }
-    }
-    if (batches.stop() != BatchScanner.Stop.END) {
-      throw new DamagedBatchException(file.path(), batches.position());
     }
     return new Piece(file, size, List.copyOf(blocks), transactional);
   }
@@ -102,13 +98,10 @@ record Piece(DiskFile file, int size, List<Block> blocks, boolean transactional)
       }
       int end = i + 1 < blocks.size() ? blocks.get(i + 1).position : size;
       BatchScanner batches = new BatchScanner(file, block.position, end, HEADERS.take());
-      while (batches.next()) {
+      while (batches.nextIntact()) {
         if (batches.lastOffset() >= offset && batches.maxTimestamp() >= timestampMs) {
           return new Found((int) batches.position(), batches.size(), batches.lastOffset() + 1);
         }
-      }
-      if (batches.stop() != BatchScanner.Stop.END) {
-        throw new DamagedBatchException(file.path(), batches.position());
       }
     }
     return null;
