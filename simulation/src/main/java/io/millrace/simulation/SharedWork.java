@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 
+import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.runtime.World;
@@ -21,6 +22,7 @@ import io.millrace.simulation.link.Site;
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.model.BackgroundKeepsUp;
 import io.millrace.simulation.model.ClusterView;
+import io.millrace.simulation.model.MissingKeysReturn;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.operator.ClusterReader;
@@ -258,6 +260,11 @@ final class SharedWork {
     model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
     if (!model.keys.isEmpty()) {
       eventually(() -> readTrash(it -> it.cause().endsWith("conflict")), model.keys::check);
+      for (ClusterAccess site : access.values()) {
+        eventually(
+            () -> site.read(HealthReport.OPERATION, new NoParameters()),
+            MissingKeysReturn::checkCleared);
+      }
     }
     if (!model.trash.isEmpty()) {
       eventually(() -> readTrash(_ -> true), model.trash::check);

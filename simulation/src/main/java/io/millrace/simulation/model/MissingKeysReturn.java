@@ -1,5 +1,6 @@
 package io.millrace.simulation.model;
 
+import io.millrace.admin.health.HealthReport;
 import io.millrace.simulation.audit.InvariantBroken;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,13 @@ public final class MissingKeysReturn {
 
   public boolean isEmpty() {
     return expected.isEmpty();
+  }
+
+  /// @param health after the operator has restored the entries
+  public static void checkCleared(HealthReport health) {
+    if (health.problems().stream().anyMatch(it -> it.kind().equals(PROBLEM))) {
+      throw new InvariantBroken(MissingKeysReturn.class, "the remedy leaves " + health.problems());
+    }
   }
 
   /// @param restored the partitions of all restored topics
