@@ -62,6 +62,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
           tieredRestore("does not save the records that a restore undid", "deleter"),
           tieredRestore("overwrites a manifest that it could not read", "local.retention.bytes=1"),
           undoneHealing("serves the remote segments", "local.retention.bytes=1 "),
+          undoneHealing("replaces local records with those", COMPACTED),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),

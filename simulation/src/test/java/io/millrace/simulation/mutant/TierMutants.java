@@ -56,7 +56,7 @@ final class TierMutants {
             step 1 at 3.7 west links/failover link=east-west
             step 2 at 4 east restore-cluster node=1 other=2 for=4 detail=242437
             """,
-            1,
+            3,
             "KeptOrReported",
             in("tiering.catalog.RemoteSegment", "isUnverified").returns(false)),
         inScene(
