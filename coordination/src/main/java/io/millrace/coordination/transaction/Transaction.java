@@ -113,6 +113,11 @@ final class Transaction {
     return value.transactionStartTimestampMs();
   }
 
+  /// When an open transaction times out.
+  long deadlineMs() {
+    return startMs() + timeoutMs();
+  }
+
   long updatedMs() {
     return value.transactionLastUpdateTimestampMs();
   }

@@ -36,6 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorWriteOperation;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
@@ -397,8 +398,17 @@ public final class TransactionCoordinator implements AutoCloseable {
             guard.checkEnd(
                 version.supportsEpochBump()
                     ? shard.endAndBump(transactionalId, producerId, epoch, commit)
-                    : shard.end(transactionalId, producerId, epoch, commit)),
+                    : countTimeout(shard.end(transactionalId, producerId, epoch, commit))),
         (error, _) -> ProducerIdentity.refused(error));
+  }
+
+  /// A refused EndTxn ends its transaction only if that has timed out.
+  private CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> countTimeout(
+      CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> result) {
+    if (result.response().answer().error() != Errors.NONE) {
+      counters.onTimeouts(result.response().endings().size());
+    }
+    return result;
   }
 
   /// All partitions know how it ended. On the shard's loop.

@@ -35,6 +35,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final TopicPartition shard;
   private final ShardSurroundings surroundings;
   private final TimelineHashMap<String, Transaction> transactions;
+  private long loadedMs = Long.MIN_VALUE;
 
   TransactionShard(
       TopicPartition shard, SnapshotRegistry snapshots, ShardSurroundings surroundings) {
@@ -56,6 +57,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   @Override
   public void onLoaded(CoordinatorMetadataImage image) {
+    loadedMs = surroundings.nowMs();
     surroundings.onLoaded(shard);
   }
 
@@ -126,10 +128,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       if (goesOn && epoch != known.epoch()) {
         return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
       }
-      Transaction fenced = fence(known);
-      return fenced == null
-          ? answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
-          : end(transactionalId, fenced, ProducerIdentity.refused(Errors.CONCURRENT_TRANSACTIONS));
+      return abortAndRefuse(transactionalId, known, Errors.CONCURRENT_TRANSACTIONS);
     }
     return goesOn && epoch != known.epoch() && epoch != known.lastEpoch()
         ? answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED))
@@ -156,6 +155,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     // Else it has its new epoch already, and the answer was lost.
     Transaction begun = known.begun(id, next, last, timeoutMs, surroundings.nowMs());
     return write(transactionalId, begun, ProducerIdentity.of(begun));
+  }
+
+  private CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> abortAndRefuse(
+      String transactionalId, Transaction open, Errors error) {
+    Transaction fenced = fence(open);
+    return fenced == null
+        ? answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
+        : end(transactionalId, fenced, ProducerIdentity.refused(error));
   }
 
   /// Aborts an open transaction with an epoch that no producer has, so that its producer can write
@@ -238,6 +245,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   // ---- the end ----
 
   /// EndTxn of a client whose epoch stays.
+  ///
+  /// The request does not identify its transaction. After a restore of all disks it may belong to a
+  /// later one, and the open one may have been aborted. So a transaction that had timed out when
+  /// the shard was loaded cannot commit, even before [#abortTimedOut] runs.
   CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> end(
       String transactionalId, long producerId, short epoch, boolean commit) {
     Transaction known = find(transactionalId);
@@ -248,6 +259,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
     }
     if (known.state() == TransactionState.ONGOING) {
+      if (commit && known.deadlineMs() < loadedMs) {
+        return abortAndRefuse(transactionalId, known, Errors.PRODUCER_FENCED);
+      }
       Transaction ending =
           known.ending(
               commit,
@@ -352,7 +366,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   /// A start far in the future comes from a wrong clock, and would block readers until then.
   private static boolean isTimedOut(Transaction open, long nowMs) {
-    return open.startMs() + open.timeoutMs() < nowMs || open.startMs() - nowMs > MAX_START_AHEAD_MS;
+    return open.deadlineMs() < nowMs || open.startMs() - nowMs > MAX_START_AHEAD_MS;
   }
 
   /// Forgets ids that nobody has used for `transactional.id.expiration.ms`.
