@@ -188,6 +188,9 @@ final class LogAppender {
       Priority priority) {
     try {
       log.usage.requireSpace(priority);
+      if (priority == Priority.FOLLOWER && follower.skippedOffsets() > 0) {
+        log.removals.beforeOffsetsSkipped(follower.skippedOffsets());
+      }
       Segment segment = log.segments.active();
       if (segment.mustRoll(
           length,

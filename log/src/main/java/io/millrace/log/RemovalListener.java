@@ -18,6 +18,9 @@ public interface RemovalListener {
   /// Segments below the offset are replaced by compacted ones.
   default void beforeRewrite(long endOffset) throws IOException {}
 
+  /// A follower appends batches from which its leader's compaction has removed this many records.
+  default void beforeOffsetsSkipped(long count) throws IOException {}
+
   /// The log loses its records from this offset on.
   default void beforeTruncation(long offset) throws IOException {}
 

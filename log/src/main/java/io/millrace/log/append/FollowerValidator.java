@@ -16,6 +16,7 @@ public final class FollowerValidator {
   private long firstOffset;
   private long lastOffset;
   private long maxTimestamp;
+  private long skippedOffsets;
 
   /// NONE when the first [#length] bytes may be appended.
   public Errors error() {
@@ -43,6 +44,11 @@ public final class FollowerValidator {
     return maxTimestamp;
   }
 
+  /// The offsets up to [#lastOffset] that have no record, because the leader has compacted them.
+  public long skippedOffsets() {
+    return skippedOffsets;
+  }
+
   /// Batches of a higher epoch than `leaderEpoch`, and all behind, are left out: they belong to a
   /// leader that this replica does not follow yet (KAFKA-18723).
   public boolean validate(
@@ -54,6 +60,7 @@ public final class FollowerValidator {
     firstOffset = -1;
     lastOffset = -1;
     maxTimestamp = -1;
+    skippedOffsets = 0;
     int end = at + available;
     for (int batch = at; batch < end; ) {
       int size = BatchFraming.sizeAt(bytes, batch, end);
@@ -87,6 +94,7 @@ public final class FollowerValidator {
       }
       lastOffset = BatchHeader.lastOffset(bytes, batch);
       maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(bytes, batch));
+      skippedOffsets += lastOffset + 1 - expected - BatchHeader.recordCount(bytes, batch);
       batch += size;
       length += size;
     }

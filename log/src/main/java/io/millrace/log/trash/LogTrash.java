@@ -44,6 +44,10 @@ public final class LogTrash implements RemovalListener {
   private @Nullable Raise raise;
   private long tailSavedFrom = Long.MAX_VALUE;
 
+  /// Skipped offsets that no note counts yet. A follower may fetch compacted batches before it
+  /// learns of the changed policy.
+  private long skippedOffsets;
+
   LogTrash(Trash trash, HostedLog hosted) {
     this.trash = trash;
     this.hosted = hosted;
@@ -154,6 +158,14 @@ public final class LogTrash implements RemovalListener {
     updateHead(note ->
         note.with(note.extent().withEpochs(epochs), Math.max(keepBelow, note.keepBelow()))
             .withRemoval(offset, log.nowMs(), trash.rules().retentionMs()));
+    storeSkippedOffsets();
+  }
+
+  private void storeSkippedOffsets() throws IOException {
+    if (skippedOffsets > 0 && openHead() != null) {
+      updateHead(note -> note.plusSkippedOffsets(skippedOffsets));
+      skippedOffsets = 0;
+    }
   }
 
   private TrashNote note(TrashCause cause, LogExtent extent, boolean inSync) {
@@ -208,6 +220,20 @@ public final class LogTrash implements RemovalListener {
     }
     if (openHead() instanceof TrashItem item) {
       keepIfNeeded(item, endOffset);
+    }
+  }
+
+  @Override
+  public void beforeOffsetsSkipped(long count) throws IOException {
+    if (isCompactionChanged()) {
+      beforeStartStored();
+      skippedOffsets += count;
+      // The leader compacts only committed records, so this whole log is committed.
+      long end = log.logEndOffset();
+      onRemoved(TrashCause.COMPACTION, LogExtent.of(log, log.logStartOffset(), end), end);
+    } else if (policy() instanceof TopicPolicy policy && !policy.established().compact()) {
+      skippedOffsets += count;
+      storeSkippedOffsets();
     }
   }
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param keepBelow segments below this offset join the item as they leave the live log; [#CLOSED]
 ///   if no live log continues the item
 /// @param removals for each time, the offset below which records had been removed
+/// @param skippedOffsets the number of records that the leader compacted before this replica
+///   fetched them
 public record TrashNote(
     TopicIdPartition partition,
     TrashCause cause,
@@ -25,7 +27,8 @@ public record TrashNote(
     LogExtent extent,
     boolean inSync,
     long keepBelow,
-    SortedMap<Long, Long> removals) {
+    SortedMap<Long, Long> removals,
+    long skippedOffsets) {
 
   static final String FILE = "trash-note";
   static final long CLOSED = -1;
@@ -48,7 +51,8 @@ public record TrashNote(
         extent,
         inSync,
         CLOSED,
-        new TreeMap<>(Map.of(nowMs, extent.committed())));
+        new TreeMap<>(Map.of(nowMs, extent.committed())),
+        0);
   }
 
   public long lastRemovalMs() {
@@ -56,7 +60,21 @@ public record TrashNote(
   }
 
   TrashNote with(LogExtent next, long nextKeepBelow) {
-    return new TrashNote(partition, cause, createdMs, topic, next, inSync, nextKeepBelow, removals);
+    return new TrashNote(
+        partition, cause, createdMs, topic, next, inSync, nextKeepBelow, removals, skippedOffsets);
+  }
+
+  TrashNote plusSkippedOffsets(long count) {
+    return new TrashNote(
+        partition,
+        cause,
+        createdMs,
+        topic,
+        extent,
+        inSync,
+        keepBelow,
+        removals,
+        skippedOffsets + count);
   }
 
   TrashNote shortenedTo(long end) {
@@ -73,7 +91,8 @@ public record TrashNote(
             extent.epochs()),
         false,
         keepBelow,
-        removals);
+        removals,
+        skippedOffsets);
   }
 
   /// More records were removed, up to `offset`.
@@ -90,7 +109,8 @@ public record TrashNote(
         extent.withRange(extent.start(), committed),
         inSync,
         keepBelow,
-        steps);
+        steps,
+        skippedOffsets);
   }
 
   /// Without the records that were removed before this time. The last removal must not be among
@@ -108,7 +128,8 @@ public record TrashNote(
             extent.withRange(expired.getValue(), extent.committed()),
             inSync,
             keepBelow,
-            new TreeMap<>(removals.tailMap(timeMs)));
+            new TreeMap<>(removals.tailMap(timeMs)),
+            skippedOffsets);
   }
 
   Map<String, ?> fields() {
@@ -122,6 +143,7 @@ public record TrashNote(
     fields.put("in-sync", inSync);
     fields.put("keep-below", keepBelow);
     fields.put("removals", NoteFile.encode(removals));
+    fields.put("skipped-offsets", skippedOffsets);
     return fields;
   }
 
@@ -146,6 +168,7 @@ public record TrashNote(
         LogExtent.parse(line),
         line.flag("in-sync"),
         line.number("keep-below"),
-        removals);
+        removals,
+        line.number("skipped-offsets"));
   }
 }

@@ -115,6 +115,10 @@ final class TrashCluster {
 
   void powerCycle() {
     site.cluster.nodes().forEach(SimulatedNode::powerOff);
+    startStoppedNodes();
+  }
+
+  void startStoppedNodes() {
     clusters.start();
     clusters.await("all replicas are in sync", site.cluster::isWhole);
     run(1);

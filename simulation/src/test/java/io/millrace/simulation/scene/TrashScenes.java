@@ -14,13 +14,16 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.tier.TieredWork;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.Record;
 
 /// Each way to remove records, and the way back.
 public final class TrashScenes {
@@ -158,6 +161,47 @@ public final class TrashScenes {
     c.powerCycle();
     assertThat(read(c.site, ORDERS))
         .containsAll(compacted.subList(compacted.size() - 3, compacted.size()));
+  }
+
+  public static void aFollowerThatFetchedCompactedRecordsIsNoSource() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    writeWithout(c, c.site.cluster.nodes().getFirst());
+    c.write(10);
+    c.run(3);
+    c.powerCycle();
+
+    c.restore("orders", "copy");
+    c.run(3);
+
+    for (SimulatedNode node : c.site.cluster.nodes()) {
+      assertThat(c.site.fetch(node, COPY, 0, IsolationLevel.READ_COMMITTED).committedRecords())
+          .first()
+          .extracting(Record::offset)
+          .isEqualTo(0L);
+    }
+    c.expect(COPY, IntStream.range(0, 30).mapToObj(it -> it + "=v" + it).toList());
+  }
+
+  public static void aRestoreNeedsConsentIfEveryReplicaFetchedCompactedRecords() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    c.site.cluster.nodes().forEach(node -> writeWithout(c, node));
+
+    assertThatThrownBy(() -> c.restore("orders", "copy")).hasMessageContaining("loses-records");
+    c.restore("orders", "copy", "loses-records");
+
+    assertThat(read(c.site, COPY)).hasSizeBetween(40, 59);
+    assertThat(c.causes()).containsExactly("compaction");
+  }
+
+  /// The other replicas compact 20 records before this one fetches them.
+  private static void writeWithout(TrashCluster c, SimulatedNode node) {
+    node.stop();
+    c.run(3);
+    c.write(20);
+    c.run(3);
+    c.startStoppedNodes();
   }
 
   public static void aKilledLeaderKeepsWhatAnUncleanElectionRemoves() {

@@ -154,6 +154,7 @@ final class LocalTrash {
                     0,
                     TopicPolicy.Definition.UNKNOWN,
                     LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
+                    0,
                     partition.isInSync())));
       }
     }
@@ -183,6 +184,7 @@ final class LocalTrash {
         item.bytes(),
         note.topic(),
         extent,
+        note.skippedOffsets(),
         inSync);
   }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param item the name of its folder; null for a live log that has lost nothing
 /// @param extent includes the live log if that continues the item
+/// @param skippedOffsets the number of records within the extent that this replica never received
 record LogCopy(
     int broker,
     @Nullable String item,
@@ -21,10 +22,16 @@ record LogCopy(
     long bytes,
     TopicPolicy.Definition topic,
     LogExtent extent,
+    long skippedOffsets,
     boolean inSync) {
 
   int lastEpoch() {
     return extent.epochs().isEmpty() ? -1 : extent.epochs().lastKey();
+  }
+
+  /// The number of offsets that it has up to this one.
+  long offsetsBelow(long offset) {
+    return Math.min(offset, extent.end()) - extent.start() - skippedOffsets;
   }
 
   /// Whether one of the two logs is a prefix of the other.

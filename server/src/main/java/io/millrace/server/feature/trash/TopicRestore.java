@@ -130,7 +130,8 @@ record TopicRestore(
         partitions.stream()
             .filter(it ->
                 found.part() != Survey.Part.TAIL
-                    && (it.copies().isEmpty() || !isComplete(it.copies().getFirst())))
+                    && (it.copies().isEmpty()
+                        || !isComplete(it.copies().getFirst(), it.committed())))
             .map(PartitionSource::index)
             .toList();
     if (!incomplete.isEmpty()) {
@@ -162,8 +163,9 @@ record TopicRestore(
     return Review.of(risks);
   }
 
-  private static boolean isComplete(LogCopy copy) {
-    return copy.extent().end() >= copy.extent().committed()
+  private static boolean isComplete(LogCopy copy, long committed) {
+    return copy.extent().end() >= committed
+        && copy.skippedOffsets() == 0
         && (copy.inSync() || copy.cause().isHead() || copy.topic().replicas() == 1);
   }
 
