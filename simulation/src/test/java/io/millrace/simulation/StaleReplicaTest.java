@@ -33,6 +33,7 @@ class StaleReplicaTest {
         "theSnapshotEndsBeforeTheLogStart",
         "anUncleanElectionOfAnEmptyReplicaKeepsTheRecords",
         "anOperatorEndsTheWaitAndTheFollowerSavesItsRecords",
+        "aReplicaThatRestoredMetadataMakesEligibleCopiesBeforeItLeads",
         "aReplicaThatWasInSyncAgainLeadsAtOnce"
       })
   void aRestoreScenePasses(String scene) {

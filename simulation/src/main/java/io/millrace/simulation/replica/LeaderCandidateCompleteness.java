@@ -1,5 +1,6 @@
 package io.millrace.simulation.replica;
 
+import io.millrace.log.shutdown.Freshness;
 import io.millrace.replication.partition.Partition;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -41,6 +42,7 @@ final class LeaderCandidateCompleteness {
           && replica.leaderEpoch() == state.leaderEpoch
           && isCandidate(node.id(), state)
           && replica.logEndOffset() < led.highWatermark()
+          && !hasRestoredEligibility(node, replica)
           && !wouldContinueAfterStore(replica, led)) {
         throw new InvariantBroken(
             LeaderCandidateCompleteness.class,
@@ -54,6 +56,13 @@ final class LeaderCandidateCompleteness {
                 state));
       }
     }
+  }
+
+  /// Restored metadata names the candidates at the time of its backup. A replica that has marked
+  /// its log as stale compares it with the others before it leads, which [LeaderCompleteness]
+  /// checks.
+  private static boolean hasRestoredEligibility(SimulatedNode node, Partition replica) {
+    return node.rollbacks() > 0 && replica.hosted().log().freshness() == Freshness.STALE;
   }
 
   /// An empty replica that is elected continues after the remote segments, as this leader has.

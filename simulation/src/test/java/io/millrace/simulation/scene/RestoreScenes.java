@@ -89,6 +89,37 @@ public final class RestoreScenes {
     check(replica(pair.second).isLeader(), "the failover waits");
   }
 
+  /// Of the two replicas that the metadata backup has in sync, only the shorter one returns.
+  public static void aReplicaThatRestoredMetadataMakesEligibleCopiesBeforeItLeads() {
+    ReplicaPair pair = new ReplicaPair(2);
+    SimulatedNode third = pair.site.cluster.addBroker();
+    pair.start(third);
+    assign(pair, pair.first, pair.second, third);
+    pair.write(100);
+    pair.expect(pair.written);
+    pair.end(third, "stop");
+    SimulatedNode controller = pair.site.cluster.nodes().getFirst();
+    DiskSnapshot backup = controller.machine().disk().snapshot();
+    pair.start(third);
+    pair.expect(pair.written);
+    pair.end(pair.first, "stop");
+    pair.write(900);
+
+    for (SimulatedNode node : List.of(controller, pair.first, pair.second, third)) {
+      node.kill();
+      node.beforeNextStart(disk -> disk.restore(backup, Path.of("/data/__cluster_metadata-0")));
+    }
+    pair.start(controller);
+    pair.start(pair.first);
+    pair.run(20);
+    check(replica(pair.first).comparison().isWaiting(), "the short replica does not wait");
+    pair.start(third);
+    pair.run(305);
+
+    List<String> read = pair.site.values(ID);
+    check(read.equals(pair.written), "read " + read.size() + " records");
+  }
+
   private static DiskSnapshot snapshot(ReplicaPair pair, String taken) {
     pair.write(100);
     if (taken.equals("stopped")) {
