@@ -47,6 +47,16 @@ public record RestoreWindow(long fromNanos, long toNanos, List<Heartbeat> lost) 
     return write.acknowledgedNanos > fromNanos && write.beganNanos < toNanos;
   }
 
+  boolean mayHaveBackupBetween(long startNanos, long endNanos) {
+    return fromNanos < endNanos
+        && startNanos < (lost.isEmpty() ? toNanos : lost.getFirst().acknowledgedNanos);
+  }
+
+  /// Whether the restore may precede this time.
+  boolean mayEndBefore(long nanos) {
+    return (lost.isEmpty() ? fromNanos : lost.getLast().sentNanos) < nanos;
+  }
+
   /// Whether this time is certainly between the backup and the restore.
   boolean undoes(long nanos) {
     return !lost.isEmpty()

@@ -82,7 +82,7 @@ final class RestoresAreReported {
         && undone.getLast() - undone.getFirst() > CONTACT_NANOS;
   }
 
-  private Stream<RestoreWindow> of(String cluster) {
+  Stream<RestoreWindow> of(String cluster) {
     return restores.getOrDefault(cluster, List.of()).stream();
   }
 }

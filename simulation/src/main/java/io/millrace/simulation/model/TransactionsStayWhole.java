@@ -1,6 +1,9 @@
 package io.millrace.simulation.model;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import java.util.List;
@@ -16,10 +19,36 @@ final class TransactionsStayWhole {
 
   static void checkAborted(FinalState end, ClusterView view) {
     for (Write.Item item : end.clients.items.values()) {
-      if (item.write().aborted && view.keeps(item)) {
+      if (item.write().aborted && view.keeps(item) && !mayJoinLaterCommit(end, item.write())) {
         throw broken(item + " was aborted");
       }
     }
+  }
+
+  /// A restore of all disks reopens the transactions of its snapshot. In the older protocol, a
+  /// later commit of the same producer looks like that of the reopened transaction, until that
+  /// times out.
+  private static boolean mayJoinLaterCommit(FinalState end, Write aborted) {
+    if (aborted.producer.kind() != ClientKind.OLD_TRANSACTIONAL) {
+      return false;
+    }
+    long deadlineNanos =
+        aborted.storedNanos
+            + MILLISECONDS.toNanos(TransactionalProducer.TRANSACTION_TIMEOUT_MS)
+            + end.program.clockErrorNanos();
+    // The abort was acknowledged before the producer's next transaction began.
+    return end.clients.writes.stream()
+        .filter(next ->
+            next.producer.equals(aborted.producer)
+                && next.cluster.equals(aborted.cluster)
+                && next.beganNanos > aborted.beganNanos)
+        .limit(1)
+        .anyMatch(next ->
+            end.restores
+                .of(aborted.cluster)
+                .anyMatch(restore ->
+                    restore.mayHaveBackupBetween(aborted.beganNanos, next.beganNanos)
+                        && restore.mayEndBefore(deadlineNanos)));
   }
 
   static void check(FinalState end) {

@@ -45,7 +45,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 /// called back any more but `onFenced`.
 public final class TransactionalProducer {
 
-  static final int TRANSACTION_TIMEOUT_MS = 6_000;
+  public static final int TRANSACTION_TIMEOUT_MS = 6_000;
 
   /// Who the producer belongs to.
   ///
