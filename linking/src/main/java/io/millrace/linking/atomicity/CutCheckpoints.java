@@ -33,8 +33,9 @@ final class CutCheckpoints {
     this.durable = stored;
     this.version = CutStore.version(host.image(), name);
     this.attempted = version;
-    this.storedNanos = host.nanos();
-    this.dueNanos = storedNanos;
+    this.dueNanos = host.nanos();
+    // A restarted leader knows its RPO only once the stored cut has passed its recovered log.
+    this.storedNanos = dueNanos - IDLE_INTERVAL_NANOS;
   }
 
   /// A cut that any failover keeps: the stored one, or a later one with no transactions in between.

@@ -162,7 +162,10 @@ final class CutInput {
   /// After an election, two leaders may respond for the same offset.
   private void append(TopicPartition partition, long from, List<LogEvent> events, long next) {
     if (cut.position(partition) == from) {
-      sawTransactions |= events.stream().anyMatch(event -> event instanceof LogEvent.Marker);
+      sawTransactions |=
+          events.stream()
+              .anyMatch(
+                  event -> event instanceof LogEvent.Marker || event instanceof LogEvent.Data);
       cut.append(partition, events, next, host.nanos() / 1_000_000);
     }
   }

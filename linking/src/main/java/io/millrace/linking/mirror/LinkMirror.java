@@ -108,7 +108,8 @@ public final class LinkMirror {
 
   private void refresh() {
     assign();
-    if (link.state().fetches() && rpoMs() > STALE_MS) {
+    if (link.state().fetches()
+        && mirrored.values().stream().anyMatch(it -> it.sinceCompleteMs(host.nanos()) > STALE_MS)) {
       requestMetadata();
     }
   }

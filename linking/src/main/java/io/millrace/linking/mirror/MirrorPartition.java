@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The fetch state of one mirror partition that this broker leads. Confined to the loop of its
 /// [MirrorShard]; any thread may read the status.
 final class MirrorPartition {
-  private static final long NEVER = Long.MIN_VALUE;
+  private static final long NEVER = RecoveryPoints.NEVER;
   private static final long MIN_STALL_MS = 1_000;
 
   /// Without a response for so long, the source's end offset is unknown.
@@ -56,6 +56,7 @@ final class MirrorPartition {
   volatile boolean verified;
   volatile @Nullable String error;
 
+  private final RecoveryPoints recoveryPoints = new RecoveryPoints();
   private final long createdNanos;
   private volatile long sourceEnd = -1;
 
@@ -83,6 +84,7 @@ final class MirrorPartition {
   /// @param readNanos no later than the time at which the source read the partition
   void onFetched(long endOffset, FetchedPartition fetched, long readNanos) {
     freeze();
+    recoveryPoints.onFetched(link.transactionalEnd(), completeNanos, link.cutOffset());
     failures = 0;
     error = null;
     verified = true;
@@ -143,6 +145,7 @@ final class MirrorPartition {
     sourceStart = 0;
     targetOffset = -1;
     completeNanos = NEVER;
+    recoveryPoints.clear();
   }
 
   private long completeNanos() {
@@ -157,14 +160,26 @@ final class MirrorPartition {
   }
 
   @Nullable Long rpoMs(long nowNanos) {
-    long complete = completeNanos();
-    return complete == NEVER ? null : Math.max(0, nowNanos - complete) / 1_000_000;
+    long kept = recoveryPointNanos();
+    return kept == NEVER ? null : ageMs(kept, nowNanos);
   }
 
   /// For alerts, an unknown RPO is at least the time for which it has been unknown.
   long minRpoMs(long nowNanos) {
-    long complete = completeNanos();
-    return Math.max(0, nowNanos - (complete == NEVER ? createdNanos : complete)) / 1_000_000;
+    return ageMs(recoveryPointNanos(), nowNanos);
+  }
+
+  /// Like [#minRpoMs], without the delay of the closed cut.
+  long sinceCompleteMs(long nowNanos) {
+    return ageMs(completeNanos(), nowNanos);
+  }
+
+  private long recoveryPointNanos() {
+    return recoveryPoints.at(link.cutOffset(), completeNanos());
+  }
+
+  private long ageMs(long nanos, long nowNanos) {
+    return Math.max(0, nowNanos - (nanos == NEVER ? createdNanos : nanos)) / 1_000_000;
   }
 
   /// At the last contact.

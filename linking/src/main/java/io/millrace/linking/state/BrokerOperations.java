@@ -26,12 +26,9 @@ public final class BrokerOperations {
       long cutDelayMs,
       long sourceRpoMs,
       boolean sourceResponds) {
-    /// Keeps an outage, in which both delays grow, from counting twice.
-    private static final long MAX_TRANSIT_MS = 5_000;
-
-    /// A commit that waits for the cut had already taken some time to be mirrored.
+    /// The leaders' RPO includes the delay of the stored cut, except in earlier releases.
     public static long rpoMs(long mirrorRpoMs, long cutDelayMs) {
-      return Math.max(mirrorRpoMs, cutDelayMs + Math.min(mirrorRpoMs, MAX_TRANSIT_MS));
+      return Math.max(mirrorRpoMs, cutDelayMs);
     }
   }
 

@@ -231,6 +231,13 @@ public final class PartitionLink {
     }
   }
 
+  /// The offset of the stored closed cut; the maximum if there is none.
+  public long cutOffset() {
+    synchronized (replica) {
+      return replica.linkLimits.cut() instanceof PartitionCut cut ? cut.offset() : Long.MAX_VALUE;
+    }
+  }
+
   /// The cut that a failover has chosen for this mirror. Once it is returned, the log no longer
   /// grows.
   public @Nullable PartitionCut finalCut() {

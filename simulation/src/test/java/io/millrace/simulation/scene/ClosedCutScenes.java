@@ -118,6 +118,31 @@ public final class ClosedCutScenes {
     assertThat(List.of(other, shared, output)).map(pair.west::values).containsOnly(List.of("old"));
   }
 
+  /// The link's coordinator, west1, cannot read the commit whose marker west2 mirrors late.
+  public static void theRpoIncludesTheOutageUntilTheCutHasPassedItsCommits() {
+    var pair = new LinkPair(3);
+    pair.east.createTopic("orders", 3, Map.of());
+    pair.west.apply(LinkOperations.CREATE, SPEC);
+    awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
+    TopicPartition late = ledBy(pair.west, "orders", 2);
+    pair.clusters.isolate(pair.east);
+    commit(pair, "late", late);
+    pair.runSeconds(4);
+
+    pair.clusters.heal();
+    linksFromSource(pair, "west1").forEach(Link::cut);
+    pair.awaitEqual(late);
+    pair.runSeconds(1);
+
+    assertThat(pair.west.values(late)).isEmpty();
+    assertThat(
+            pair.status(pair.west).topics().getFirst().partitions().get(late.partition()).rpoMs())
+        .isGreaterThan(5_000);
+    pair.clusters.heal();
+    pair.await(() -> pair.status(pair.west).rpoMs() instanceof Long rpoMs && rpoMs < 1_000);
+    assertThat(pair.west.values(late)).containsExactly("late");
+  }
+
   public static void statusNamesATopicOutsideTheLinkBeforeAnyFailover() {
     var pair = new LinkPair(1);
     pair.east.createTopic("orders", 1, Map.of());
