@@ -44,6 +44,7 @@ record Truncation(
 
   /// If this log lacks the source's epoch, the divergence may lie in an earlier one. It is located
   /// before the tail is saved, because the first truncation can empty a compacted or tiered log.
+  /// That cannot be predicted here: segments may leave the disk during the save.
   ///
   /// @param waived whether the operator accepts that an unreadable batch is not compared
   CompletableFuture<Void> toDivergence(EpochEnd sourceEnd, boolean waived) {
@@ -51,8 +52,7 @@ record Truncation(
     AtomicInteger epoch = new AtomicInteger(-1);
     partition.query(
         log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
-    boolean mayEmpty = partition.link().mayBeCompacted() || leavesOnlyRemote(offset);
-    if (!mayEmpty || epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+    if (epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
       return saveAndCut(offset, waived);
     }
     var request = batchRequest(offset);
@@ -86,7 +86,7 @@ record Truncation(
             return discardLog(start);
           }
           CompletableFuture<?> compared =
-              offset > start && leavesOnlyRemote(offset)
+              offset > start && mayLeaveOnlyRemote(offset)
                   ? compareBatch(offset - 1, waived)
                   : completedFuture(null);
           return compared
@@ -105,11 +105,11 @@ record Truncation(
 
   /// Such a truncation empties the log, so [LastBatchCheck] has no batch to compare afterwards. But
   /// the new copy reuses the remote segments whose leader epochs match.
-  private boolean leavesOnlyRemote(long offset) {
+  private boolean mayLeaveOnlyRemote(long offset) {
     AtomicBoolean remote = new AtomicBoolean();
     partition.query(
         log.leaderEpoch(), (stored, _) -> remote.set(offset <= stored.localStartOffset()));
-    return offset > log.startOffset() && remote.get();
+    return offset > log.startOffset() && (log.config().tier().copies() || remote.get());
   }
 
   private FetchRequestData batchRequest(long offset) {
