@@ -16,6 +16,7 @@ import io.millrace.simulation.scene.MirrorScenes;
 import io.millrace.simulation.scene.ReviewScenes;
 import io.millrace.simulation.scene.SwitchOffsetScenes;
 import io.millrace.simulation.scene.SwitchScenes;
+import io.millrace.simulation.scene.TailScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
 import io.millrace.simulation.scene.UndoneHealingScenes;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ class LinkScenesTest {
         LostHistoryScenes.class,
         LastBatchScenes.class,
         UndoneHealingScenes.class,
+        TailScenes.class,
         ThirdClusterScenes.class,
         LinkSecurityScenes.class);
   }

@@ -10,6 +10,7 @@ import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.SideTopics;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,30 +23,28 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /// One partition of a side topic.
 ///
-/// A writer continues after the last saved record. Each batch has a producer id that is derived
-/// from its intended offset, so a late write of a former leader is dropped as a duplicate.
-record SideTopic(LinkHost host, TopicPartition origin) {
+/// Each batch has a producer id that is derived from its intended offset, so a late write of a
+/// former leader is dropped as a duplicate.
+record SideTopic(LinkHost host, String name, Uuid id, int partition) {
   /// Above all ids that a controller issues.
   private static final long FIRST_PRODUCER_ID = 1L << 62;
 
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
+  private static final int FETCH_WAIT_MS = 500;
   private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
 
   private static final Map<String, String> SETTINGS =
@@ -69,33 +68,19 @@ record SideTopic(LinkHost host, TopicPartition origin) {
           TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG,
           UNLIMITED);
 
-  /// @param originOffset of the last saved record; -1 if there is none
-  record End(long offset, long originOffset, long originEpoch) {}
-
-  private String name() {
-    return LinkReport.sideTopicOf(origin.topic());
-  }
-
-  CompletableFuture<?> create() {
+  /// Creates the side topic or its partition if necessary.
+  static CompletableFuture<SideTopic> open(LinkHost host, TopicPartition origin) {
+    String name = LinkReport.sideTopicOf(origin.topic());
     MetadataImage image = host.image();
     TopicImage model = image.topics().getTopic(origin.topic());
     int partitions = model.partitions().size();
-    if (image.topics().getTopic(name()) instanceof TopicImage existing) {
-      var settings =
-          image
-              .configs()
-              .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name()));
-      if (!TopicConfig.CLEANUP_POLICY_DELETE.equals(settings.get(TopicConfig.CLEANUP_POLICY_CONFIG))
-          || !"-1".equals(settings.get(TopicConfig.RETENTION_MS_CONFIG))
-          || !"-1".equals(settings.get(TopicConfig.RETENTION_BYTES_CONFIG))) {
-        throw new InvalidConfigurationException(
-            "The side topic "
-                + name()
-                + " needs cleanup.policy=delete, retention.ms=-1 and retention.bytes=-1.");
-      }
+    if (image.topics().getTopic(name) instanceof TopicImage existing) {
+      var side = new SideTopic(host, name, existing.id(), origin.partition());
+      side.checkSettings();
       return existing.partitions().size() >= partitions
-          ? completedFuture(null)
-          : host.update(LinkUpdate.of(TopicChange.atLeast(existing, partitions, 0)));
+          ? completedFuture(side)
+          : host.update(LinkUpdate.of(TopicChange.atLeast(existing, partitions, 0)))
+              .thenApply(_ -> side);
     }
     var random = host.broker().world().entropy().uuid();
     // The shift avoids ids whose text begins with a dash.
@@ -106,61 +91,71 @@ record SideTopic(LinkHost host, TopicPartition origin) {
             .min()
             .orElse(1);
     return host.update(
-        LinkUpdate.of(
-            new TopicChange(
-                id.toString(),
-                partitions,
-                0,
-                false,
-                new TopicDefinition(name(), replicas, SETTINGS)),
-            Put.of(image, SideTopics.TABLE, id.toString(), name())));
+            LinkUpdate.of(
+                new TopicChange(
+                    id.toString(),
+                    partitions,
+                    0,
+                    false,
+                    new TopicDefinition(name, replicas, SETTINGS)),
+                Put.of(image, SideTopics.TABLE, id.toString(), name)))
+        .thenApply(_ -> new SideTopic(host, name, id, origin.partition()));
   }
 
-  CompletableFuture<End> end() {
-    return offset(ListOffsetsRequest.EARLIEST_TIMESTAMP)
-        .thenCompose(start ->
-            offset(ListOffsetsRequest.LATEST_TIMESTAMP)
-                .thenCompose(
-                    end -> end <= start ? completedFuture(new End(end, -1, -1)) : lastRecord(end)));
+  void checkSettings() {
+    var settings =
+        host.image()
+            .configs()
+            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic().name()));
+    if (!TopicConfig.CLEANUP_POLICY_DELETE.equals(settings.get(TopicConfig.CLEANUP_POLICY_CONFIG))
+        || !"-1".equals(settings.get(TopicConfig.RETENTION_MS_CONFIG))
+        || !"-1".equals(settings.get(TopicConfig.RETENTION_BYTES_CONFIG))) {
+      throw new InvalidConfigurationException(
+          "The side topic "
+              + name
+              + " needs cleanup.policy=delete, retention.ms=-1 and retention.bytes=-1.");
+    }
+  }
+
+  CompletableFuture<Long> startOffset() {
+    return offset(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+  }
+
+  CompletableFuture<Long> endOffset() {
+    return offset(ListOffsetsRequest.LATEST_TIMESTAMP);
   }
 
   private CompletableFuture<Long> offset(long timestamp) {
     return send(Requests.listOffsets(
-            List.of(new TopicPartition(name(), origin.partition())),
+            List.of(new TopicPartition(name, partition)),
             timestamp,
             IsolationLevel.READ_UNCOMMITTED))
         .thenApply(response -> Requests.offsets(response).values().iterator().next());
   }
 
-  private CompletableFuture<End> lastRecord(long end) {
-    return send(Requests.oneBatch(
-            topic().id(), origin.partition(), end - 1, IsolationLevel.READ_UNCOMMITTED))
+  /// The first batch that ends at or above the offset.
+  CompletableFuture<RecordBatch> read(long offset) {
+    var request = Requests.oneBatch(id, partition, offset, IsolationLevel.READ_UNCOMMITTED);
+    // An operator may have enabled tiering.
+    return send(request.setMinBytes(1).setMaxWaitMs(FETCH_WAIT_MS))
         .thenApply(response -> {
-          for (Record record :
-              FetchResponse.recordsOrFail(Requests.fetched(response, "read " + name())).records()) {
-            if (record.offset() == end - 1) {
-              return new End(
-                  end,
-                  header(record, LinkReport.OFFSET_HEADER),
-                  header(record, LinkReport.LEADER_EPOCH_HEADER));
-            }
+          var batches =
+              FetchResponse.recordsOrFail(Requests.fetched(response, "read " + name))
+                  .batchIterator();
+          if (!batches.hasNext()) {
+            throw Errors.OFFSET_NOT_AVAILABLE.exception(
+                "Cannot read offset " + offset + " of " + name + ".");
           }
-          throw Errors.OFFSET_NOT_AVAILABLE.exception("Cannot read the end of " + name() + ".");
+          return batches.next();
         });
   }
 
-  private static long header(Record record, String name) {
-    return new RecordHeaders(record.headers()).lastHeader(name) instanceof Header header
-        ? Long.parseLong(Utils.utf8(header.value()))
-        : -1;
-  }
-
-  /// The batch may have been dropped: read the [#end] again.
-  CompletableFuture<?> append(End end, List<SimpleRecord> records) {
+  /// Also succeeds if the batch was dropped as a duplicate.
+  CompletableFuture<?> append(long endOffset, Collection<SimpleRecord> records) {
     MemoryRecords batch =
         MemoryRecords.withIdempotentRecords(
             Compression.NONE,
-            FIRST_PRODUCER_ID + end.offset,
+            FIRST_PRODUCER_ID + endOffset,
             (short) 0,
             0,
             records.toArray(SimpleRecord[]::new));
@@ -169,11 +164,11 @@ record SideTopic(LinkHost host, TopicPartition origin) {
         .topicData()
         .add(
             new ProduceRequestData.TopicProduceData()
-                .setTopicId(topic().id())
+                .setTopicId(id)
                 .setPartitionData(
                     List.of(
                         new ProduceRequestData.PartitionProduceData()
-                            .setIndex(origin.partition())
+                            .setIndex(partition)
                             .setRecords(batch))));
     return send(request)
         .thenAccept(response ->
@@ -190,19 +185,19 @@ record SideTopic(LinkHost host, TopicPartition origin) {
   private void checkAppend(short error) {
     // Another writer has stored a different batch at this offset.
     if (error != Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code()) {
-      Requests.check(error, "write to " + name());
+      Requests.check(error, "write to " + name);
     }
   }
 
   private TopicImage topic() {
-    if (host.image().topics().getTopic(name()) instanceof TopicImage topic) {
+    if (host.image().topics().getTopic(id) instanceof TopicImage topic) {
       return topic;
     }
-    throw new UnknownTopicOrPartitionException("The side topic " + name() + " was deleted.");
+    throw new UnknownTopicOrPartitionException("The side topic " + name + " was deleted.");
   }
 
   private CompletableFuture<ApiMessage> send(ApiMessage request) {
     return host.brokers()
-        .send(Objects.requireNonNull(topic().partitions().get(origin.partition())).leader, request);
+        .send(Objects.requireNonNull(topic().partitions().get(partition)).leader, request);
   }
 }

@@ -71,33 +71,23 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
         .thenApply(_ -> open);
   }
 
-  /// Continues after the side topic's last record, unless that may belong to another tail.
-  ///
-  /// @param higher the saved tails of this partition that begin after this one
-  CompletableFuture<?> write(List<SavedTail> higher) {
-    var side = new SideTopic(host, partition.topicPartition());
-    return side.create().thenCompose(_ -> writeRest(side, higher));
+  /// Appends the records that the side topic lacks.
+  CompletableFuture<SideWriter> write() {
+    return SideTopic.open(host, partition.topicPartition())
+        .thenCompose(side -> side.startOffset().thenApply(start -> new SideWriter(side, start)))
+        .thenCompose(writer -> writeFrom(firstOffset(), writer));
   }
 
-  private CompletableFuture<Void> writeRest(SideTopic side, List<SavedTail> higher) {
-    return side.end()
-        .thenCompose(end -> {
-          long saved = end.originOffset();
-          boolean resumes =
-              saved >= firstOffset()
-                  && saved < log.endOffset()
-                  && epochAt(saved) == end.originEpoch()
-                  && higher.stream().noneMatch(it -> saved < it.toOffset());
-          List<SimpleRecord> records = new ArrayList<>();
-          return read(
-                  resumes ? saved + 1 : firstOffset(),
-                  (batches, offset) -> tail.select(batches, offset, records),
-                  () -> !records.isEmpty())
-              .thenCompose(_ ->
-                  records.isEmpty()
-                      ? completedFuture(null)
-                      : side.append(end, records).thenCompose(_ -> writeRest(side, List.of())));
-        });
+  private CompletableFuture<SideWriter> writeFrom(long from, SideWriter writer) {
+    List<SimpleRecord> records = new ArrayList<>();
+    return read(
+            from,
+            (batches, offset) -> tail.select(batches, offset, records),
+            () -> !records.isEmpty())
+        .thenCompose(next ->
+            records.isEmpty()
+                ? completedFuture(writer)
+                : writer.save(records).thenCompose(_ -> writeFrom(next, writer)));
   }
 
   private long firstOffset() {
@@ -116,10 +106,11 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
   }
 
   /// @param consumer gets batches and the offset that was requested, and returns the next offset
-  private CompletableFuture<Void> read(
+  /// @return the offset at which reading stopped
+  private CompletableFuture<Long> read(
       long offset, BiFunction<MemoryRecords, Long, Long> consumer, BooleanSupplier enough) {
     if (offset >= log.endOffset() || enough.getAsBoolean()) {
-      return completedFuture(null);
+      return completedFuture(offset);
     }
     return CompletableFuture.supplyAsync(
             () -> consumer.apply(load(offset), offset), host.broker().world().workers())

@@ -14,10 +14,12 @@ import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,15 @@ public final class TailSaver {
   public static final String TABLE = LinkStore.TAILS_TABLE;
 
   private static final Logger LOG = LoggerFactory.getLogger(TailSaver.class);
+
+  /// Identifies a tail: a mirror's log only grows within a leader epoch.
+  private record TailId(
+      String link, int leaderEpoch, long offset, long endOffset, Map<Long, Long> aborted) {}
+
+  private record Saved(TailId tail, SideWriter writer) {}
+
+  /// Spares the retries of a truncation from reading its tail again.
+  private final Map<TopicIdPartition, Saved> awaitingCut = new HashMap<>();
 
   private final LinkHost host;
   private final RewindRequests rewinds;
@@ -91,14 +102,24 @@ public final class TailSaver {
     return rewinds.add(new TruncationPoint(partition.topicPartition(), log.leaderEpoch(), offset));
   }
 
-  /// Truncates without saving, and starts the next leader epoch.
+  /// Truncates without saving, and starts the next leader epoch. Fails if the side topic has lost
+  /// records of the preceding [#save].
   public CompletableFuture<Void> cut(
       Partition partition, PartitionLink.Position log, CutPoint point) {
-    return CompletableFuture.runAsync(
+    return confirm(partition, log)
+        .thenRunAsync(
             () -> partition.link().truncate(log.leaderEpoch(), point),
             host.broker().world().workers())
-        .whenCompleteAsync((_, _) -> {}, host.loop())
+        .whenCompleteAsync((_, _) -> awaitingCut.remove(partition.id()), host.loop())
         .thenCompose(_ -> resume(partition));
+  }
+
+  private CompletableFuture<Void> confirm(Partition partition, PartitionLink.Position log) {
+    return completedFuture(awaitingCut.get(partition.id()))
+        .thenCompose(saved ->
+            saved != null && saved.tail.leaderEpoch == log.leaderEpoch()
+                ? saved.writer.confirm()
+                : completedFuture(null));
   }
 
   /// Requests the leader epoch that a truncated partition waits for, if any.
@@ -113,6 +134,10 @@ public final class TailSaver {
 
   private CompletableFuture<Void> copy(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
+    var id = new TailId(log.topic().link(), log.leaderEpoch(), offset, log.endOffset(), aborted);
+    if (awaitingCut.get(partition.id()) instanceof Saved saved && saved.tail.equals(id)) {
+      return completedFuture(null);
+    }
     var copy = new TailCopy(host, partition, log, new Tail(offset, aborted));
     String key =
         log.topic().link()
@@ -124,26 +149,14 @@ public final class TailSaver {
             + offset
             + " "
             + copy.epochAt(offset);
-    if (LinkStore.get(host.image(), TABLE, key) instanceof String json
-        && ApiJson.read(SavedTail.class, json).toOffset() >= log.endOffset()) {
-      return completedFuture(null);
-    }
     return copy.scan()
         .thenCompose(summary -> {
           if (summary.records() == 0) {
             return completedFuture(null);
           }
-          List<SavedTail> higher =
-              saved(host.image(), log.topic().link()).stream()
-                  .filter(it ->
-                      it.topic().equals(summary.topic())
-                          && it.partition() == summary.partition()
-                          && it.fromOffset() > offset)
-                  .toList();
-          return copy.write(higher)
-              .thenCompose(_ ->
-                  host.update(
-                      LinkUpdate.of(Put.of(host.image(), TABLE, key, ApiJson.write(summary)))))
+          return copy.write()
+              .thenCompose(writer -> report(key, summary).thenApply(_ -> new Saved(id, writer)))
+              .thenAccept(saved -> awaitingCut.put(partition.id(), saved))
               .thenRun(() ->
                   LOG.warn(
                       "{} is truncated from offset {} to {}; {} records are saved in {}",
@@ -153,5 +166,16 @@ public final class TailSaver {
                       summary.records(),
                       summary.sideTopic()));
         });
+  }
+
+  /// Keeps the entry of a former leader that has saved at least as much.
+  private CompletableFuture<Void> report(String key, SavedTail tail) {
+    if (LinkStore.get(host.image(), TABLE, key) instanceof String json) {
+      SavedTail stored = ApiJson.read(SavedTail.class, json);
+      if (stored.toOffset() >= tail.toOffset() && stored.records() >= tail.records()) {
+        return completedFuture(null);
+      }
+    }
+    return host.update(LinkUpdate.of(Put.of(host.image(), TABLE, key, ApiJson.write(tail))));
   }
 }

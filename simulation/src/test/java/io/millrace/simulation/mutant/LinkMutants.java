@@ -111,6 +111,18 @@ final class LinkMutants {
             "ClosedCutScenes.recordsThatTheSourceLostAreSavedAndTheCutStartsAgain",
             in("linking.tail.TailSaver", "copy").takes("records", 0L)),
         scene(
+            "a tail continues after the records of another",
+            "TailScenes.anUnfinishedTailWithAHigherStartHidesNoRecord",
+            in("linking.tail.SideWriter", "isCopy").returns(true)),
+        scene(
+            "a tail is truncated after its copy was trimmed",
+            "TailScenes.aTailIsSavedAgainIfItsCopyIsTrimmedBeforeTheTruncation",
+            in("linking.tail.SideWriter", "requireUnchanged").isEmpty()),
+        scene(
+            "the RPO omits an outage whose commits wait for the cut",
+            "ClosedCutScenes.theRpoIncludesTheOutageUntilTheCutHasPassedItsCommits",
+            in("linking.mirror.RecoveryPoints", "onFetched").isEmpty()),
+        scene(
             "group offsets pass the log end",
             OFFSETS,
             in("linking.sync.GroupSync", "within").takes("endOffset", Long.MAX_VALUE),

@@ -73,6 +73,13 @@ record RandomSearch(String bug, String options, List<String> needs) {
               COMPACTED,
               SHORT_SEGMENTS,
               "transactional"),
+          linked(
+              "a tail continues after the records of another",
+              "seconds=20",
+              "east wan-cut",
+              "east links/failover",
+              "transactional",
+              "!" + COMPACTED),
           linked("a primary ignores its lease", "topology=lease", "wan-cut"),
           linked(
               "group offsets stay above a truncation",

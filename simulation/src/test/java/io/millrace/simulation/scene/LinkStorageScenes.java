@@ -415,7 +415,7 @@ public final class LinkStorageScenes {
         .hasMessageContaining("same tier.store");
   }
 
-  private static LinkPair tiered(int nodes, UnaryOperator<String> store) {
+  static LinkPair tiered(int nodes, UnaryOperator<String> store) {
     return tiered(nodes, store, new Bucket(_ -> {}), new Bucket(_ -> {}));
   }
 

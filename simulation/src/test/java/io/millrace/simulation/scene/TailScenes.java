@@ -1,0 +1,138 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/// A diverged tail is saved whole, regardless of the side topic's history.
+public final class TailScenes {
+  private static final TopicPartition SIDE = new TopicPartition("orders.diverged", 0);
+
+  private TailScenes() {}
+
+  public static void aSaveOfAnEarlierReleaseContinuesDespiteOtherRecords() {
+    var foreign = new SimpleRecord(Utils.utf8("note"));
+
+    assertThat(healWith(saved(1, "x"), foreign, saved(2, "y"), foreign))
+        .containsExactly("x", "note", "y", "note", "z");
+  }
+
+  public static void anUnfinishedTailWithAHigherStartHidesNoRecord() {
+    assertThat(healWith(saved(2, "y"))).containsExactly("y", "x", "y", "z");
+  }
+
+  public static void aTailFromAReusedLeaderEpochHidesNoRecord() {
+    assertThat(healWith(saved(1, "x"), saved(2, "other"))).containsExactly("x", "other", "y", "z");
+  }
+
+  public static void aTailIsSavedAgainIfItsCopyIsTrimmedBeforeTheTruncation() {
+    changeBeforeTruncation(east -> east.deleteRecords(SIDE, 3).maybeThrow());
+  }
+
+  public static void aTailIsSavedAgainIfItsCopyIsDeletedBeforeTheTruncation() {
+    changeBeforeTruncation(east -> east.deleteTopic(SIDE.topic()));
+  }
+
+  /// Each cluster has a leader epoch that the other lacks, so the first response of the source
+  /// shows only that `y` has diverged.
+  public static void aTailOfSeveralEpochsIsSavedAlthoughItLeavesTheDiskMeanwhile() {
+    var pair =
+        LinkStorageScenes.tiered(1, name -> "file:/" + name)
+            .mirroring(Map.of("remote.storage.enable", "true", "segment.ms", "500"));
+    pair.runSeconds(3);
+    Runnable restore = LostHistoryScenes.backUp(pair, pair.east);
+    pair.reverseTo(pair.west);
+    pair.write(pair.west, "b");
+    int westEpoch = leaderEpoch(pair.west);
+    restore.run();
+    pair.write(pair.east, "x");
+    pair.clusters.roundTrip(pair.east, pair.west, 200);
+    pair.runSeconds(3);
+    var consent = new LinkName(LINK.name(), List.of("loses-records", "two-writers"));
+    pair.east.apply(LinkOperations.FAILOVER, consent);
+    pair.await(() -> leaderEpoch(pair.east) > westEpoch);
+    pair.clusters.isolate(pair.east);
+    pair.west.apply(LinkOperations.FAILOVER, consent);
+    pair.write(pair.east, "y");
+    pair.runSeconds(3);
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+
+    pair.clusters.roundTrip(pair.east, pair.west, 1_000);
+    pair.clusters.heal();
+    pair.await(() -> leaderEpoch(pair.east) > leaderEpoch(pair.west));
+    // The round trips until the repair has begun.
+    pair.runSeconds(6);
+    new SiteAdmin(pair.clusters, pair.east).set("orders", "local.retention.ms", "1").maybeThrow();
+
+    pair.await(() -> pair.east.values(ORDERS).equals(List.of("a", "b")));
+    assertThat(pair.east.values(SIDE)).containsExactly("x", "y");
+  }
+
+  private static int leaderEpoch(Site site) {
+    return site.leaderReplica(ORDERS).leaderEpoch();
+  }
+
+  /// @return the values in a side topic that had these records before
+  private static List<String> healWith(SimpleRecord... records) {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    diverge(pair);
+    pair.east.createTopic(
+        SIDE.topic(),
+        1,
+        Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+    pair.write(pair.east, SIDE, MemoryRecords.withRecords(Compression.NONE, records));
+    pair.clusters.heal();
+    pair.awaitEqual(ORDERS);
+    return pair.east.values(SIDE);
+  }
+
+  /// The member of a share group postpones the truncation.
+  private static void changeBeforeTruncation(Consumer<SiteAdmin> change) {
+    var pair = SwitchScenes.withShareGroups();
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    diverge(pair);
+    east.setShareStart("jobs", ORDERS, 3);
+    east.shareHeartbeats("jobs", "orders", 0);
+    pair.clusters.heal();
+    pair.await(() -> String.valueOf(pair.status(pair.east)).contains("Stop its consumers"));
+
+    change.accept(east);
+    east.shareHeartbeats("jobs", "orders", -1);
+
+    assertThat(pair.heal().records()).isEqualTo(3);
+    assertThat(pair.east.records(SIDE))
+        .map(it -> new SimpleRecord(0, it.key(), it.value(), it.headers()))
+        .containsExactly(saved(1, "x"), saved(2, "y"), saved(3, "z"));
+  }
+
+  private static void diverge(LinkPair pair) {
+    pair.clusters.isolate(pair.east);
+    List.of("x", "y", "z").forEach(value -> pair.write(pair.east, value));
+    pair.failOver();
+    pair.write(pair.west, "b");
+  }
+
+  /// In the format of all releases.
+  private static SimpleRecord saved(long offset, String value) {
+    var headers =
+        new RecordHeaders()
+            .add("millrace.link.offset", Utils.utf8(Long.toString(offset)))
+            .add("millrace.link.leader.epoch", Utils.utf8("0"))
+            .add("millrace.link.producer.id", Utils.utf8("-1"))
+            .add("millrace.link.transaction", Utils.utf8("none"));
+    return new SimpleRecord(0, Utils.utf8(value), Utils.utf8(value), headers.toArray());
+  }
+}
