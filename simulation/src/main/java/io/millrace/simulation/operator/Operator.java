@@ -32,7 +32,7 @@ public final class Operator {
               "incremental-alter-configs topic=$1 set=$2",
               ".* millrace config set broker default (\\S+=\\d+)",
               "alter-broker-configs set=$1",
-              "millrace partition reassign ([a-z_]+) --replication-factor (\\d+) .*",
+              "(?:add replicas: )?millrace partition reassign ([a-z_]+) --replication-factor (\\d+) .*",
               "replication-factor topic=$1 factor=$2"));
 
   private final Program program;
