@@ -92,8 +92,20 @@ public final class NothingLeaks {
     }
   }
 
+  /// Whether the timers would pass [#check] now.
+  public boolean timersHold() {
+    return nodes.stream()
+        .noneMatch(node ->
+            before.get(node.name()) instanceof Holdings earlier
+                && hasMoreTimers(earlier, node.machine().holdings()));
+  }
+
+  private static boolean hasMoreTimers(Holdings before, Holdings now) {
+    return now.events() > before.events() + EVENTS_AT_ANY_MOMENT;
+  }
+
   private static void checkGrowth(SimulatedNode node, Holdings before, Holdings now) {
-    if (now.events() > before.events() + EVENTS_AT_ANY_MOMENT) {
+    if (hasMoreTimers(before, now)) {
       throw leak(node, before.events() + " timers have become " + now.events());
     }
   }
