@@ -1,8 +1,8 @@
 package io.millrace.log;
 
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.runtime.DiskFile;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;

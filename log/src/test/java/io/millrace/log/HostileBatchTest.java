@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.codec.HostileBatch;
-import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.format.DamagedBatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.DamagedBatchException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.millrace.log.format;
 
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.format.BatchScanner;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

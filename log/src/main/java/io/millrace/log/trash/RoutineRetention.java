@@ -2,8 +2,8 @@ package io.millrace.log.trash;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
-import io.millrace.log.segment.DamagedBatchException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

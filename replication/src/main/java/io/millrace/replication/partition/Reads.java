@@ -2,8 +2,8 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.LogRead;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.remote.RemoteLog;

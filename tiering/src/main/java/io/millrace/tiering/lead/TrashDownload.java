@@ -1,7 +1,7 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.hosted.HostedLog;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.trash.LogTrash;
 import io.millrace.log.trash.TrashImport;
 import io.millrace.tiering.catalog.LocalLog;

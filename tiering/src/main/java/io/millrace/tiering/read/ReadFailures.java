@@ -1,6 +1,6 @@
 package io.millrace.tiering.read;
 
-import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
 import java.io.IOException;

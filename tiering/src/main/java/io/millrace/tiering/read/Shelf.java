@@ -1,6 +1,6 @@
 package io.millrace.tiering.read;
 
-import io.millrace.log.segment.DamagedBatchException;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;

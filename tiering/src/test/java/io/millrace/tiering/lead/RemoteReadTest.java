@@ -4,9 +4,9 @@ import static io.millrace.tiering.lead.FolderTier.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
-import io.millrace.log.segment.DamagedBatchException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.store.SegmentStore;

@@ -1,4 +1,4 @@
-package io.millrace.log.segment;
+package io.millrace.log.format;
 
 import java.io.IOException;
 import java.nio.file.Path;
