@@ -118,6 +118,12 @@ public final class Operator {
       return List.of();
     }
     String link = problem.remedy().replace("millrace link status ", "");
+    if (problem.kind().equals("link_switching")
+        && site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
+            .anyMatch(it -> String.valueOf(it.waitingFor()).startsWith("consent to a new risk"))) {
+      // Cancels the switch, as the status suggests.
+      return List.of("millrace link resume " + link);
+    }
     boolean needsPause =
         !link.equals(problem.remedy())
             && site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
