@@ -20,7 +20,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param original whether compaction has left the batch unchanged
 record BatchIdentity(
-    long baseOffset, long lastOffset, int leaderEpoch, int size, int checksum, boolean original) {
+    long baseOffset,
+    long lastOffset,
+    int leaderEpoch,
+    int size,
+    int checksum,
+    boolean control,
+    boolean original) {
 
   static BatchIdentity of(ByteBuffer bytes, int at) {
     return new BatchIdentity(
@@ -29,6 +35,7 @@ record BatchIdentity(
         BatchHeader.leaderEpoch(bytes, at),
         BatchHeader.sizeInBytes(bytes, at),
         BatchHeader.checksum(bytes, at),
+        BatchHeader.isControl(bytes, at),
         BatchHeader.recordCount(bytes, at) == BatchHeader.lastOffsetDelta(bytes, at) + 1
             && !BatchHeader.hasDeleteHorizon(bytes, at));
   }
@@ -46,14 +53,7 @@ record BatchIdentity(
   ///
   /// @throws KafkaStorageException if the batch is unreadable, or is still being downloaded
   static @Nullable BatchIdentity read(Partition partition, long offset) {
-    var request = new ReadRequest();
-    request.fetchOffset = offset;
-    request.maxBytes = BatchHeader.SIZE;
-    request.minOneBatch = true;
-    request.countsTraffic = false;
-    request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadAnswer();
-    partition.read(request, answer);
+    ReadAnswer answer = readLog(partition, offset, BatchHeader.SIZE);
     String failure = "Cannot read offset " + offset + " of the mirror.";
     if (answer.takeSlice() instanceof FileSlice batch) {
       var header = new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE);
@@ -71,6 +71,18 @@ record BatchIdentity(
       return null;
     }
     throw new KafkaStorageException(failure);
+  }
+
+  static ReadAnswer readLog(Partition partition, long offset, int maxBytes) {
+    var request = new ReadRequest();
+    request.fetchOffset = offset;
+    request.maxBytes = maxBytes;
+    request.minOneBatch = true;
+    request.countsTraffic = false;
+    request.isolation = ReadRequest.Isolation.LOG_END;
+    var answer = new ReadAnswer();
+    partition.read(request, answer);
+    return answer;
   }
 
   /// Whether the source's batch at or after this one shows a divergence that the end of this leader

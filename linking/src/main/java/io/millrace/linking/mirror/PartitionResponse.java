@@ -104,7 +104,8 @@ record PartitionResponse(
             : MissedTombstones.overdueMs(partition, offset, fetched, records, shard);
     if (overdueMs > 0) {
       if (shard.stateAgeMs() <= overdueMs) {
-        shard.repair(partition, Truncation::copyAgain);
+        boolean waived = partition.lastBatch.isWaived();
+        shard.repair(partition, truncation -> truncation.copyAgain(waived));
       } else {
         // A new copy leaves the mirror empty at first, so an operator must request it.
         partition.onMismatch();

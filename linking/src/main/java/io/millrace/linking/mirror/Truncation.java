@@ -17,13 +17,10 @@ import io.millrace.replication.partition.PartitionLink;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -49,14 +46,12 @@ record Truncation(
   /// @param waived whether the operator accepts that an unreadable batch is not compared
   CompletableFuture<Void> toDivergence(EpochEnd sourceEnd, boolean waived) {
     long offset = partition.link().divergence(sourceEnd);
-    AtomicInteger epoch = new AtomicInteger(-1);
-    partition.query(
-        log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset - 1)));
-    if (epoch.get() < 0 || epoch.get() >= sourceEnd.epoch()) {
+    int epoch = epochAt(offset - 1);
+    if (epoch < 0 || epoch >= sourceEnd.epoch()) {
       return saveAndCut(offset, waived);
     }
     var request = batchRequest(offset);
-    request.topics().getFirst().partitions().getFirst().setLastFetchedEpoch(epoch.get());
+    request.topics().getFirst().partitions().getFirst().setLastFetchedEpoch(epoch);
     return host.remote(link)
         .send(source.leader(partition.id()), Requests.byTopicId(request))
         .thenCompose(response -> {
@@ -85,21 +80,22 @@ record Truncation(
             // The source has deleted the records that would show where the logs diverged.
             return discardLog(start);
           }
-          CompletableFuture<?> compared =
-              offset > start && mayLeaveOnlyRemote(offset)
-                  ? compareBatch(offset - 1, waived)
-                  : completedFuture(null);
-          return compared
-              .thenCompose(_ -> abortedAcross(Math.max(offset, start)))
-              .thenCompose(aborted -> {
-                long end = Math.min(offset, Math.max(start, firstAffectedByCompaction(aborted)));
-                return tails
-                    .save(partition, log, offset, aborted)
-                    .thenCompose(
-                        _ -> tails.rewindGroups(partition, log, Math.max(endAfterCut(end), start)))
-                    .thenCompose(_ -> recordRecopy(endAfterCut(end), offset))
-                    .thenCompose(_ -> cutAt(end));
-              });
+          return verifyBelow(offset, start, waived)
+              .thenCompose(verified ->
+                  abortedAcross(Math.max(offset, start))
+                      .thenCompose(aborted -> {
+                        long end =
+                            Math.min(
+                                verified,
+                                Math.max(start, firstAffectedByCompaction(offset, aborted)));
+                        return tails
+                            .save(partition, log, verified, aborted)
+                            .thenCompose(_ ->
+                                tails.rewindGroups(
+                                    partition, log, Math.max(endAfterCut(end), start)))
+                            .thenCompose(_ -> recordRecopy(endAfterCut(end), offset))
+                            .thenCompose(_ -> cutAt(end));
+                      }));
         });
   }
 
@@ -120,34 +116,17 @@ record Truncation(
         IsolationLevel.READ_UNCOMMITTED);
   }
 
-  private CompletableFuture<?> compareBatch(long offset, boolean waived) {
-    var own =
-        completedFuture(offset)
-            .thenApply(_ -> Optional.ofNullable(BatchIdentity.read(partition, offset)));
-    var request = batchRequest(offset);
-    return host.remote(link)
-        .send(source.leader(partition.id()), Requests.byTopicId(request))
-        .thenApply(BatchIdentity::firstOf)
-        .thenCombine(
-            own,
-            (other, batch) ->
-                batch
-                    .filter(it -> it.baseOffset() <= offset && it.conflictsWith(other))
-                    .isPresent())
-        .exceptionally(failure -> {
-          if (!waived) {
-            throw new KafkaStorageException(
-                LastBatchCheck.unreadable(!own.isCompletedExceptionally()), failure);
-          }
-          LOG.warn(
-              "{} is truncated without comparing offset {} with the source", partition, offset);
-          return false;
-        })
-        .thenAccept(conflicts -> {
-          if (conflicts) {
-            throw new InvalidRequestException(LastBatchCheck.CONFLICT);
-          }
-        });
+  /// The offset from which the log must be saved, if the leader epochs match below this one.
+  private CompletableFuture<Long> verifyBelow(long offset, long sourceStart, boolean waived) {
+    var comparison = new SourceComparison(host, host.remote(link), source, partition, waived);
+    CompletableFuture<?> compared =
+        offset > sourceStart && mayLeaveOnlyRemote(offset)
+            ? comparison.compareBatch(offset - 1)
+            : completedFuture(null);
+    return compared.thenCompose(_ ->
+        partition.link().mayBeCompacted()
+            ? comparison.commonEnd(Math.max(sourceStart, log.startOffset()), offset)
+            : completedFuture(offset));
   }
 
   /// The log end is out of range at the source, or continuing there would skip its records.
@@ -165,8 +144,7 @@ record Truncation(
             throw new OffsetOutOfRangeException(
                 "The mirror has records that the source does not know, and keeps them.");
           }
-          if (endsWithLocalWrites()
-              && !new Gaps(host.image(), link).hasMatchedSource(log.topic())) {
+          if (hasUnmatchedWrites()) {
             return discardLog(start);
           }
           return recordGap(start, hasFetched)
@@ -204,9 +182,9 @@ record Truncation(
         .thenCompose(_ -> cutAt(log.startOffset()));
   }
 
-  CompletableFuture<?> copyAgain() {
-    return tails
-        .rewindGroups(partition, log, log.startOffset())
+  CompletableFuture<?> copyAgain(boolean waived) {
+    return saveUnverifiedWrites(waived)
+        .thenCompose(_ -> tails.rewindGroups(partition, log, log.startOffset()))
         .thenCompose(_ -> recordRecopy(log.startOffset(), log.endOffset()))
         .thenCompose(_ -> cutAt(log.startOffset()))
         .thenRun(() ->
@@ -215,13 +193,41 @@ record Truncation(
                 partition));
   }
 
+  private CompletableFuture<?> saveUnverifiedWrites(boolean waived) {
+    return hasUnmatchedWrites()
+        ? sourceStart()
+            .thenCompose(start -> verifyBelow(log.endOffset(), start, waived))
+            .thenCompose(verified -> tails.save(partition, log, verified, Map.of()))
+        : completedFuture(null);
+  }
+
   /// A transaction that was committed here and aborted at the source may have replaced older
   /// values, although its records are below the divergence. So a compacted log is truncated before
-  /// them.
-  private long firstAffectedByCompaction(Map<Long, Long> aborted) {
-    return partition.link().mayBeCompacted() && !aborted.isEmpty()
-        ? Math.max(log.startOffset(), Collections.min(aborted.values()))
-        : Long.MAX_VALUE;
+  /// them. Conversely, it may lack the records of a transaction that only a failover here aborted.
+  private long firstAffectedByCompaction(long divergence, Map<Long, Long> aborted) {
+    if (!partition.link().mayBeCompacted()) {
+      return Long.MAX_VALUE;
+    }
+    if (endAfterCut(divergence) == divergence && beginsEpochWithMarker(divergence)) {
+      return log.startOffset();
+    }
+    return aborted.isEmpty()
+        ? Long.MAX_VALUE
+        : Math.max(log.startOffset(), Collections.min(aborted.values()));
+  }
+
+  /// A failover ends the open transactions before any other write in its leader epoch.
+  private boolean beginsEpochWithMarker(long offset) {
+    return BatchIdentity.read(partition, offset) instanceof BatchIdentity batch
+        && batch.control()
+        && batch.leaderEpoch() > epochAt(offset - 1);
+  }
+
+  private int epochAt(long offset) {
+    AtomicInteger epoch = new AtomicInteger(-1);
+    partition.query(
+        log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset)));
+    return epoch.get();
   }
 
   /// A compacted log that is truncated below its active segment is copied again.
@@ -242,6 +248,10 @@ record Truncation(
     link.requireCurrent(host.image());
     LedgerInvariants.checkTruncation(entry, log.topic(), source.identity());
     return tails.cut(partition, log, point);
+  }
+
+  private boolean hasUnmatchedWrites() {
+    return endsWithLocalWrites() && !new Gaps(host.image(), link).hasMatchedSource(log.topic());
   }
 
   private boolean endsWithLocalWrites() {

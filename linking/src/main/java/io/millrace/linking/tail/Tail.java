@@ -59,7 +59,8 @@ final class Tail {
   }
 
   private boolean includes(RecordBatch batch) {
-    return batch.lastOffset() >= aborted.getOrDefault(batch.producerId(), cutOffset);
+    return batch.lastOffset()
+        >= Math.min(cutOffset, aborted.getOrDefault(batch.producerId(), cutOffset));
   }
 
   /// @return the offset to read next

@@ -123,6 +123,14 @@ final class LinkMutants {
             "ClosedCutScenes.theRpoIncludesTheOutageUntilTheCutHasPassedItsCommits",
             in("linking.mirror.RecoveryPoints", "onFetched").isEmpty()),
         scene(
+            "healing trusts the leader epochs of a compacted log",
+            "TailScenes.recordsBelowATailAreSavedIfTheSourceHasCompactedTheirOffsets",
+            in("linking.mirror.Truncation", "verifyBelow").takes("mayBeCompacted", false)),
+        scene(
+            "healing trusts a log that was compacted after an undone abort",
+            "TailScenes.aTailThatAbortedATransactionLeavesNoGapInACompactedLog",
+            in("linking.mirror.Truncation", "beginsEpochWithMarker").returns(false)),
+        scene(
             "group offsets pass the log end",
             OFFSETS,
             in("linking.sync.GroupSync", "within").takes("endOffset", Long.MAX_VALUE),

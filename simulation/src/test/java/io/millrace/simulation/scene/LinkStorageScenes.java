@@ -306,6 +306,7 @@ public final class LinkStorageScenes {
     pair.await(() -> pair.west.values(ORDERS).contains("kept"));
     Runnable commit = east.beginTransaction("shop", ORDERS, "committed");
     east.beginTransaction("abandoned", ORDERS, "never");
+    pair.write(pair.east, "last common record");
     pair.runSeconds(1);
     pair.clusters.isolate(pair.east);
     commit.run();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkState;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,8 @@ import org.apache.kafka.common.utils.Utils;
 /// A diverged tail is saved whole, regardless of the side topic's history.
 public final class TailScenes {
   private static final TopicPartition SIDE = new TopicPartition("orders.diverged", 0);
+  private static final Map<String, String> COMPACTED =
+      Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0");
 
   private TailScenes() {}
 
@@ -79,6 +82,65 @@ public final class TailScenes {
 
     pair.await(() -> pair.east.values(ORDERS).equals(List.of("a", "b")));
     assertThat(pair.east.values(SIDE)).containsExactly("x", "y");
+  }
+
+  public static void aCompactedLogThatDiffersBelowItsTailIsKept() {
+    var pair = healReusedEpoch("c");
+
+    pair.await(() -> String.valueOf(pair.status(pair.east)).contains("in the same leader epoch"));
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "x", "y", "z");
+  }
+
+  public static void recordsBelowATailAreSavedIfTheSourceHasCompactedTheirOffsets() {
+    var pair = healReusedEpoch("b");
+
+    pair.await(() -> pair.east.values(ORDERS).equals(List.of("a", "b", "last")));
+    assertThat(pair.east.values(SIDE)).containsExactly("x", "y", "z");
+  }
+
+  /// In one leader epoch, offset 1 is `b` in the west and `x` in the restored east.
+  private static LinkPair healReusedEpoch(String nextInWest) {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    Runnable restore = LostHistoryScenes.backUp(pair, pair.east);
+    pair.write(pair.east, "b");
+    pair.awaitEqual(ORDERS);
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    restore.run();
+    writeSegments(pair, pair.east, "x", "y", "z");
+    writeSegments(pair, pair.west, nextInWest, "last");
+    pair.clusters.heal();
+    return pair;
+  }
+
+  public static void aTailThatAbortedATransactionLeavesNoGapInACompactedLog() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    Runnable commit = new SiteAdmin(pair.clusters, pair.east).beginTransaction("shop", ORDERS, "b");
+    pair.write(pair.east, "c");
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.east);
+    commit.run();
+    pair.failOver();
+    pair.runSeconds(5);
+    pair.clusters.roundTrip(pair.east, pair.west, 400);
+    pair.clusters.heal();
+    pair.await(pair.east, LinkState.MIRRORING);
+    pair.clusters.isolate(pair.east);
+    pair.east.apply(LinkOperations.FAILOVER, LINK);
+    pair.await(pair.east, LinkState.FAILED_OVER);
+    pair.write(pair.east, "d");
+
+    pair.clusters.heal();
+
+    pair.await(() -> pair.west.values(ORDERS).contains("d"));
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c", "d");
+  }
+
+  private static void writeSegments(LinkPair pair, Site site, String... values) {
+    for (String value : values) {
+      pair.write(site, value);
+      pair.runSeconds(3);
+    }
   }
 
   private static int leaderEpoch(Site site) {
