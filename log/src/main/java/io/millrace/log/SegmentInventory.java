@@ -101,7 +101,7 @@ public final class SegmentInventory {
         segments.get(i - 1).closeFiles();
         if (gap != null) {
           int aborted = gap.transactional() ? Integer.MAX_VALUE : 0;
-          markIncomplete(new Entry(gap.firstOffset(), end, UNKNOWN_SIZE, aborted, true));
+          markIncomplete(new Entry(gap.baseOffset(), end, UNKNOWN_SIZE, aborted, true));
         }
       }
     }

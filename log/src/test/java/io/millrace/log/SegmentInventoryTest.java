@@ -8,12 +8,14 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
@@ -154,6 +156,21 @@ class SegmentInventoryTest {
     PartitionLog log = on.open(new LogOpenState(0, 12, LastStop.CLEAN, Uuid.ZERO_UUID));
 
     assertThat(log.inventory().isIncomplete(4)).isEqualTo(policy.equals("delete"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 48, 100})
+  void withoutAManifestASegmentThatEndsWithinABatchIsIncomplete(int size) throws IOException {
+    on.log().close();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    Path file = LogFiles.file(on.dir, 4, LogFiles.LOG);
+    byte[] whole = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(whole, size));
+
+    PartitionLog log = on.open(new LogOpenState(0, 12, LastStop.CLEAN, Uuid.ZERO_UUID));
+
+    assertThat(log.inventory().isIncomplete(4)).isTrue();
+    assertThat(log.corruption()).map(CorruptRange::nextOffset).containsExactly(8L);
   }
 
   @Test

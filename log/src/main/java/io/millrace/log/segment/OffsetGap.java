@@ -7,10 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Offsets that are missing between two segments. Without a manifest, this is the only evidence of
-/// a lost file.
+/// a lost or shortened file.
 ///
+/// @param baseOffset of the lost segment, or of the one that ends within a batch
 /// @param transactional whether the adjacent segments contain transactions
-public record OffsetGap(long firstOffset, boolean transactional) {
+public record OffsetGap(long baseOffset, boolean transactional) {
 
   private static final int BUFFER_BYTES = 1 << 14;
 
@@ -24,6 +25,7 @@ public record OffsetGap(long firstOffset, boolean transactional) {
       return null;
     }
     boolean transactional = false;
+    boolean shortened = false;
     for (Segment segment : List.of(before, after)) {
       BatchScanner batch = segment.scan(0, BUFFER_BYTES, false);
       for (long next = segment.baseOffset(); batch.next(); next = batch.lastOffset() + 1) {
@@ -34,11 +36,14 @@ public record OffsetGap(long firstOffset, boolean transactional) {
         }
         transactional |= BatchHeader.isTransactional(batch.header(), batch.at());
       }
-      if (segment == before && batch.stop() != BatchScanner.Stop.END) {
-        return null;
+      if (segment == before) {
+        if (batch.stop() == BatchScanner.Stop.INVALID) {
+          return null;
+        }
+        shortened = batch.stop() == BatchScanner.Stop.SHORT;
       }
     }
-    return new OffsetGap(end, transactional);
+    return new OffsetGap(shortened ? before.baseOffset() : end, transactional);
   }
 
   /// [Long#MAX_VALUE] if the last batches are corrupt.
@@ -54,6 +59,6 @@ public record OffsetGap(long firstOffset, boolean transactional) {
     while (batch.next()) {
       end = batch.lastOffset() + 1;
     }
-    return batch.stop() == BatchScanner.Stop.END ? end : Long.MAX_VALUE;
+    return batch.stop() == BatchScanner.Stop.INVALID ? Long.MAX_VALUE : end;
   }
 }
