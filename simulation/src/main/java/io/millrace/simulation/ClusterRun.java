@@ -335,8 +335,8 @@ final class ClusterRun {
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
     agenda.runUntil(world.nanos() + QUIET_NANOS);
     tiered.ifPresent(work -> work.awaitRest(this::eventually));
-    // Retention may have run just now. Its deletions wait for `file.delete.delay.ms`.
-    until(60 * SECOND, leaks::timersHold);
+    // Segments may still expire, and their deletions then wait for `file.delete.delay.ms`.
+    until(120 * SECOND, leaks::timersHold);
     // An upload or a compaction may have begun just now, with a file of its own. A leak lasts.
     until(SECOND, leaks::holds);
     leaks.check();

@@ -74,6 +74,11 @@ public final class Attempt {
     return !isFailover() || planSays("waits for the lease");
   }
 
+  /// Whether the plan said that the mirror also lacks records from before its last RPO.
+  boolean warnedOfRecopy() {
+    return planSays("are being copied again");
+  }
+
   boolean planSays(String text) {
     return plan != null
         && Stream.concat(plan.steps().stream(), plan.warnings().stream())

@@ -21,7 +21,10 @@ final class ClustersConverge {
               .noneMatch(it -> it.severity().equals("error") && !isExpected(end, view, it.kind())),
           view,
           view.health().problems());
-      require(view.health().skipped().isEmpty(), view, view.health().skipped());
+      require(
+          view.health().skipped().stream().allMatch(it -> needsUnreadableRecords(view, it.check())),
+          view,
+          view.health().skipped());
       if (regular) {
         requireLinks(end, view);
         for (LinkStatus link : view.links()) {
@@ -49,6 +52,13 @@ final class ClustersConverge {
             && end.restores.mayHaveUndoneHealing(view.name(), end.operator))
         || (kind.equals(MissingKeysReturn.PROBLEM)
             && end.operator.any(it -> it.is("restore-cluster") || it.has("type", "unclean")));
+  }
+
+  /// That check looks up timestamps, which needs the remote segments.
+  private static boolean needsUnreadableRecords(ClusterView view, String check) {
+    return check.equals("share retention")
+        && view.health().problems().stream()
+            .anyMatch(it -> it.kind().equals(ClusterView.REMOTE_UNREADABLE));
   }
 
   /// The other rules apply only to the primaries, links and topics that the clusters list.

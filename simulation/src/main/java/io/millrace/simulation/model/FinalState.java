@@ -70,10 +70,17 @@ final class FinalState {
 
   /// Whether `health` reports that the record's remote segment may be gone, and a restore explains
   /// that.
-  boolean isReportedUnreadable(Write.Item item, ClusterView view) {
-    return restores.mayHaveUndoneHealing(view.name(), operator)
-        && ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
-        && Math.max(0, item.write().offset) < view.log(item.partition()).startOffset();
+  boolean isReportedUnreadable(Write.Item item) {
+    // A cluster that failed over while it copied its log again has left its own records to the
+    // other.
+    return views.values().stream()
+        .anyMatch(view ->
+            (view.name().equals(item.write().cluster)
+                    || operator.any(it -> it.isAt(item.write().cluster) && it.warnedOfRecopy()))
+                && restores.mayHaveUndoneHealing(view.name(), operator)
+                && ClusterView.reports(
+                    view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
+                && Math.max(0, item.write().offset) < view.log(item.partition()).startOffset());
   }
 
   /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.

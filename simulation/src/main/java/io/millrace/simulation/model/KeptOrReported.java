@@ -96,7 +96,7 @@ final class KeptOrReported {
       require(!saved || mayBeInBoth(end, item, home), item, "is both kept and reported");
       return;
     }
-    if (end.isCleanedUp(item, home) || end.isReportedUnreadable(item, home)) {
+    if (end.isCleanedUp(item, home) || end.isReportedUnreadable(item)) {
       return;
     }
     boolean failedOver = !end.operator.failoversAffecting(item.write()).isEmpty();

@@ -159,7 +159,7 @@ public final class OperatorHistory {
             it.isFailover()
                 && (!exact
                     || (!it.isAt(write.cluster)
-                        && committedNanos >= it.safeBeforeNanos
+                        && (committedNanos >= it.safeBeforeNanos || it.warnedOfRecopy())
                         && write.beganNanos < it.healedNanos)))
         .toList();
   }

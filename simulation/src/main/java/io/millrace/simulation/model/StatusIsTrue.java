@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.record.internal.Record;
@@ -52,7 +53,8 @@ final class StatusIsTrue {
       if (write.offset >= 0
           && write.cluster.equals(link.link().remote())
           && write.offset >= ends.getOrDefault(write.items.getFirst().partition(), Long.MAX_VALUE)
-          && model.operator.failoversAffecting(write).isEmpty()) {
+          && model.operator.failoversAffecting(write).isEmpty()
+          && !mayBeTruncatedAtSource(write)) {
         if (write.acknowledgedNanos
             < safeNanos - (mayFollowFormerLeader() ? LEADER_CHECK_NANOS : 0)) {
           throw broken(
@@ -79,6 +81,16 @@ final class StatusIsTrue {
                 && trim.acceptedNanos < askedNanos - GRACE_NANOS
                 && overtakes(trim, ends))
         .forEach(trim -> gaps.putIfAbsent(cluster, trim));
+  }
+
+  /// A former primary truncates the records that its successor has deleted, because it cannot
+  /// compare them. Its other mirrors then match its shorter log.
+  private boolean mayBeTruncatedAtSource(Write write) {
+    OperatorHistory operator = model.operator;
+    return !operator.isPrimary(write.cluster)
+        && (operator.all("delete-records").anyMatch(it -> it.has("topic", write.topic()))
+            || Stream.of("retention.ms", "retention.bytes")
+                .anyMatch(key -> operator.values(write.topic(), key).findAny().isPresent()));
   }
 
   private boolean mayFollowFormerLeader() {

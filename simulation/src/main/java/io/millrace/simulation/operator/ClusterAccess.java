@@ -108,10 +108,11 @@ public final class ClusterAccess implements BlockingClient {
     List<Integer> followers =
         state.isrNodes().stream().filter(id -> id != leader).sorted().toList();
     int source = replica == 0 || replica > followers.size() ? leader : followers.get(replica - 1);
-    var lookup = Requests.offset(partition, -1, timestamp, READ_COMMITTED);
-    var earliest = (ListOffsetsResponseData) send(leader, lookup);
-    Requests.error(earliest).maybeThrow();
-    long start = earliest.topics().getFirst().partitions().getFirst().offset();
+    long start = listOffset(leader, partition, timestamp);
+    if (source != leader) {
+      // A deposed leader keeps a trim that timed out, as in Kafka. The model judges that start.
+      start = Math.max(start, listOffset(source, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP));
+    }
     long deadline = nanos.getAsLong() + 20 * SECOND;
     List<Record> records = new ArrayList<>();
     long offset = start;
@@ -135,5 +136,14 @@ public final class ClusterAccess implements BlockingClient {
     }
     throw Errors.REQUEST_TIMED_OUT.exception(
         name + " returns nothing at offset " + offset + " of " + partition);
+  }
+
+  private long listOffset(int broker, TopicPartition partition, long timestamp) {
+    var request =
+        Requests.offset(partition, -1, timestamp, READ_COMMITTED)
+            .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID);
+    var response = (ListOffsetsResponseData) send(broker, request);
+    Requests.error(response).maybeThrow();
+    return response.topics().getFirst().partitions().getFirst().offset();
   }
 }

@@ -67,7 +67,7 @@ final class LeaderCandidateCompleteness {
 
   /// An empty replica that is elected continues after the remote segments, as this leader has.
   private static boolean wouldContinueAfterStore(Partition replica, Partition led) {
-    return replica.logEndOffset() == 0
+    return replica.hosted().log().tierable().mayNeedPrefix()
         && led.tier().remote() != null
         && led.highWatermark() <= led.hosted().log().localStartOffset();
   }
