@@ -127,6 +127,9 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).
   private Errors compareEpochs(ReadRequest request, ReadAnswer answer) {
     EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
+    if (request.replicaId < 0 && replica.isPromoted()) {
+      end = replica.switchOffset.limit(end, request.fetchOffset);
+    }
     if (!end.isDefined() || request.fetchOffset < replica.log.logStartOffset()) {
       return request.fetchOffset < replica.log.logStartOffset()
           ? Errors.OFFSET_OUT_OF_RANGE

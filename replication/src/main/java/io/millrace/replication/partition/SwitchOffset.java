@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.LogRead;
+import io.millrace.log.epoch.EpochEnd;
 import java.util.Objects;
 
 /// The first offset of a promoted partition that was not mirrored. Used by the leader under the
@@ -38,6 +39,20 @@ final class SwitchOffset {
     long bound = upperBound();
     long recorded = hasMirroredEpoch() ? -1 : replica.linkLimits.recordedSwitchOffset();
     return recorded < 0 ? bound : Math.min(recorded, bound);
+  }
+
+  /// Ends a mirrored epoch at the recorded offset if only a gap follows. A former primary whose
+  /// whole tail lies in that gap would not see its divergence otherwise.
+  EpochEnd limit(EpochEnd end, long fetchOffset) {
+    if (end.epoch() >= firstLocalEpoch()) {
+      return end;
+    }
+    long recorded = replica.linkLimits.recordedSwitchOffset();
+    return recorded >= replica.log.localStartOffset()
+            && recorded < Math.min(fetchOffset, end.endOffset())
+            && replica.log.read(recorded, 0, end.endOffset(), false).equals(LogRead.EMPTY)
+        ? new EpochEnd(end.epoch(), recorded)
+        : end;
   }
 
   /// Whether the log ended at the bound, with a mirrored batch, when this leader's epoch began.

@@ -19,6 +19,7 @@ import io.millrace.metadata.link.Promotions;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -69,6 +70,24 @@ public final class SwitchOffsetScenes {
     removeRecordedOffsets(pair);
 
     assertThat(switchOffsets(pair)).containsOnlyNulls();
+  }
+
+  public static void aTailIsFoundAlthoughTheSourcesLeaderNeverHadItsOffsets() {
+    Map<String, String> settings = new TreeMap<>(LinkStorageScenes.COMPACTED);
+    settings.put("delete.retention.ms", "3600000");
+    var pair = new LinkPair(3).mirroring(settings);
+    pair.clusters.isolate(pair.east);
+    pair.write(pair.east, "tail");
+    pair.failOver();
+    SimulatedNode offline = pair.west.leader(ORDERS);
+    offline.kill();
+    pair.runSeconds(2);
+    compactSwitchOffset(pair);
+    pair.clusters.start();
+    LinkStorageScenes.restartUntilLeader(pair, pair.west, offline);
+
+    assertThat(pair.heal().records()).isEqualTo(1);
+    assertThat(pair.east.values(ORDERS)).doesNotContain("tail");
   }
 
   public static void aCompactedLogWithItsLastMirroredBatchShowsTheSwitchOffset() {
