@@ -93,9 +93,7 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
                       RemoteSegment last =
                           live()
                               .filter(segment -> segment.lastEpoch() < leaderEpoch)
-                              .max(
-                                  Comparator.comparingInt(RemoteSegment::lastEpoch)
-                                      .thenComparingLong(RemoteSegment::endOffset))
+                              .max(RemoteSegment.BY_PROGRESS)
                               .orElse(null);
                       if (catalog.segmentsOf(partition) == null) {
                         then.onFailed(new IOException(Catalog.TOPIC + " is being reloaded"));

@@ -2,6 +2,7 @@ package io.millrace.tiering.catalog;
 
 import io.millrace.log.epoch.LeaderEpochs;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -44,6 +45,11 @@ public record RemoteSegment(
     int brokerId,
     long changedMs,
     long recordOffset) {
+
+  /// The greatest segment ends the latest history. Unverified epochs may belong to an undone one.
+  public static final Comparator<RemoteSegment> BY_PROGRESS =
+      Comparator.comparingInt(RemoteSegment::lastEpoch)
+          .thenComparingLong(RemoteSegment::verifiedEnd);
 
   private static final long[] ONE_EPOCH = {};
 
@@ -129,6 +135,14 @@ public record RemoteSegment(
 
   private boolean isUnverified(int index) {
     return index < epochs.length && epochs[index] < 0;
+  }
+
+  private long verifiedEnd() {
+    long end = endOffset;
+    for (int i = 0; isUnverified(i); i += 2) {
+      end = Math.min(end, epochs[i + 1]);
+    }
+    return end;
   }
 
   /// The start of the first unverified epoch at which the log has an earlier one, and therefore

@@ -69,6 +69,13 @@ class ChainTest {
   }
 
   @Test
+  void aShorterSegmentEndsTheHistoryIfALongerOneIsUnverifiedThere() {
+    assertThat(
+            RemoteSegment.BY_PROGRESS.compare(segment(35, 50, 0), segment(0, 70, 0, ~7, 35, 0, 0)))
+        .isPositive();
+  }
+
+  @Test
   void aSegmentBeyondTheLogEndServesOnlyWhatHasLeftTheDisk() {
     assertThat(ranges(chain(0, 200, segment(0, 400, 1)))).containsExactly("0-200");
   }
