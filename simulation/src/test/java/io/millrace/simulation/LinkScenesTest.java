@@ -19,6 +19,7 @@ import io.millrace.simulation.scene.SwitchScenes;
 import io.millrace.simulation.scene.TailScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
 import io.millrace.simulation.scene.UndoneHealingScenes;
+import io.millrace.simulation.scene.UnreadableSegmentScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +48,7 @@ class LinkScenesTest {
         LostHistoryScenes.class,
         LastBatchScenes.class,
         UndoneHealingScenes.class,
+        UnreadableSegmentScenes.class,
         TailScenes.class,
         ThirdClusterScenes.class,
         LinkSecurityScenes.class);

@@ -247,6 +247,14 @@ final class TieredReplica implements RemoteLog {
   }
 
   @Override
+  public @Nullable Range unreadableAt(long offset, long endOffset) {
+    Chain chain = keeper.chain();
+    return chain == null
+        ? null
+        : new ChainReader(chain, cache, wake).unreadableAt(offset, endOffset);
+  }
+
+  @Override
   public RemoteRead batchAtOrAfter(long targetMs, long fromOffset, long toOffset) {
     Chain chain = keeper.chain();
     return chain == null

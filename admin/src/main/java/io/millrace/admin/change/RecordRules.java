@@ -40,7 +40,8 @@ final class RecordRules {
     if (!SettingChange.includes(
         facts.setting(change.resource(), TopicConfig.CLEANUP_POLICY_CONFIG),
         TopicConfig.CLEANUP_POLICY_DELETE)) {
-      return Review.refused("A topic can be trimmed only if its cleanup.policy includes delete.");
+      return Review.refused(
+          "A topic can be trimmed only if its cleanup.policy includes delete. To add that without expiring records, also set retention.ms=-1 and retention.bytes=-1.");
     }
     if (change.offsets().isEmpty()) {
       return Review.SAFE;

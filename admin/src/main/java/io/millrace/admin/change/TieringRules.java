@@ -19,7 +19,9 @@ public final class TieringRules implements Rules {
     Review removal =
         SettingRules.removesRecords(change, facts)
             ? Review.of(
-                change.risk(Kind.LOSES_RECORDS, "This includes the records in tiered storage."))
+                change.risk(
+                    Kind.LOSES_RECORDS,
+                    "This includes the records in tiered storage. An undo can fail if any remote segment is unreadable."))
             : Review.SAFE;
     return change instanceof Configure settings
         ? removal.and(disabling(new SettingChange(settings, facts)))

@@ -13,6 +13,12 @@ final class StorageHealth {
 
   private static final String NAME = "storage";
 
+  private static final String GIVE_UP =
+      "export the earlier records and delete them with the unreadable ones by millrace topic trim."
+          + " A compact-only topic needs cleanup.policy=compact,delete retention.ms=-1 retention.bytes=-1 during the trim."
+          + " On a mirror, follow millrace link status instead. If the mirror stays unreadable, export the records that its source lacks, delete the mirror topic,"
+          + " purge it from the trash, and delete and create the link once the topic's objects have left the store";
+
   private StorageHealth() {}
 
   static void check(HealthSnapshot snapshot, Findings findings) {
@@ -55,7 +61,8 @@ final class StorageHealth {
         Problem.of(
                 ProblemKind.REMOTE_UNREADABLE,
                 "some remote records cannot be read",
-                "millrace tier status and millrace tier verify show why; put missing objects back, or delete their records with millrace topic trim")
+                "millrace tier status and millrace tier verify show why; put missing objects back, or "
+                    + GIVE_UP)
             .on(partitions));
   }
 
@@ -74,7 +81,7 @@ final class StorageHealth {
             ranges.size() == 1 ? "" : ". The broker has " + ranges.size() + " corrupt ranges");
     String remedy =
         worst.lost()
-            ? "restore the bytes that the broker's log names, or delete the records by millrace topic trim"
+            ? "restore the bytes that the broker's log names, or " + GIVE_UP
             : "start the brokers of the other replicas";
     return Problem.of(ProblemKind.CORRUPT_RECORDS, text, remedy)
         .on(ranges.stream().map(CorruptRange::partition).distinct().toList())

@@ -49,6 +49,7 @@ public record LinkReport(
   ///   failover aborted
   /// @param recordsByLeaderEpoch without open transactions; the 100th epoch includes all later ones
   /// @param producerIds at most 100
+  /// @param unreadableOffsets the number given up with missing or damaged remote segments
   public record SavedTail(
       String clusterId,
       String topic,
@@ -60,7 +61,8 @@ public record LinkReport(
       long committedTransactions,
       List<Long> producerIds,
       String sideTopic,
-      long savedAtMs) {}
+      long savedAtMs,
+      long unreadableOffsets) {}
 
   /// The part of one cluster.
   public static LinkReport of(

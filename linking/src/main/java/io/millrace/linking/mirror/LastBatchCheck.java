@@ -18,7 +18,8 @@ final class LastBatchCheck {
 
   static final String CONFLICT =
       "The source has other records in the same leader epoch, as after a restore from a backup."
-          + " The mirror keeps its data. To copy again, delete the topic and the link in this cluster, then create the link.";
+          + " The mirror keeps its data. To copy again, delete the topic and the link in this cluster, then create the link."
+          + " Before that last step, purge a tiered topic from the trash, and wait until its objects have left the store.";
 
   private static final String UNREADABLE =
       " cannot read the last mirrored batch, so a divergence cannot be ruled out. Check its disks and remote storage."

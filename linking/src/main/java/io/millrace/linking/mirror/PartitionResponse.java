@@ -41,7 +41,7 @@ record PartitionResponse(
       retry();
     } else if (fetched.divergingEpoch >= 0) {
       var sourceEnd = new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset);
-      boolean waived = partition.lastBatch.isWaived() && partition.lastBatch.isReported();
+      boolean waived = partition.lastBatch.isWaived() && partition.error != null;
       shard.repair(partition, truncation -> truncation.toDivergence(sourceEnd, waived));
     } else if (fetched.logStartOffset < partition.partition.logStartOffset()
         && partition.link.position() instanceof PartitionLink.Position log

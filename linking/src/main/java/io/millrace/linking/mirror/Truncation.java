@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -69,11 +70,7 @@ record Truncation(
 
   /// The source has other records from this offset on: after a failover or an unclean election.
   private CompletableFuture<Void> saveAndCut(long divergence, boolean waived) {
-    // A batch that spans the offset is removed whole, so it must be saved whole.
-    long offset =
-        BatchIdentity.read(partition, divergence) instanceof BatchIdentity batch
-            ? Math.min(divergence, batch.baseOffset())
-            : divergence;
+    long offset = batchStart(divergence);
     return sourceStart()
         .thenCompose(start -> {
           if (offset <= start && start > 0 && endsWithLocalWrites()) {
@@ -97,6 +94,21 @@ record Truncation(
                             .thenCompose(_ -> cutAt(end));
                       }));
         });
+  }
+
+  /// A batch that spans the offset is removed whole, so it must be saved whole.
+  private long batchStart(long offset) {
+    try {
+      return BatchIdentity.read(partition, offset) instanceof BatchIdentity batch
+          ? Math.min(offset, batch.baseOffset())
+          : offset;
+    } catch (KafkaStorageException e) {
+      if (partition.tier().unreadableAt(offset) == null) {
+        throw e;
+      }
+      // The save reports it.
+      return offset;
+    }
   }
 
   /// Such a truncation empties the log, so [LastBatchCheck] has no batch to compare afterwards. But

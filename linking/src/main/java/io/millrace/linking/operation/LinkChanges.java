@@ -100,6 +100,9 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
           draft.step(
               "Where the status reports an unreadable last batch, continue without comparing it.");
         }
+        if (accepted.contains(Risk.Kind.LOSES_RECORDS.toString())) {
+          draft.step("Where the status reports unreadable diverged offsets, give them up.");
+        }
         new SwitchWarnings(host, link)
             .compactedTopics()
             .forEach(it -> draft.risk(Risk.Kind.WEAKENS_GUARANTEE, it));

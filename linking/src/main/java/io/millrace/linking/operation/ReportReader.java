@@ -109,6 +109,13 @@ public record ReportReader(LinkHost host) {
       pending.add(
           "The loss is unknown: the source has lost mirrored records, and may have lost later ones. Replay those that you need, and delete the side topics.");
     }
+    long unreadable = tails.stream().mapToLong(SavedTail::unreadableOffsets).sum();
+    if (unreadable > 0) {
+      pending.add(
+          "The loss is unknown: "
+              + unreadable
+              + " diverged offset(s) were unreadable and are not saved. Replay the others, and delete the side topics.");
+    }
     if (ledger.hasLostPrimary()) {
       pending.add(
           "The loss is unknown: a former primary was replaced or restored before it had saved its records.");

@@ -43,6 +43,9 @@ final class Tail {
 
   private final NavigableMap<Integer, Long> recordsByEpoch = new TreeMap<>();
 
+  /// Unreadable ranges: end offsets by start offset.
+  private final NavigableMap<Long, Long> skipped = new TreeMap<>();
+
   private final SortedSet<Long> producers = new TreeSet<>();
   private long records;
   private long committed;
@@ -119,9 +122,20 @@ final class Tail {
     }
   }
 
+  /// The range may have the marker of any open transaction, so a later one does not decide it.
+  void onSkipped(long from, long to) {
+    skipped.put(from, to);
+    countOpen();
+  }
+
+  private void countOpen() {
+    open.forEach((producerId, counts) -> counts.values().forEach(it -> count(producerId, it)));
+    open.clear();
+  }
+
   /// Call once, after the scan.
   SavedTail summarize(String clusterId, TopicPartition partition, long endOffset, long nowMs) {
-    open.forEach((producerId, counts) -> counts.values().forEach(it -> count(producerId, it)));
+    countOpen();
     return new SavedTail(
         clusterId,
         partition.topic(),
@@ -133,7 +147,8 @@ final class Tail {
         committed,
         List.copyOf(producers),
         LinkReport.sideTopicOf(partition.topic()),
-        nowMs);
+        nowMs,
+        skipped.entrySet().stream().mapToLong(it -> it.getValue() - it.getKey()).sum());
   }
 
   /// Adds records from `offset` on, about as many as fit one batch.
@@ -171,7 +186,7 @@ final class Tail {
         markers
             .getOrDefault(batch.producerId(), Collections.emptyNavigableMap())
             .higherEntry(batch.baseOffset());
-    if (marker == null) {
+    if (marker == null || !skipped.subMap(batch.baseOffset(), marker.getKey()).isEmpty()) {
       return "open";
     }
     return marker.getValue() ? "committed" : null;

@@ -11,6 +11,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionLink;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Reads one tail from the log, on workers, and writes it to the side topic.
-record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, Tail tail) {
+record TailCopy(
+    LinkHost host,
+    Partition partition,
+    PartitionLink.Position log,
+    Tail tail,
+    UnreadableRanges unreadable) {
   private static final int READ_BYTES = 1 << 20;
   private static final int REMOTE_POLL_MS = 50;
 
@@ -110,10 +116,11 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
   private CompletableFuture<Long> read(
       long offset, BiFunction<MemoryRecords, Long, Long> consumer, BooleanSupplier enough) {
     if (offset >= log.endOffset() || enough.getAsBoolean()) {
+      unreadable.requireNone();
       return completedFuture(offset);
     }
     return CompletableFuture.supplyAsync(
-            () -> consumer.apply(load(offset), offset), host.broker().world().workers())
+            () -> readOnce(offset, consumer), host.broker().world().workers())
         .whenCompleteAsync((_, _) -> {}, host.loop())
         .thenCompose(next ->
             completedFuture(next)
@@ -122,7 +129,21 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
                     step -> host.after(next > offset ? 0 : REMOTE_POLL_MS, step)));
   }
 
-  /// Empty while a remote segment is being downloaded.
+  private long readOnce(long offset, BiFunction<MemoryRecords, Long, Long> consumer) {
+    long next = unreadable.skip(offset);
+    if (next > offset) {
+      tail.onSkipped(offset, next);
+      return next;
+    }
+    next = consumer.apply(load(offset), offset);
+    if (next == offset && partition.tier().unreadableAt(offset) instanceof RemoteLog.Range range) {
+      unreadable.add(range);
+      return range.to();
+    }
+    return next;
+  }
+
+  /// Empty while a remote segment is being downloaded, or is unreadable.
   private MemoryRecords load(long offset) {
     var request = new ReadRequest();
     request.currentLeaderEpoch = log.leaderEpoch();
@@ -132,7 +153,10 @@ record TailCopy(LinkHost host, Partition partition, PartitionLink.Position log, 
     request.isolation = ReadRequest.Isolation.LOG_END;
     var answer = new ReadAnswer();
     partition.read(request, answer);
-    Requests.check(answer.error().code(), "read " + partition.topicPartition());
+    if (answer.error() != Errors.KAFKA_STORAGE_ERROR
+        || partition.tier().unreadableAt(offset) == null) {
+      Requests.check(answer.error().code(), "read " + partition.topicPartition());
+    }
     try {
       return answer.takeSlice() instanceof FileSlice slice
           ? new LogRead.Data(slice, false).loadRecords()

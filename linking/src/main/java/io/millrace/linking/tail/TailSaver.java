@@ -6,6 +6,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
+import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
@@ -43,6 +44,7 @@ public final class TailSaver {
   /// Spares the retries of a truncation from reading its tail again.
   private final Map<TopicIdPartition, Saved> awaitingCut = new HashMap<>();
 
+  private final Map<TopicIdPartition, UnreadableRanges> unreadable = new HashMap<>();
   private final LinkHost host;
   private final RewindRequests rewinds;
   private CompletableFuture<?> last = completedFuture(null);
@@ -84,8 +86,20 @@ public final class TailSaver {
   /// The first offsets of the transactions that are open at this offset, by producer id.
   public CompletableFuture<Map<Long, Long>> openTransactions(
       Partition partition, PartitionLink.Position log, long offset) {
-    return enqueue(
-        new TailCopy(host, partition, log, new Tail(offset, Map.of()))::openTransactions);
+    return enqueue(() -> newCopy(partition, log, new Tail(offset, Map.of())).openTransactions());
+  }
+
+  private TailCopy newCopy(Partition partition, PartitionLink.Position log, Tail tail) {
+    UnreadableRanges ranges = unreadable.get(partition.id());
+    if (ranges == null || ranges.leaderEpoch != log.leaderEpoch()) {
+      ranges =
+          new UnreadableRanges(
+              log.leaderEpoch(),
+              () -> host.ledger(Link.require(host.image(), log.topic().link())).last());
+      unreadable.put(partition.id(), ranges);
+    }
+    ranges.beginAttempt();
+    return new TailCopy(host, partition, log, tail, ranges);
   }
 
   private <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> task) {
@@ -111,6 +125,7 @@ public final class TailSaver {
             () -> partition.link().truncate(log.leaderEpoch(), point),
             host.broker().world().workers())
         .whenCompleteAsync((_, _) -> awaitingCut.remove(partition.id()), host.loop())
+        .thenRun(() -> unreadable.remove(partition.id()))
         .thenCompose(_ -> resume(partition));
   }
 
@@ -138,7 +153,7 @@ public final class TailSaver {
     if (awaitingCut.get(partition.id()) instanceof Saved saved && saved.tail.equals(id)) {
       return completedFuture(null);
     }
-    var copy = new TailCopy(host, partition, log, new Tail(offset, aborted));
+    var copy = newCopy(partition, log, new Tail(offset, aborted));
     String key =
         log.topic().link()
             + " "
@@ -151,7 +166,7 @@ public final class TailSaver {
             + copy.epochAt(offset);
     return copy.scan()
         .thenCompose(summary -> {
-          if (summary.records() == 0) {
+          if (summary.records() == 0 && summary.unreadableOffsets() == 0) {
             return completedFuture(null);
           }
           return copy.write()

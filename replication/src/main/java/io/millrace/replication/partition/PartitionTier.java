@@ -39,6 +39,18 @@ public final class PartitionTier {
     }
   }
 
+  /// See [RemoteLog#unreadableAt]. Null for a local offset.
+  public RemoteLog.@Nullable Range unreadableAt(long offset) {
+    synchronized (replica) {
+      long localStart = replica.log.localStartOffset();
+      return offset >= replica.log.logStartOffset()
+              && offset < localStart
+              && remote() instanceof RemoteLog remote
+          ? remote.unreadableAt(offset, localStart)
+          : null;
+    }
+  }
+
   /// While another cluster has taken the remote log over, producers get a retriable error: that
   /// cluster assigns the same offsets to other records.
   public void setTakenOver(boolean takenOver) {

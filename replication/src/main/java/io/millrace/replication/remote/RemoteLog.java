@@ -13,6 +13,9 @@ public interface RemoteLog extends TimestampSearch.Remote {
   /// [#lastOffset] while the list of segments is not read yet.
   long UNKNOWN = -2;
 
+  /// The offsets `[from, to)`.
+  record Range(long from, long to) {}
+
   /// The last offset in remote storage, -1 where there is none, or [#UNKNOWN].
   long lastOffset();
 
@@ -22,6 +25,12 @@ public interface RemoteLog extends TimestampSearch.Remote {
   /// @param abortedBelow the reader wants the aborted transactions with markers below this offset
   RemoteRead read(
       long offset, long endOffset, int maxBytes, boolean minOneBatch, long abortedBelow);
+
+  /// The gap at this offset, or its segment if a recent read has found that missing or damaged.
+  /// Otherwise null, also while the store is down.
+  ///
+  /// @param endOffset the local start
+  @Nullable Range unreadableAt(long offset, long endOffset);
 
   /// How long a fetch waits for the store, even where its client has less patience.
   int fetchWaitMs();

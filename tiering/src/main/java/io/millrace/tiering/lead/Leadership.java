@@ -111,7 +111,7 @@ public final class Leadership {
     return "cannot read "
         + view.missing()
         + " offsets below "
-        + view.log().localStartOffset()
+        + ReplicaSearch.Gap.lastOf(view).to()
         + ", which have no remote segment"
         + (failure() instanceof String cause ? ". It " + cause : "");
   }

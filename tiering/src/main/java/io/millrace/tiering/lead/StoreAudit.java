@@ -6,6 +6,7 @@ import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.StoreMetadata;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,7 @@ final class StoreAudit implements Duty {
   private final Gaps gaps;
   private final Manifests manifests;
   private long auditedNanos;
-  private Map<Uuid, List<String>> problems = Map.of();
+  private final Map<Uuid, String> problems = new HashMap<>();
 
   StoreAudit(Reign reign, Gaps gaps, Manifests manifests) {
     this.reign = reign;
@@ -37,11 +38,7 @@ final class StoreAudit implements Duty {
 
   /// Names a missing or truncated object of a live segment; null if the last audit found none.
   @Nullable String problem(TierView view) {
-    return problems.entrySet().stream()
-        .filter(entry -> view.segments().isLive(entry.getKey()))
-        .map(entry -> "cannot read a remote segment: " + entry.getValue().getFirst())
-        .findFirst()
-        .orElse(null);
+    return view.chain().describeUnreadable(problems);
   }
 
   @Override
@@ -63,7 +60,8 @@ final class StoreAudit implements Duty {
         RemoteSegment.metadataOf(serving),
         reign.then(
             found -> {
-              problems = found.problems();
+              problems.clear();
+              found.problems().forEach((segment, all) -> problems.put(segment, all.getFirst()));
               if (!problems.isEmpty()) {
                 // The manifest may list replacements: the owner goes on compacting beside a drill.
                 gaps.invalidate();

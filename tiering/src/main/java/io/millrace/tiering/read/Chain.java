@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The live segments that serve one replica, each offset by exactly one. Immutable.
@@ -158,6 +160,28 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
       }
     }
     return 0;
+  }
+
+  /// Describes the last link with a failure, since a trim must pass it; null if there is none.
+  /// Segments that only the trash keeps do not count.
+  ///
+  /// @param failures by segment id
+  public @Nullable String describeUnreadable(Map<Uuid, String> failures) {
+    if (failures.isEmpty()) {
+      return null;
+    }
+    for (Link link : links.reversed()) {
+      if (failures.get(link.segment.id()) instanceof String reason) {
+        return "cannot read a remote segment: "
+            + reason
+            + " (offsets "
+            + link.from
+            + " to "
+            + (link.to - 1)
+            + ")";
+      }
+    }
+    return null;
   }
 
   /// The links that end above the offset.

@@ -2,6 +2,7 @@ package io.millrace.tiering.read;
 
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.tier.RemoteRead;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.FileSlice;
 import io.millrace.tiering.catalog.RemoteSegment;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public record ChainReader(Chain chain, RemoteCache cache, Runnable wake) {
     RemoteRead at(Place place) throws NotCached, IOException;
   }
 
-  /// As [io.millrace.replication.remote.RemoteLog#read].
+  /// As [RemoteLog#read].
   public RemoteRead read(
       long offset, long endOffset, int maxBytes, boolean minOneBatch, long abortedBelow) {
     return find(
@@ -79,6 +80,18 @@ public record ChainReader(Chain chain, RemoteCache cache, Runnable wake) {
               place.batch.endOffset(),
               List.of());
         });
+  }
+
+  /// As [RemoteLog#unreadableAt].
+  public RemoteLog.@Nullable Range unreadableAt(long offset, long endOffset) {
+    Chain.Link link = chain.from(offset).stream().findFirst().orElse(null);
+    long gapEnd = link == null ? endOffset : Math.min(link.from(), endOffset);
+    if (offset < gapEnd && !chain.gapsAreLost()) {
+      return new RemoteLog.Range(offset, gapEnd);
+    }
+    return link != null && cache.isLost(link.segment())
+        ? new RemoteLog.Range(Math.min(offset, link.from()), Math.min(link.to(), endOffset))
+        : null;
   }
 
   private RemoteRead find(long offset, long endOffset, long timestampMs, Use use) {

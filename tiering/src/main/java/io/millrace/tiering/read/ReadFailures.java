@@ -11,10 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// Failed downloads, at most one per segment. A monitor.
 ///
@@ -27,7 +25,15 @@ final class ReadFailures {
   /// @param part identifies the index or byte range within the segment
   record Download(TopicIdPartition partition, Uuid segment, String part, Runnable retry) {}
 
-  private record Failure(Download download, long nanos, String text, boolean damaged) {}
+  private record Failure(Download download, long nanos, IOException cause) {
+    boolean damaged() {
+      return cause instanceof DamagedObjectException || cause instanceof DamagedBatchException;
+    }
+
+    boolean gone() {
+      return cause instanceof NoSuchFileException;
+    }
+  }
 
   private final LongSupplier nanos;
   private final Map<TopicIdPartition, Map<Uuid, Failure>> failures = new LinkedHashMap<>();
@@ -59,24 +65,27 @@ final class ReadFailures {
   }
 
   private synchronized void onFailed(Download download, IOException cause) {
-    Failure failure =
-        new Failure(
-            download,
-            nanos.getAsLong(),
-            "cannot read a remote segment: " + cause.getMessage(),
-            cause instanceof DamagedObjectException || cause instanceof DamagedBatchException);
-    boolean gone = cause instanceof NoSuchFileException;
+    var failure = new Failure(download, nanos.getAsLong(), cause);
     failures
         .computeIfAbsent(download.partition, _ -> new LinkedHashMap<>())
-        .merge(download.segment, failure, (known, _) -> known.damaged && !gone ? known : failure);
+        .merge(
+            download.segment,
+            failure,
+            (known, _) -> known.damaged() && !failure.gone() ? known : failure);
   }
 
-  synchronized @Nullable String of(TopicIdPartition partition, Predicate<Uuid> isLive) {
-    return failures.getOrDefault(partition, Map.of()).values().stream()
-        .filter(failure -> isLive.test(failure.download.segment))
-        .map(Failure::text)
-        .findFirst()
-        .orElse(null);
+  /// The reasons by segment id.
+  synchronized Map<Uuid, String> of(TopicIdPartition partition) {
+    Map<Uuid, String> reasons = new LinkedHashMap<>();
+    failures
+        .getOrDefault(partition, Map.of())
+        .forEach((id, failure) -> reasons.put(id, String.valueOf(failure.cause.getMessage())));
+    return reasons;
+  }
+
+  synchronized boolean isLost(TopicIdPartition partition, Uuid segment) {
+    return failures.getOrDefault(partition, Map.of()).get(segment) instanceof Failure failure
+        && (failure.damaged() || failure.gone());
   }
 
   /// @return the retries that are due, to be run outside this monitor
@@ -84,11 +93,13 @@ final class ReadFailures {
     long now = nanos.getAsLong();
     List<Runnable> retries = new ArrayList<>();
     for (Map<Uuid, Failure> bySegment : failures.values()) {
-      bySegment.values().removeIf(failure -> !failure.damaged && now - failure.nanos > KEPT_NANOS);
+      bySegment
+          .values()
+          .removeIf(failure -> !failure.damaged() && now - failure.nanos > KEPT_NANOS);
       for (Map.Entry<Uuid, Failure> entry : bySegment.entrySet()) {
         Failure failure = entry.getValue();
         if (now - failure.nanos > KEPT_NANOS) {
-          entry.setValue(new Failure(failure.download, now, failure.text, true));
+          entry.setValue(new Failure(failure.download, now, failure.cause));
           retries.add(failure.download.retry);
         }
       }

@@ -67,7 +67,11 @@ public final class RemoteCache {
 
   /// Why a download of a live segment has failed; null where none has.
   public @Nullable String failure(TierView view) {
-    return failures.of(view.partition().id(), view.segments()::isLive);
+    return view.chain().describeUnreadable(failures.of(view.partition().id()));
+  }
+
+  boolean isLost(RemoteSegment segment) {
+    return failures.isLost(segment.partition(), segment.id());
   }
 
   /// Drops what nobody has read for long, and checks damaged objects again.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReadFailuresTest {
 
   private static final TopicIdPartition ORDERS = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
+  private static final Uuid SEGMENT = new Uuid(3, 4);
 
   private long nanos;
   private final ReadFailures failures = new ReadFailures(() -> nanos);
@@ -30,19 +31,20 @@ class ReadFailuresTest {
     advanceSeconds(1);
     advanceSeconds(60);
     assertThat(retried).containsExactly("first", "first");
-    assertThat(failures.of(ORDERS, _ -> true)).contains("bad checksum");
+    assertThat(failures.of(ORDERS)).containsEntry(SEGMENT, "bad checksum");
+    assertThat(failures.isLost(ORDERS, SEGMENT)).isTrue();
 
     download("first").onDone("");
-    assertThat(failures.of(ORDERS, _ -> true)).isNull();
+    assertThat(failures.of(ORDERS)).isEmpty();
   }
 
   @Test
   void aDeletedSegmentIsNeitherReportedNorRetried() {
     download("first").onFailed(new DamagedObjectException("bad checksum"));
-    assertThat(failures.of(ORDERS, _ -> false)).isNull();
 
     download("first").onFailed(new NoSuchFileException("object"));
     advanceSeconds(61);
+    assertThat(failures.of(ORDERS)).isEmpty();
     assertThat(retried).isEmpty();
   }
 
@@ -50,14 +52,15 @@ class ReadFailuresTest {
   void otherFailuresExpireAfterAMinute() {
     download("first").onFailed(new IOException("timeout"));
     advanceSeconds(59);
-    assertThat(failures.of(ORDERS, _ -> true)).contains("timeout");
+    assertThat(failures.of(ORDERS)).containsEntry(SEGMENT, "timeout");
+    assertThat(failures.isLost(ORDERS, SEGMENT)).isFalse();
     advanceSeconds(2);
-    assertThat(failures.of(ORDERS, _ -> true)).isNull();
+    assertThat(failures.of(ORDERS)).isEmpty();
   }
 
   private Completion<String> download(String part) {
     return failures.noted(
-        new ReadFailures.Download(ORDERS, new Uuid(3, 4), part, () -> retried.add(part)),
+        new ReadFailures.Download(ORDERS, SEGMENT, part, () -> retried.add(part)),
         Completion.of(_ -> {}, _ -> {}));
   }
 
