@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
@@ -35,7 +36,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final TopicPartition shard;
   private final ShardSurroundings surroundings;
   private final TimelineHashMap<String, Transaction> transactions;
-  private long loadedMs = Long.MIN_VALUE;
+
+  /// The start times of the transactions that had timed out at the load, by transactional id. The
+  /// clock may be corrected after the load, so its time says nothing about later transactions.
+  private final Map<String, Long> timedOutAtLoad = new LinkedHashMap<>();
 
   TransactionShard(
       TopicPartition shard, SnapshotRegistry snapshots, ShardSurroundings surroundings) {
@@ -57,7 +61,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   @Override
   public void onLoaded(CoordinatorMetadataImage image) {
-    loadedMs = surroundings.nowMs();
+    long nowMs = surroundings.nowMs();
+    transactions.forEach((id, transaction) -> {
+      if (transaction.state() == TransactionState.ONGOING && transaction.deadlineMs() < nowMs) {
+        timedOutAtLoad.put(id, transaction.startMs());
+      }
+    });
     surroundings.onLoaded(shard);
   }
 
@@ -259,7 +268,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
     }
     if (known.state() == TransactionState.ONGOING) {
-      if (commit && known.deadlineMs() < loadedMs) {
+      if (commit && Objects.equals(timedOutAtLoad.get(transactionalId), known.startMs())) {
         return abortAndRefuse(transactionalId, known, Errors.PRODUCER_FENCED);
       }
       Transaction ending =
