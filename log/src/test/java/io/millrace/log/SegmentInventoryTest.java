@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.segment.AbortedTransaction;
@@ -171,6 +172,22 @@ class SegmentInventoryTest {
 
     assertThat(log.inventory().isIncomplete(4)).isTrue();
     assertThat(log.corruption()).map(CorruptRange::nextOffset).containsExactly(8L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCorruptLengthIsNotMistakenForAShortenedFile(boolean lastBatch) throws IOException {
+    on.log().close();
+    Files.delete(on.dir.resolve(SegmentManifest.NAME));
+    Path file = LogFiles.file(on.dir, 4, LogFiles.LOG);
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    int position = lastBatch ? BatchHeader.sizeInBytes(bytes, 0) : 0;
+    Files.write(file, bytes.putInt(position + Long.BYTES, 1 << 16).array());
+
+    PartitionLog log = on.open(new LogOpenState(0, 12, LastStop.CLEAN, Uuid.ZERO_UUID));
+
+    assertThat(log.inventory().isComplete()).isTrue();
+    assertThat(log.abortedTransactions(0, 12)).isEqualTo(aborted);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +38,23 @@ public record OffsetGap(long baseOffset, boolean transactional) {
         transactional |= BatchHeader.isTransactional(batch.header(), batch.at());
       }
       if (segment == before) {
-        if (batch.stop() == BatchScanner.Stop.INVALID) {
+        shortened = batch.stop() != BatchScanner.Stop.END;
+        if (shortened && isCorrupt(before, batch, after.baseOffset())) {
           return null;
         }
-        shortened = batch.stop() == BatchScanner.Stop.SHORT;
       }
     }
     return new OffsetGap(shortened ? before.baseOffset() : end, transactional);
+  }
+
+  /// A corrupt length also points beyond the file, but intact batches follow or its checksum holds.
+  private static boolean isCorrupt(Segment segment, BatchScanner stopped, long limitOffset)
+      throws IOException {
+    var recovery = new SegmentRecovery(segment, ByteBuffer.allocate(BUFFER_BYTES), 0);
+    recovery.findDamage(limitOffset);
+    return recovery.nextOffset() < limitOffset
+        || FlushedTail.isCorrupt(
+            segment.file(), stopped.position(), segment.size(), stopped.stop());
   }
 
   /// [Long#MAX_VALUE] if the last batches are corrupt.
