@@ -189,7 +189,7 @@ final class LogAppender {
     try {
       log.usage.requireSpace(priority);
       if (priority == Priority.FOLLOWER && follower.skippedOffsets() > 0) {
-        log.removals.beforeOffsetsSkipped(follower.skippedOffsets());
+        log.removals.beforeOffsetsSkipped(follower.skippedOffsets(), lastOffset + 1);
       }
       Segment segment = log.segments.active();
       if (segment.mustRoll(

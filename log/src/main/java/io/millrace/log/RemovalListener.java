@@ -19,7 +19,9 @@ public interface RemovalListener {
   default void beforeRewrite(long endOffset) throws IOException {}
 
   /// A follower appends batches from which its leader's compaction has removed this many records.
-  default void beforeOffsetsSkipped(long count) throws IOException {}
+  ///
+  /// @param endOffset after the last batch
+  default void beforeOffsetsSkipped(long count, long endOffset) throws IOException {}
 
   /// The log loses its records from this offset on.
   default void beforeTruncation(long offset) throws IOException {}

@@ -45,8 +45,11 @@ public final class LogTrash implements RemovalListener {
   private long tailSavedFrom = Long.MAX_VALUE;
 
   /// Skipped offsets that no note counts yet. A follower may fetch compacted batches before it
-  /// learns of the changed policy.
+  /// learns of the changed policy, and an evicted item leaves gaps for the next one.
   private long skippedOffsets;
+
+  /// The log's known gaps, other than those of routine compaction, lie below this offset.
+  private long gapsBelow;
 
   LogTrash(Trash trash, HostedLog hosted) {
     this.trash = trash;
@@ -148,6 +151,7 @@ public final class LogTrash implements RemovalListener {
                     false));
       } catch (DiskFullException _) {
         trash.onEvicted(hosted.directory(), hosted.partition());
+        onOriginalsLost(before.start());
         return;
       }
     }
@@ -162,10 +166,34 @@ public final class LogTrash implements RemovalListener {
   }
 
   private void storeSkippedOffsets() throws IOException {
-    if (skippedOffsets > 0 && openHead() != null) {
-      updateHead(note -> note.plusSkippedOffsets(skippedOffsets));
-      skippedOffsets = 0;
+    if (skippedOffsets > 0 && openHead() instanceof TrashItem item) {
+      if (item.note().extent().start() < gapsBelow) {
+        updateHead(note -> note.plusSkippedOffsets(skippedOffsets));
+      }
+      if (!item.isEvicted()) {
+        skippedOffsets = 0;
+      }
     }
+  }
+
+  private void onGapsBelow(long offset) {
+    gapsBelow = Math.max(gapsBelow, offset);
+  }
+
+  /// The note also covers the gaps from before a restart.
+  private void onHeadEvicted(TrashNote note) {
+    if (note.skippedOffsets() > 0) {
+      onGapsBelow(log.logEndOffset());
+    } else if (note.cause() == TrashCause.COMPACTION) {
+      onGapsBelow(note.extent().committed());
+    }
+    onOriginalsLost(note.extent().start());
+  }
+
+  /// No item has the originals of the compacted records from this offset on, so the next item is
+  /// incomplete.
+  private void onOriginalsLost(long start) {
+    skippedOffsets = Math.max(skippedOffsets, gapsBelow - start);
   }
 
   private TrashNote note(TrashCause cause, LogExtent extent, boolean inSync) {
@@ -179,6 +207,9 @@ public final class LogTrash implements RemovalListener {
   /// The item that this log continues without a gap.
   @Nullable TrashItem openHead() throws IOException {
     if (head != null && (head.isRemoved() || !log.links().isBoundary(head.note().extent().end()))) {
+      if (head.isEvicted()) {
+        onHeadEvicted(head.note());
+      }
       updateHead(note -> note.with(note.extent(), TrashNote.CLOSED));
       head = null;
     }
@@ -215,6 +246,7 @@ public final class LogTrash implements RemovalListener {
   public void beforeRewrite(long endOffset) throws IOException {
     beforeStartStored();
     if (isCompactionChanged()) {
+      onGapsBelow(endOffset);
       onRemoved(
           TrashCause.COMPACTION, LogExtent.of(log, log.logStartOffset(), endOffset), endOffset);
     }
@@ -224,15 +256,17 @@ public final class LogTrash implements RemovalListener {
   }
 
   @Override
-  public void beforeOffsetsSkipped(long count) throws IOException {
+  public void beforeOffsetsSkipped(long count, long endOffset) throws IOException {
     if (isCompactionChanged()) {
       beforeStartStored();
       skippedOffsets += count;
+      onGapsBelow(endOffset);
       // The leader compacts only committed records, so this whole log is committed.
       long end = log.logEndOffset();
       onRemoved(TrashCause.COMPACTION, LogExtent.of(log, log.logStartOffset(), end), end);
     } else if (policy() instanceof TopicPolicy policy && !policy.established().compact()) {
       skippedOffsets += count;
+      onGapsBelow(endOffset);
       storeSkippedOffsets();
     }
   }

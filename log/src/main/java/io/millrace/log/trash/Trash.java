@@ -266,6 +266,7 @@ public final class Trash {
 
   void evict(TrashItem item) throws IOException {
     onEvicted(item.directory(), item.note().partition().topicPartition());
+    item.markEvicted();
     delete(item, true);
   }
 

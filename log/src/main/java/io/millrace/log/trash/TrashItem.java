@@ -30,6 +30,7 @@ public final class TrashItem {
   private volatile TrashNote note;
   private volatile long bytes;
   private volatile boolean removed;
+  private volatile boolean evicted;
   private volatile boolean dirty = true;
 
   TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
@@ -64,6 +65,14 @@ public final class TrashItem {
 
   boolean isRemoved() {
     return removed;
+  }
+
+  boolean isEvicted() {
+    return evicted;
+  }
+
+  void markEvicted() {
+    evicted = true;
   }
 
   /// An operator may remove the folder by hand.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///   if no live log continues the item
 /// @param removals for each time, the offset below which records had been removed
 /// @param skippedOffsets the number of records that the leader compacted before this replica
-///   fetched them
+///   fetched them, plus an upper bound of those that only an evicted item had
 public record TrashNote(
     TopicIdPartition partition,
     TrashCause cause,

@@ -17,6 +17,7 @@ import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.tier.TieredWork;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -193,6 +194,47 @@ public final class TrashScenes {
 
     assertThat(read(c.site, COPY)).hasSizeBetween(40, 59);
     assertThat(c.causes()).containsExactly("compaction");
+  }
+
+  public static void aCopyThatFollowsAnEvictionIsNoSource() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    c.write(20);
+    evictOnFirstNode(c);
+    c.write(20);
+    c.run(3);
+
+    c.restore("orders", "copy");
+
+    c.expect(COPY, IntStream.range(0, 40).mapToObj(it -> it + "=v" + it).toList());
+  }
+
+  public static void gapsBelowAnEntryNeedNoConsent() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    c.write(20);
+    evictOnFirstNode(c);
+    c.admin.set("orders", "cleanup.policy", "delete").maybeThrow();
+    c.admin.set("orders", "trash.enable", "false").maybeThrow();
+    c.run(1);
+    c.admin.deleteRecords(ORDERS, 20).maybeThrow();
+    c.admin.set("orders", "trash.enable", "true").maybeThrow();
+    c.write(10);
+    c.admin.deleteRecords(ORDERS, 25).maybeThrow();
+    c.run(2);
+
+    c.restore("orders", "copy");
+
+    assertThat(read(c.site, COPY)).hasSize(10);
+  }
+
+  private static void evictOnFirstNode(TrashCluster c) {
+    c.run(3);
+    long capacity = c.disk().totalBytes(Path.of("/"));
+    c.disk().faults().capacity((capacity - c.disk().usableBytes(Path.of("/"))) * 21 / 20);
+    c.clusters.await("an eviction", () -> !list(c.site).evictions().isEmpty());
+    c.disk().faults().capacity(capacity);
+    c.run(10);
   }
 
   /// The other replicas compact 20 records before this one fetches them.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param item the name of its folder; null for a live log that has lost nothing
 /// @param extent includes the live log if that continues the item
-/// @param skippedOffsets the number of records within the extent that this replica never received
+/// @param skippedOffsets the number of records within the extent that this copy may lack
 record LogCopy(
     int broker,
     @Nullable String item,
