@@ -56,6 +56,7 @@ class CorruptConsoleTest {
       console.answers("topics?only=trouble", "\"matching\":1");
       assertThat(console.metrics()).contains(GAUGE + 1);
       assertThat(CLUSTER.millrace("health", "--strict"))
+          .contains("can be written and read, except for corrupt records")
           .contains("warning  offsets 1 to 1 of " + partition + " are corrupt on broker");
 
       Clients.get(

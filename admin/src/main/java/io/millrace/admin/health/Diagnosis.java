@@ -161,7 +161,10 @@ public record Diagnosis(
   public String verdict() {
     if (unwritable.isEmpty() && unreadable.isEmpty()) {
       String all = "all " + partitions + " partitions can be written and read";
-      return (healthy() ? "healthy: " : "NOT healthy: ") + all;
+      boolean corrupt = problems.stream().anyMatch(it -> it.kind() == ProblemKind.CORRUPT_RECORDS);
+      return (healthy() ? "healthy: " : "NOT healthy: ")
+          + all
+          + (corrupt ? ", except for corrupt records" : "");
     }
     return "NOT healthy: of "
         + partitions
