@@ -40,6 +40,7 @@ public final class LogTrash implements RemovalListener {
   private final HostedLog hosted;
   private final PartitionLog log;
   private final TopicIdPartition id;
+  private final long compactedAtLoad;
   private @Nullable TrashItem head;
   private @Nullable Raise raise;
   private long tailSavedFrom = Long.MAX_VALUE;
@@ -56,6 +57,7 @@ public final class LogTrash implements RemovalListener {
     this.hosted = hosted;
     this.log = hosted.log();
     this.id = new TopicIdPartition(hosted.topicId(), hosted.partition());
+    this.compactedAtLoad = log.compactable().compactedBelow();
     this.head =
         trash
             .itemsOf(
@@ -139,6 +141,7 @@ public final class LogTrash implements RemovalListener {
 
   private void onRemoved(TrashCause cause, LogExtent before, long offset) throws IOException {
     if (openHead() == null) {
+      countEarlierCompaction(before.start());
       try {
         head =
             trash.create(
@@ -163,6 +166,18 @@ public final class LogTrash implements RemovalListener {
         note.with(note.extent().withEpochs(epochs), Math.max(keepBelow, note.keepBelow()))
             .withRemoval(offset, log.nowMs(), trash.rules().retentionMs()));
     storeSkippedOffsets();
+  }
+
+  /// After a restart, only the cleaner's checkpoint shows that an earlier item may have had
+  /// originals.
+  private void countEarlierCompaction(long start) {
+    if (compactedAtLoad > start
+        && policy() instanceof TopicPolicy policy
+        && log.config().compact()
+        && !policy.established().compact()) {
+      onGapsBelow(compactedAtLoad);
+      onOriginalsLost(start);
+    }
   }
 
   private void storeSkippedOffsets() throws IOException {

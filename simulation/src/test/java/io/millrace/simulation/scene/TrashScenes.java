@@ -20,6 +20,7 @@ import io.millrace.simulation.tier.TieredWork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.IsolationLevel;
@@ -197,10 +198,24 @@ public final class TrashScenes {
   }
 
   public static void aCopyThatFollowsAnEvictionIsNoSource() {
+    restoreAfterEviction(_ -> {});
+  }
+
+  public static void aCopyThatFollowsAnEvictionAndARestartIsNoSource() {
+    restoreAfterEviction(c -> {
+      c.site.cluster.nodes().getFirst().kill();
+      c.run(1);
+      c.clusters.start();
+      c.run(3);
+    });
+  }
+
+  private static void restoreAfterEviction(Consumer<TrashCluster> afterEviction) {
     var c = new TrashCluster(3, QUICK, Map.of());
     c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
     c.write(20);
     evictOnFirstNode(c);
+    afterEviction.accept(c);
     c.write(20);
     c.run(3);
 
