@@ -21,8 +21,24 @@ public final class RemovedRecordsReturn {
         end.program.steps().stream()
             .filter(Step::isFault)
             .map(step -> step.toFault(0).kind())
-            .allMatch(kind -> kind.onlyDelays() || HARMLESS.contains(kind));
+            .allMatch(kind ->
+                kind.onlyDelays()
+                    || HARMLESS.contains(kind)
+                    || (kind == FaultKind.DISK_FULL && survivesEviction(end)));
     expected = end.removed.stream().filter(item -> intact && !isExcused(end, item)).toList();
+  }
+
+  /// A full disk evicts one broker's trash. If no other fault occurs, the other replicas have it
+  /// all.
+  private static boolean survivesEviction(FinalState end) {
+    return end.program.scenario().replicas() >= 3
+        && !end.operator.any(it -> it.is("alter-partition-reassignments"))
+        && end.program.steps().stream()
+                .filter(Step::isFault)
+                .map(step -> step.cluster() + step.action() + step.toFault(0).node())
+                .distinct()
+                .count()
+            == 1;
   }
 
   private static boolean isExcused(FinalState end, Write.Item item) {

@@ -51,6 +51,15 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "a directory move confirms an inferred log start",
               "durability=page-cache faults=restore-files workloads=operator"),
           single(
+              "a trash copy that follows an eviction counts as complete",
+              "seconds=20 faults=disk-full workloads=mixed,operator",
+              "set=" + COMPACTED,
+              SHORT_SEGMENTS,
+              "!min.cleanable.dirty.ratio=0 ",
+              "!" + TIERED,
+              "!node=2",
+              "!node=3"),
+          single(
               "tiering lets a deposed leader delete its successor's manifest",
               "durability=page-cache seconds=24 faults=lost-catalog,cut-pair workloads=mixed,tiered",
               "partitions=12",

@@ -39,6 +39,10 @@ final class SceneMutants {
             "LostFileScenes.aHeadIsRegainedBeforeItsLogMoves",
             in("replication.partition.LogSwap", "awaitsHeadComparison").returns(false)),
         of(
+            "a trash copy that follows an eviction counts as complete",
+            "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
+            in("log.trash.LogTrash", "onOriginalsLost").isEmpty()),
+        of(
             "connections of silent clients stay open",
             "DiskScenes.replicasConvergeWhenClientsFallSilent",
             in("network.request.connection.Activity", "closeIfIdle").isEmpty()),
