@@ -33,6 +33,7 @@ final class SideWriter {
   CompletableFuture<Void> save(List<SimpleRecord> records) {
     Queue<SimpleRecord> missing = new ArrayDeque<>(records);
     return find(missing)
+        .exceptionallyCompose(this::skipUnreadable)
         .thenCompose(_ ->
             missing.isEmpty()
                 ? completedFuture(null)
@@ -51,6 +52,15 @@ final class SideWriter {
             });
   }
 
+  /// Damage in an earlier tail must not block a failover. Skipping it can only repeat records.
+  private CompletableFuture<Void> skipUnreadable(Throwable failure) {
+    return switch (Errors.forException(failure)) {
+      case CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR ->
+          side.endOffset().thenAccept(end -> nextOffset = Math.max(nextOffset, end));
+      default -> CompletableFuture.failedFuture(failure);
+    };
+  }
+
   private CompletableFuture<Void> find(Queue<SimpleRecord> missing) {
     return side.endOffset().thenCompose(end -> findBelow(end, missing));
   }
@@ -62,6 +72,7 @@ final class SideWriter {
     }
     return side.read(nextOffset)
         .thenCompose(batch -> {
+          batch.ensureValid();
           for (Record record : batch) {
             if (record.offset() >= nextOffset && isCopy(record, missing.element())) {
               firstSavedOffset = Math.min(firstSavedOffset, record.offset());
