@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 ///
 /// @param complete false while more records may be added to the report, or a loss is unknown
 /// @param pending why the report is not complete
-/// @param records the distinct saved records, except those of transactions that were still open
+/// @param records the distinct saved records, except unverified ones and those of transactions that
+///   were still open
 public record LinkReport(
     String name,
     boolean complete,
@@ -40,6 +41,10 @@ public record LinkReport(
   /// `none`, `committed` or `open`. Records of aborted transactions are not saved.
   public static final String TRANSACTION_HEADER = "millrace.link.transaction";
 
+  /// `true` on a record below the divergence whose offset the source has compacted. It was mirrored
+  /// and then superseded, unless a cluster has reused its leader epoch after a restore.
+  public static final String UNVERIFIED_HEADER = "millrace.link.unverified";
+
   /// One truncation of one partition.
   ///
   /// @param clusterId the cluster that has the side topic; `ID/INCARNATION` if both have that id
@@ -47,7 +52,9 @@ public record LinkReport(
   /// @param toOffset the log end before that
   /// @param records the number saved, including records below `fromOffset` whose transaction the
   ///   failover aborted
-  /// @param recordsByLeaderEpoch without open transactions; the 100th epoch includes all later ones
+  /// @param unverifiedRecords those of `records` that have the [#UNVERIFIED_HEADER]
+  /// @param recordsByLeaderEpoch without open transactions and unverified records; the 100th epoch
+  ///   includes all later ones
   /// @param producerIds at most 100
   /// @param unreadableOffsets the number given up with missing or damaged remote segments
   public record SavedTail(
@@ -57,6 +64,7 @@ public record LinkReport(
       long fromOffset,
       long toOffset,
       long records,
+      long unverifiedRecords,
       Map<Integer, Long> recordsByLeaderEpoch,
       long committedTransactions,
       List<Long> producerIds,

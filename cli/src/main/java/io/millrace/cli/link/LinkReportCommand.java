@@ -31,7 +31,8 @@ final class LinkReportCommand extends LinkCommand {
     if (json.wanted()) {
       console.json(ApiJson.toMap(report));
     } else {
-      long saved = report.tails().stream().mapToLong(LinkReport.SavedTail::records).sum();
+      long saved =
+          report.tails().stream().mapToLong(it -> it.records() - it.unverifiedRecords()).sum();
       print(
           "link "
               + name
@@ -60,11 +61,18 @@ final class LinkReportCommand extends LinkCommand {
                 tail.partition(),
                 tail.toOffset(),
                 tail.fromOffset(),
-                Counts.of(tail.records(), "record"),
+                Counts.of(tail.records() - tail.unverifiedRecords(), "record"),
                 Counts.of(tail.committedTransactions(), "committed transaction"),
                 tail.producerIds()));
     print(
         "    saved in %s of cluster %s at %s"
             .formatted(tail.sideTopic(), tail.clusterId(), Instant.ofEpochMilli(tail.savedAtMs())));
+    if (tail.unverifiedRecords() > 0) {
+      print(
+          "    not counted: %s with the header %s, at offsets that the source has compacted. Replay these only if a cluster was restored."
+              .formatted(
+                  Counts.of(tail.unverifiedRecords(), "earlier record"),
+                  LinkReport.UNVERIFIED_HEADER));
+    }
   }
 }

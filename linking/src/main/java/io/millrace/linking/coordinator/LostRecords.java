@@ -15,7 +15,7 @@ public record LostRecords(LinkHost host, Link link) {
   public long count() {
     return TailSaver.saved(host.image(), link.name()).stream()
         .filter(this::wasMirrored)
-        .mapToLong(SavedTail::records)
+        .mapToLong(tail -> tail.records() - tail.unverifiedRecords())
         .sum();
   }
 

@@ -86,7 +86,7 @@ record Truncation(
                                 verified,
                                 Math.max(start, firstAffectedByCompaction(offset, aborted)));
                         return tails
-                            .save(partition, log, verified, aborted)
+                            .save(partition, log, offset, verified, aborted)
                             .thenCompose(_ ->
                                 tails.rewindGroups(
                                     partition, log, Math.max(endAfterCut(end), start)))
@@ -209,7 +209,8 @@ record Truncation(
     return hasUnmatchedWrites()
         ? sourceStart()
             .thenCompose(start -> verifyBelow(log.endOffset(), start, waived))
-            .thenCompose(verified -> tails.save(partition, log, verified, Map.of()))
+            .thenCompose(
+                verified -> tails.save(partition, log, log.endOffset(), verified, Map.of()))
         : completedFuture(null);
   }
 

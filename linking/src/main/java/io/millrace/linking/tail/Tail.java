@@ -32,7 +32,11 @@ final class Tail {
   private static final int MAX_EPOCHS = 100;
   private static final int BATCH_BYTES = 1 << 20;
 
+  /// Takes the place of the leader epoch when unverified records are counted.
+  private static final int UNVERIFIED = Integer.MIN_VALUE;
+
   private final long cutOffset;
+  private final long verifiedEnd;
   private final Map<Long, Long> aborted;
 
   /// By producer id and marker offset: whether the transaction was committed.
@@ -48,20 +52,27 @@ final class Tail {
 
   private final SortedSet<Long> producers = new TreeSet<>();
   private long records;
+  private long unverified;
   private long committed;
 
+  /// @param verifiedEnd records from here to the cut are saved as unverified
   /// @param aborted the transactions below the cut that will be aborted: first offset by producer
   ///   id
-  Tail(long cutOffset, Map<Long, Long> aborted) {
+  Tail(long cutOffset, long verifiedEnd, Map<Long, Long> aborted) {
     this.cutOffset = cutOffset;
+    this.verifiedEnd = verifiedEnd;
     this.aborted = aborted;
   }
 
   long firstOffset() {
-    return aborted.values().stream().reduce(cutOffset, Math::min);
+    return aborted.values().stream().reduce(verifiedEnd, Math::min);
   }
 
   private boolean includes(RecordBatch batch) {
+    return batch.lastOffset() >= verifiedEnd || hasDiverged(batch);
+  }
+
+  private boolean hasDiverged(RecordBatch batch) {
     return batch.lastOffset()
         >= Math.min(cutOffset, aborted.getOrDefault(batch.producerId(), cutOffset));
   }
@@ -74,14 +85,15 @@ final class Tail {
       if (!includes(batch)) {
         continue;
       }
+      int epoch = hasDiverged(batch) ? batch.partitionLeaderEpoch() : UNVERIFIED;
       if (batch.isControlBatch()) {
         batch.forEach(marker ->
             onMarker(batch, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT));
       } else if (batch.isTransactional()) {
         open.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
-            .merge(batch.partitionLeaderEpoch(), countFrom(offset, batch), Long::sum);
+            .merge(epoch, countFrom(offset, batch), Long::sum);
       } else {
-        countCommitted(batch.producerId(), batch.partitionLeaderEpoch(), countFrom(offset, batch));
+        countCommitted(batch.producerId(), epoch, countFrom(offset, batch));
       }
     }
     return next;
@@ -101,13 +113,18 @@ final class Tail {
         .computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
         .put(batch.baseOffset(), commit);
     if (open.remove(batch.producerId()) instanceof Map<Integer, Long> counts && commit) {
-      committed++;
+      if (counts.keySet().stream().anyMatch(epoch -> epoch != UNVERIFIED)) {
+        committed++;
+      }
       counts.forEach((epoch, count) -> countCommitted(batch.producerId(), epoch, count));
     }
   }
 
   private void countCommitted(long producerId, int leaderEpoch, long count) {
-    count(producerId, count);
+    count(producerId, leaderEpoch, count);
+    if (leaderEpoch == UNVERIFIED) {
+      return;
+    }
     recordsByEpoch.merge(leaderEpoch, count, Long::sum);
     if (recordsByEpoch.size() > MAX_EPOCHS) {
       long excess = recordsByEpoch.pollLastEntry().getValue();
@@ -115,9 +132,11 @@ final class Tail {
     }
   }
 
-  private void count(long producerId, long count) {
+  private void count(long producerId, int leaderEpoch, long count) {
     records += count;
-    if (producerId >= 0 && producers.size() < MAX_PRODUCERS) {
+    if (leaderEpoch == UNVERIFIED) {
+      unverified += count;
+    } else if (producerId >= 0 && producers.size() < MAX_PRODUCERS) {
       producers.add(producerId);
     }
   }
@@ -129,7 +148,8 @@ final class Tail {
   }
 
   private void countOpen() {
-    open.forEach((producerId, counts) -> counts.values().forEach(it -> count(producerId, it)));
+    open.forEach(
+        (producerId, counts) -> counts.forEach((epoch, it) -> count(producerId, epoch, it)));
     open.clear();
   }
 
@@ -143,6 +163,7 @@ final class Tail {
         cutOffset,
         endOffset,
         records,
+        unverified,
         recordsByEpoch,
         committed,
         List.copyOf(producers),
@@ -192,12 +213,15 @@ final class Tail {
     return marker.getValue() ? "committed" : null;
   }
 
-  private static SimpleRecord withOrigin(RecordBatch batch, Record record, String outcome) {
+  private SimpleRecord withOrigin(RecordBatch batch, Record record, String outcome) {
     List<Header> headers = new ArrayList<>(List.of(record.headers()));
     headers.add(header(LinkReport.OFFSET_HEADER, record.offset()));
     headers.add(header(LinkReport.LEADER_EPOCH_HEADER, batch.partitionLeaderEpoch()));
     headers.add(header(LinkReport.PRODUCER_HEADER, batch.producerId()));
     headers.add(header(LinkReport.TRANSACTION_HEADER, outcome));
+    if (!hasDiverged(batch)) {
+      headers.add(header(LinkReport.UNVERIFIED_HEADER, true));
+    }
     return new SimpleRecord(
         Math.max(RecordBatch.NO_TIMESTAMP, record.timestamp()),
         record.key(),

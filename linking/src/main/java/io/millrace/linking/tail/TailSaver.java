@@ -37,7 +37,12 @@ public final class TailSaver {
 
   /// Identifies a tail: a mirror's log only grows within a leader epoch.
   private record TailId(
-      String link, int leaderEpoch, long offset, long endOffset, Map<Long, Long> aborted) {}
+      String link,
+      int leaderEpoch,
+      long offset,
+      long verifiedEnd,
+      long endOffset,
+      Map<Long, Long> aborted) {}
 
   private record Saved(TailId tail, SideWriter writer) {}
 
@@ -80,13 +85,24 @@ public final class TailSaver {
   /// Saves and reports without truncating.
   public CompletableFuture<?> save(
       Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
-    return enqueue(() -> copy(partition, log, offset, aborted));
+    return save(partition, log, offset, offset, aborted);
+  }
+
+  /// @param verifiedEnd records from here to the offset are saved too, and marked as unverified
+  public CompletableFuture<?> save(
+      Partition partition,
+      PartitionLink.Position log,
+      long offset,
+      long verifiedEnd,
+      Map<Long, Long> aborted) {
+    return enqueue(() -> copy(partition, log, offset, verifiedEnd, aborted));
   }
 
   /// The first offsets of the transactions that are open at this offset, by producer id.
   public CompletableFuture<Map<Long, Long>> openTransactions(
       Partition partition, PartitionLink.Position log, long offset) {
-    return enqueue(() -> newCopy(partition, log, new Tail(offset, Map.of())).openTransactions());
+    return enqueue(
+        () -> newCopy(partition, log, new Tail(offset, offset, Map.of())).openTransactions());
   }
 
   private TailCopy newCopy(Partition partition, PartitionLink.Position log, Tail tail) {
@@ -148,12 +164,18 @@ public final class TailSaver {
   }
 
   private CompletableFuture<Void> copy(
-      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
-    var id = new TailId(log.topic().link(), log.leaderEpoch(), offset, log.endOffset(), aborted);
+      Partition partition,
+      PartitionLink.Position log,
+      long offset,
+      long verifiedEnd,
+      Map<Long, Long> aborted) {
+    var id =
+        new TailId(
+            log.topic().link(), log.leaderEpoch(), offset, verifiedEnd, log.endOffset(), aborted);
     if (awaitingCut.get(partition.id()) instanceof Saved saved && saved.tail.equals(id)) {
       return completedFuture(null);
     }
-    var copy = newCopy(partition, log, new Tail(offset, aborted));
+    var copy = newCopy(partition, log, new Tail(offset, verifiedEnd, aborted));
     String key =
         log.topic().link()
             + " "

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TailTest {
   @Test
   void aMarkerAfterSkippedOffsetsDoesNotAbortEarlierRecords() {
-    var tail = new Tail(0, Map.of());
+    var tail = new Tail(0, 0, Map.of());
     var data =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE, 7, (short) 0, 0, new SimpleRecord(new byte[1]));

@@ -3,13 +3,21 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
 import io.millrace.simulation.link.Site;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -39,6 +47,18 @@ public final class TailScenes {
 
   public static void aTailFromAReusedLeaderEpochHidesNoRecord() {
     assertThat(healWith(saved(1, "x"), saved(2, "other"))).containsExactly("x", "other", "y", "z");
+  }
+
+  public static void aCorruptBatchInTheSideTopicDoesNotBlockASave() throws IOException {
+    var pair = divergeWith(saved(1, "x"));
+    Path segment =
+        LogFiles.file(pair.east.leaderReplica(SIDE).hosted().log().dir(), 0, LogFiles.LOG);
+    pair.east.leader(SIDE).machine().disk().flipBit(segment, 8L * BatchHeader.SIZE);
+
+    assertThat(pair.heal().records()).isEqualTo(3);
+
+    new SiteAdmin(pair.clusters, pair.east).deleteRecords(SIDE, 1).maybeThrow();
+    assertThat(pair.east.values(SIDE)).containsExactly("x", "y", "z");
   }
 
   public static void aTailIsSavedAgainIfItsCopyIsTrimmedBeforeTheTruncation() {
@@ -98,18 +118,59 @@ public final class TailScenes {
     assertThat(pair.east.values(SIDE)).containsExactly("x", "y", "z");
   }
 
+  public static void mirroredRecordsThatTheSourceHasCompactedAreMarkedAndNotCounted() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    diverge(pair);
+    writeSegments(pair, pair.west, "a", "last");
+
+    LinkReport report = pair.heal();
+
+    assertThat(report.records()).isEqualTo(3);
+    assertThat(report.tails())
+        .map(SavedTail::fromOffset, SavedTail::records, SavedTail::unverifiedRecords)
+        .containsExactly(tuple(1L, 4L, 1L));
+    assertThat(unverified(pair.east)).containsExactly("a");
+  }
+
+  /// Offset 1 is `b` in the west and `x` in the restored east, so the leader epochs match.
+  public static void unverifiedRecordsAreSavedBeforeANewCopyForMissedTombstones() {
+    Map<String, String> settings = new TreeMap<>(COMPACTED);
+    settings.put("delete.retention.ms", "1000");
+    var pair = reuseEpoch(settings);
+    pair.write(pair.east, "x");
+    writeSegments(pair, pair.west, "b", "b", "c", "d", "last");
+
+    pair.clusters.heal();
+
+    pair.await(() -> pair.east.values(ORDERS).equals(List.of("a", "b", "c", "d", "last")));
+    assertThat(unverified(pair.east)).containsExactly("x");
+  }
+
+  private static List<String> unverified(Site site) {
+    return site.records(SIDE).stream()
+        .filter(
+            it -> new RecordHeaders(it.headers()).lastHeader("millrace.link.unverified") != null)
+        .map(it -> Utils.utf8(it.value()))
+        .toList();
+  }
+
   /// In one leader epoch, offset 1 is `b` in the west and `x` in the restored east.
   private static LinkPair healReusedEpoch(String nextInWest) {
-    var pair = new LinkPair(1).mirroring(COMPACTED);
+    var pair = reuseEpoch(COMPACTED);
+    writeSegments(pair, pair.east, "x", "y", "z");
+    writeSegments(pair, pair.west, nextInWest, "last");
+    pair.clusters.heal();
+    return pair;
+  }
+
+  private static LinkPair reuseEpoch(Map<String, String> settings) {
+    var pair = new LinkPair(1).mirroring(settings);
     Runnable restore = LostHistoryScenes.backUp(pair, pair.east);
     pair.write(pair.east, "b");
     pair.awaitEqual(ORDERS);
     pair.clusters.isolate(pair.east);
     pair.failOver();
     restore.run();
-    writeSegments(pair, pair.east, "x", "y", "z");
-    writeSegments(pair, pair.west, nextInWest, "last");
-    pair.clusters.heal();
     return pair;
   }
 
@@ -149,6 +210,13 @@ public final class TailScenes {
 
   /// @return the values in a side topic that had these records before
   private static List<String> healWith(SimpleRecord... records) {
+    var pair = divergeWith(records);
+    pair.clusters.heal();
+    pair.awaitEqual(ORDERS);
+    return pair.east.values(SIDE);
+  }
+
+  private static LinkPair divergeWith(SimpleRecord... records) {
     var pair = new LinkPair(1).mirroring(Map.of());
     diverge(pair);
     pair.east.createTopic(
@@ -156,9 +224,7 @@ public final class TailScenes {
         1,
         Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
     pair.write(pair.east, SIDE, MemoryRecords.withRecords(Compression.NONE, records));
-    pair.clusters.heal();
-    pair.awaitEqual(ORDERS);
-    return pair.east.values(SIDE);
+    return pair;
   }
 
   /// The member of a share group postpones the truncation.
