@@ -25,6 +25,7 @@ record BatchIdentity(
     int leaderEpoch,
     int size,
     int checksum,
+    long producerId,
     boolean control,
     boolean original) {
 
@@ -35,6 +36,7 @@ record BatchIdentity(
         BatchHeader.leaderEpoch(bytes, at),
         BatchHeader.sizeInBytes(bytes, at),
         BatchHeader.checksum(bytes, at),
+        BatchHeader.producerId(bytes, at),
         BatchHeader.isControl(bytes, at),
         BatchHeader.recordCount(bytes, at) == BatchHeader.lastOffsetDelta(bytes, at) + 1
             && !BatchHeader.hasDeleteHorizon(bytes, at));

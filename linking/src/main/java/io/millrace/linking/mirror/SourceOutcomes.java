@@ -46,7 +46,8 @@ final class SourceOutcomes {
     this.divergence = divergence;
   }
 
-  /// The first offsets of the aborted transactions, by producer id.
+  /// The transactions that begin below the divergence and that the source has aborted at or above
+  /// it: their first offsets by producer id.
   ///
   /// @param findOpen returns the same for all open transactions, by reading the whole local log
   CompletableFuture<Map<Long, Long>> findAborted(
@@ -65,6 +66,11 @@ final class SourceOutcomes {
           });
           return aborted;
         });
+  }
+
+  /// After [#findAborted]: whether the producer's abort is certain, and not presumed from a gap.
+  boolean provesAbort(long producerId) {
+    return !sawGap && aborted.containsKey(producerId);
   }
 
   private CompletableFuture<Void> fetchMarkers(long offset) {

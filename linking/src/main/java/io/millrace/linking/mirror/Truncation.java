@@ -77,14 +77,18 @@ record Truncation(
             // The source has deleted the records that would show where the logs diverged.
             return discardLog(start);
           }
+          long markersFrom = Math.max(offset, start);
+          var outcomes = new SourceOutcomes(host.remote(link), source, partition.id(), markersFrom);
           return verifyBelow(offset, start, waived)
               .thenCompose(verified ->
-                  abortedAcross(Math.max(offset, start))
+                  outcomes
+                      .findAborted(() -> tails.openTransactions(partition, log, markersFrom))
                       .thenCompose(aborted -> {
                         long end =
                             Math.min(
                                 verified,
-                                Math.max(start, firstAffectedByCompaction(offset, aborted)));
+                                Math.max(
+                                    start, firstAffectedByCompaction(offset, aborted, outcomes)));
                         return tails
                             .save(partition, log, offset, verified, aborted)
                             .thenCompose(_ ->
@@ -217,11 +221,12 @@ record Truncation(
   /// A transaction that was committed here and aborted at the source may have replaced older
   /// values, although its records are below the divergence. So a compacted log is truncated before
   /// them. Conversely, it may lack the records of a transaction that only a failover here aborted.
-  private long firstAffectedByCompaction(long divergence, Map<Long, Long> aborted) {
+  private long firstAffectedByCompaction(
+      long divergence, Map<Long, Long> aborted, SourceOutcomes outcomes) {
     if (!partition.link().mayBeCompacted()) {
       return Long.MAX_VALUE;
     }
-    if (endAfterCut(divergence) == divergence && beginsEpochWithMarker(divergence)) {
+    if (endAfterCut(divergence) == divergence && mayUndoAbort(divergence, outcomes)) {
       return log.startOffset();
     }
     return aborted.isEmpty()
@@ -230,10 +235,18 @@ record Truncation(
   }
 
   /// A failover ends the open transactions before any other write in its leader epoch.
-  private boolean beginsEpochWithMarker(long offset) {
-    return BatchIdentity.read(partition, offset) instanceof BatchIdentity batch
+  private boolean mayUndoAbort(long divergence, SourceOutcomes outcomes) {
+    int commonEpoch = epochAt(divergence - 1);
+    long offset = divergence;
+    while (BatchIdentity.read(partition, offset) instanceof BatchIdentity batch
         && batch.control()
-        && batch.leaderEpoch() > epochAt(offset - 1);
+        && batch.leaderEpoch() > commonEpoch) {
+      if (!outcomes.provesAbort(batch.producerId())) {
+        return true;
+      }
+      offset = batch.lastOffset() + 1;
+    }
+    return false;
   }
 
   private int epochAt(long offset) {
@@ -281,12 +294,5 @@ record Truncation(
             ListOffsetsRequest.EARLIEST_TIMESTAMP,
             IsolationLevel.READ_UNCOMMITTED)
         .thenApply(offsets -> offsets.values().iterator().next());
-  }
-
-  /// The transactions that begin below the offset and that the source has aborted at or above it:
-  /// their first offsets by producer id.
-  private CompletableFuture<Map<Long, Long>> abortedAcross(long offset) {
-    return new SourceOutcomes(host.remote(link), source, partition.id(), offset)
-        .findAborted(() -> tails.openTransactions(partition, log, offset));
   }
 }

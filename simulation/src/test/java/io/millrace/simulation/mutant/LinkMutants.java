@@ -129,7 +129,7 @@ final class LinkMutants {
         scene(
             "healing trusts a log that was compacted after an undone abort",
             "TailScenes.aTailThatAbortedATransactionLeavesNoGapInACompactedLog",
-            in("linking.mirror.Truncation", "beginsEpochWithMarker").returns(false)),
+            in("linking.mirror.Truncation", "mayUndoAbort").returns(false)),
         scene(
             "group offsets pass the log end",
             OFFSETS,

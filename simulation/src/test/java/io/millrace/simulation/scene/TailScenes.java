@@ -197,6 +197,25 @@ public final class TailScenes {
     assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c", "d");
   }
 
+  public static void aTransactionThatBothClustersAbortedDoesNotEmptyACompactedLog() {
+    var pair = new LinkPair(1).mirroring(Map.of("cleanup.policy", "compact"));
+    new SiteAdmin(pair.clusters, pair.east).beginTransaction("shop", ORDERS, "open");
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.east);
+    pair.failOver();
+    pair.write(pair.west, "b");
+    pair.restartLeader(pair.east);
+    pair.clusters.roundTrip(pair.east, pair.west, 400);
+
+    pair.clusters.heal();
+
+    pair.await(() -> {
+      List<String> values = pair.east.values(ORDERS);
+      assertThat(values).startsWith("a");
+      return values.contains("b");
+    });
+  }
+
   private static void writeSegments(LinkPair pair, Site site, String... values) {
     for (String value : values) {
       pair.write(site, value);
