@@ -117,7 +117,7 @@ public final class Operator {
       // Following a replaced or restored source is a decision, not a remedy.
       return List.of();
     }
-    String link = problem.remedy().replace("millrace link status ", "");
+    String link = problem.remedy().replaceFirst("^millrace link status ", "");
     if (problem.kind().equals("link_switching")
         && site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
             .anyMatch(it -> String.valueOf(it.waitingFor()).startsWith("consent to a new risk"))) {
