@@ -63,6 +63,19 @@ public record ClusterView(
     return reports(health, MissingKeysReturn.PROBLEM, partition);
   }
 
+  /// The end of the offsets that are reported as unreadable, or were given up in a healing; or 0.
+  long unreadableBelow(TopicPartition partition) {
+    return reports.values().stream()
+        .flatMap(report -> report.tails().stream())
+        .filter(tail ->
+            tail.unreadableOffsets() > 0
+                && new TopicPartition(tail.topic(), tail.partition()).equals(partition))
+        .mapToLong(LinkReport.SavedTail::toOffset)
+        .reduce(
+            reports(health, REMOTE_UNREADABLE, partition) ? log(partition).startOffset() : 0,
+            Math::max);
+  }
+
   public static boolean reports(HealthReport health, String kind, TopicPartition partition) {
     return health.problems().stream()
         .anyMatch(it -> it.kind().equals(kind) && it.partitions().contains(partition));

@@ -25,6 +25,12 @@ final class ClustersConverge {
           view.health().skipped().stream().allMatch(it -> needsUnreadableRecords(view, it.check())),
           view,
           view.health().skipped());
+      view.links()
+          .forEach(link ->
+              require(
+                  !link.problems().toString().contains("Cannot read offset"),
+                  view,
+                  link.problems()));
       if (regular) {
         requireLinks(end, view);
         for (LinkStatus link : view.links()) {

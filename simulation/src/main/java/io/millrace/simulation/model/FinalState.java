@@ -68,7 +68,7 @@ final class FinalState {
         && !MissingKeysReturn.explains(this, item, view);
   }
 
-  /// Whether `health` reports that the record's remote segment may be gone, and a restore explains
+  /// Whether a cluster reports that the record's remote segment may be gone, and a restore explains
   /// that.
   boolean isReportedUnreadable(Write.Item item) {
     // A cluster that failed over while it copied its log again has left its own records to the
@@ -78,9 +78,7 @@ final class FinalState {
             (view.name().equals(item.write().cluster)
                     || operator.any(it -> it.isAt(item.write().cluster) && it.warnedOfRecopy()))
                 && restores.mayHaveUndoneHealing(view.name(), operator)
-                && ClusterView.reports(
-                    view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
-                && Math.max(0, item.write().offset) < view.log(item.partition()).startOffset());
+                && Math.max(0, item.write().offset) < view.unreadableBelow(item.partition()));
   }
 
   /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.

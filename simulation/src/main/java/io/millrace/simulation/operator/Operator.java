@@ -2,8 +2,10 @@ package io.millrace.simulation.operator;
 
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
@@ -15,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Executes commands and remedies.
 public final class Operator {
@@ -34,6 +39,9 @@ public final class Operator {
               "alter-broker-configs set=$1",
               "(?:add replicas: )?millrace partition reassign ([a-z_]+) --replication-factor (\\d+) .*",
               "replication-factor topic=$1 factor=$2"));
+
+  private static final Pattern CONSENT =
+      Pattern.compile("pause the link and resume it with --accept ([a-z-]+)");
 
   private final Program program;
   private final Map<String, ClusterAccess> clusters;
@@ -124,6 +132,11 @@ public final class Operator {
       // Cancels the switch, as the status suggests.
       return List.of("millrace link resume " + link);
     }
+    if (!link.equals(problem.remedy())
+        && model.mayHaveUndoneHealing(cluster)
+        && pauseForConsent(site(cluster), link) instanceof String risk) {
+      return List.of("millrace link resume " + link + " --accept " + risk + " --execute");
+    }
     boolean needsPause =
         !link.equals(problem.remedy())
             && site(cluster).read(LinkOperations.STATUS, new LinkQuery(link)).stream()
@@ -133,5 +146,18 @@ public final class Operator {
     return needsPause
         ? List.of("millrace link pause " + link)
         : List.of(problem.remedy().split(" && "));
+  }
+
+  /// Pauses a link that waits for unreadable records.
+  ///
+  /// @return the risk that its status asks to accept; null if it asks for none
+  private static @Nullable String pauseForConsent(ClusterAccess site, String link) {
+    LinkStatus status = site.read(LinkOperations.STATUS, new LinkQuery(link)).getFirst();
+    Matcher advice = CONSENT.matcher(status.problems().toString());
+    if (status.state() != LinkState.MIRRORING || !advice.find()) {
+      return null;
+    }
+    site.apply(LinkOperations.PAUSE, "pause-" + site.nanos.getAsLong(), new LinkName(link));
+    return advice.group(1);
   }
 }
