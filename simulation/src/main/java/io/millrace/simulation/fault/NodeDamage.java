@@ -1,5 +1,7 @@
 package io.millrace.simulation.fault;
 
+import org.apache.kafka.image.MetadataImage;
+import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.format.BootstrapFile;
 import io.millrace.replication.partition.Partition;
@@ -98,6 +100,7 @@ abstract class NodeDamage extends Incident {
     for (Partition partition : Objects.requireNonNull(target.assembly()).hosted().partitions()) {
       PartitionLog log = partition.hosted().log();
       if (!log.config().compact()
+ && !hasSourceGaps(partition)
           && !stored.covers(
               partition.topicPartition(),
               Math.max(log.localStartOffset(), compactedBelow(partition)),
@@ -106,6 +109,11 @@ abstract class NodeDamage extends Incident {
       }
     }
     return false;
+  }
+
+  /// A mirror has the holes of its source, even if it has never compacted.
+  private boolean hasSourceGaps(Partition partition) {
+    return cluster.image() instanceof MetadataImage image && FormerlyCompacted.contains(image, partition.id().topic());
   }
 
   /// On any replica: a topic keeps its holes after its cleanup policy has changed.

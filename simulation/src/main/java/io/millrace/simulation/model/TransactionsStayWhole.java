@@ -20,7 +20,7 @@ final class TransactionsStayWhole {
   static void checkAborted(FinalState end, ClusterView view) {
     for (Write.Item item : end.clients.items.values()) {
       if (item.write().aborted && view.keeps(item) && !mayJoinLaterCommit(end, item.write())) {
-        throw broken(item + " was aborted");
+        throw broken(item + " was aborted, but is visible in " + view.name()).at(item.partition());
       }
     }
   }
