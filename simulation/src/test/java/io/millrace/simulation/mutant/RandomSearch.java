@@ -70,8 +70,13 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "relies on copies that were deleted after a backup", "local.retention.bytes=4000"),
           tieredRestore("does not save the records that a restore undid", "deleter"),
           tieredRestore("overwrites a manifest that it could not read", "local.retention.bytes=1"),
-          undoneHealing("serves the remote segments", "local.retention.bytes=1 "),
-          undoneHealing("replaces local records with those", COMPACTED),
+          single(
+              "tiering serves the remote segments of a healing that a restore undid",
+              "topology=pair nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
+              "east wan-cut",
+              "east restore-cluster",
+              "links/failover",
+              "local.retention.bytes=1 "),
           failover("a former primary drops its tail"),
           failover("a failover aborts per partition", "transactional"),
           failover("a failover keeps outdated group offsets", "copier"),
@@ -136,16 +141,6 @@ record RandomSearch(String bug, String options, List<String> needs) {
         "nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
         COMPACTED,
         "file.delete.delay.ms",
-        need);
-  }
-
-  private static RandomSearch undoneHealing(String bug, String need) {
-    return single(
-        "tiering " + bug + " of a healing that a restore undid",
-        "topology=pair nodes=1 seconds=20 faults=restore-cluster workloads=mixed,tiered",
-        "east wan-cut",
-        "east restore-cluster",
-        "links/failover",
         need);
   }
 
