@@ -34,6 +34,9 @@ final class LastBatchCheck {
   /// The last batch, while it is being fetched again.
   @Nullable BatchIdentity overlap;
 
+  /// Compaction has changed the batch in either cluster, so earlier records must be compared.
+  boolean inconclusive;
+
   LastBatchCheck(MirrorPartition mirror) {
     this.mirror = mirror;
   }
@@ -44,6 +47,7 @@ final class LastBatchCheck {
 
   void require() {
     pending = true;
+    inconclusive = false;
     unreadableSinceNanos = NEVER;
   }
 

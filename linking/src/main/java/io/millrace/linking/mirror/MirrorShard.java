@@ -195,6 +195,26 @@ final class MirrorShard {
     }
   }
 
+  /// Compares the last record that both logs still have. The leader epochs must match already.
+  void compareRecords(MirrorPartition partition, long sourceStart) {
+    if (!(source instanceof RemoteMetadata metadata)) {
+      delay(partition, 0);
+      return;
+    }
+    boolean waived = partition.lastBatch.isWaived();
+    long from = Math.max(sourceStart, partition.partition.logStartOffset());
+    long to = partition.partition.logEndOffset();
+    // A failure requires the whole check again.
+    partition.lastBatch.inconclusive = false;
+    partition.verified = false;
+    handOver(
+        partition,
+        () ->
+            new SourceComparison(
+                    host, host.remote(mirror.link()), metadata, partition.partition, waived)
+                .commonEnd(from, to));
+  }
+
   private void handOver(MirrorPartition partition, Supplier<CompletableFuture<?>> work) {
     detach(partition);
     completedFuture(partition)

@@ -47,6 +47,8 @@ record PartitionResponse(
         && partition.link.position() instanceof PartitionLink.Position log
         && log.skipsRecordsFrom(fetched.logStartOffset)) {
       restartAtSourceStart();
+    } else if (partition.lastBatch.inconclusive) {
+      shard.compareRecords(partition, fetched.logStartOffset);
     } else if (!partition.lastBatch.isPending()) {
       append();
     } else if (fetched.logStartOffset >= partition.sentOffset) {
@@ -82,10 +84,17 @@ record PartitionResponse(
       // The check stays pending during a fetch at the log end.
       partition.lastBatch.overlap = null;
       fetcher.add(partition);
-    } else if (last.conflictsWith(BatchIdentity.of(records.clear(), fetched.recordsAt))) {
+    } else {
+      compare(last, BatchIdentity.of(records.clear(), fetched.recordsAt));
+    }
+  }
+
+  private void compare(BatchIdentity last, BatchIdentity atSource) {
+    if (last.conflictsWith(atSource)) {
       stopAtConflict();
     } else {
       partition.lastBatch.finish();
+      partition.lastBatch.inconclusive = !last.equals(atSource) && partition.link.mayBeCompacted();
       fetcher.add(partition);
     }
   }

@@ -26,8 +26,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the records below a truncation with the source's. If the truncation empties the log,
-/// [LastBatchCheck] cannot do that afterwards. Each method fails if the records differ.
+/// Compares records with the source's where [LastBatchCheck] cannot: before a truncation that may
+/// empty the log, and if the last batch was compacted. Each method fails if the records differ.
 ///
 /// @param waived whether the operator accepts that an unreadable batch is not compared
 record SourceComparison(

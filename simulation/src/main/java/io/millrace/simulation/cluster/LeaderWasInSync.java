@@ -94,8 +94,7 @@ public final class LeaderWasInSync {
         PartitionRegistration after = before.merge(change);
         String wrong = wrong(before, after, registering);
         boolean byHand =
-            before.isr.length == 0
-                && isElectedByHand.test(place.topic, place.partition);
+            before.isr.length == 0 && isElectedByHand.test(place.topic, place.partition);
         if (wrong != null && !byHand) {
           throw new InvariantBroken(LeaderWasInSync.class, place + ": " + wrong);
         }

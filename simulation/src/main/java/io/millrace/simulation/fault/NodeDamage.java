@@ -1,9 +1,8 @@
 package io.millrace.simulation.fault;
 
-import org.apache.kafka.image.MetadataImage;
-import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.format.BootstrapFile;
+import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.ReplicaStates;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.image.MetadataImage;
 
 /// Stops a node, changes its files and restarts it. In half of the cases the other nodes go down
 /// with it, and return after it.
@@ -100,7 +100,7 @@ abstract class NodeDamage extends Incident {
     for (Partition partition : Objects.requireNonNull(target.assembly()).hosted().partitions()) {
       PartitionLog log = partition.hosted().log();
       if (!log.config().compact()
- && !hasSourceGaps(partition)
+          && !hasSourceGaps(partition)
           && !stored.covers(
               partition.topicPartition(),
               Math.max(log.localStartOffset(), compactedBelow(partition)),
@@ -113,7 +113,8 @@ abstract class NodeDamage extends Incident {
 
   /// A mirror has the holes of its source, even if it has never compacted.
   private boolean hasSourceGaps(Partition partition) {
-    return cluster.image() instanceof MetadataImage image && FormerlyCompacted.contains(image, partition.id().topic());
+    return cluster.image() instanceof MetadataImage image
+        && FormerlyCompacted.contains(image, partition.id().topic());
   }
 
   /// On any replica: a topic keeps its holes after its cleanup policy has changed.

@@ -111,6 +111,20 @@ public final class TailScenes {
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "x", "y", "z");
   }
 
+  public static void aMirrorStopsAtOtherRecordsAlthoughTheSourceHasCompactedItsLastOffset() {
+    var pair = new LinkPair(1).mirroring(COMPACTED);
+    Runnable restore = LostHistoryScenes.backUp(pair, pair.east);
+    writeSegments(pair, pair.east, "b", "c");
+    pair.west.apply(LinkOperations.PAUSE, LINK);
+    restore.run();
+    writeSegments(pair, pair.east, "x", "y", "y", "last");
+
+    pair.west.apply(LinkOperations.RESUME, LINK);
+
+    pair.awaitProblem(pair.west, "other records in the same leader epoch");
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c");
+  }
+
   public static void recordsBelowATailAreSavedIfTheSourceHasCompactedTheirOffsets() {
     var pair = healReusedEpoch("b");
 
