@@ -55,24 +55,26 @@ record CommonPrefix(
                 .apply(from)
                 .thenCompose(theirs -> {
                   long next = Math.min(to, Math.min(endOf(mine), endOf(theirs)));
-                  NavigableMap<Long, RecordBatch> originals = new TreeMap<>();
-                  theirs.batches().forEach(batch -> originals.put(batch.lastOffset(), batch));
-                  Result result = before;
-                  for (RecordBatch batch : mine.batches()) {
-                    if (batch.baseOffset() >= next) {
-                      break;
-                    }
-                    var original = originals.ceilingEntry(batch.baseOffset());
-                    if (original != null && shareRecord(batch, original.getValue())) {
-                      result = new Result(true, NONE);
-                    } else if (!batch.isControlBatch() && batch.iterator().hasNext()) {
-                      result =
-                          new Result(
-                              result.matched, Math.min(result.unverified, batch.baseOffset()));
-                    }
-                  }
-                  return compare(next, to, result);
+                  return compare(next, to, match(mine, theirs, next, before));
                 }));
+  }
+
+  private static Result match(Records mine, Records theirs, long end, Result before) {
+    NavigableMap<Long, RecordBatch> originals = new TreeMap<>();
+    theirs.batches().forEach(batch -> originals.put(batch.lastOffset(), batch));
+    Result result = before;
+    for (RecordBatch batch : mine.batches()) {
+      if (batch.baseOffset() >= end) {
+        break;
+      }
+      var original = originals.ceilingEntry(batch.baseOffset());
+      if (original != null && shareRecord(batch, original.getValue())) {
+        result = new Result(true, NONE);
+      } else if (!batch.isControlBatch() && batch.iterator().hasNext()) {
+        result = new Result(result.matched, Math.min(result.unverified, batch.baseOffset()));
+      }
+    }
+    return result;
   }
 
   private static long endOf(Records batches) {

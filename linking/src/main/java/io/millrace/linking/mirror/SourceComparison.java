@@ -141,6 +141,6 @@ record SourceComparison(
   }
 
   private void warnOfWaiver(long offset) {
-    LOG.warn("{} is truncated without comparing offset {} with the source", partition, offset);
+    LOG.warn("{} continues without comparing offset {} with the source", partition, offset);
   }
 }
