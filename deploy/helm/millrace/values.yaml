@@ -1,4 +1,4 @@
-# The manual is docs/kubernetes.md.
+# The manual is docs/start/kubernetes.md.
 
 image:
   # Required. Build it from container/Containerfile, and push it to your registry.

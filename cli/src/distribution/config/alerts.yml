@@ -1,4 +1,4 @@
-# What to alert on, for Prometheus. The names are those of the job `kafka` in prometheus.yml; docs/monitoring.md
+# What to alert on, for Prometheus. The names are those of the job `kafka` in prometheus.yml; docs/operate/monitoring.md
 # says what to do.
 
 groups:

@@ -1,4 +1,4 @@
-# Prometheus for Millrace, with the job names and labels that the usual boards filter by. docs/monitoring.md
+# Prometheus for Millrace, with the job names and labels that the usual boards filter by. docs/operate/monitoring.md
 # says which board needs which job: keep those that you use, since each fetches and stores the metrics once more.
 #
 # Set metrics.listener=0.0.0.0:9404 on every node, or an address of your own, and list the nodes here.

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// `docs/kafka-libraries.md` lists exactly the production classes that rely on Kafka's internals.
+/// `docs/internals/kafka-libraries.md` lists exactly the production classes that rely on Kafka's
+/// internals.
 class KafkaInternalsTest {
 
   private static final Path ROOT = Path.of("..");
@@ -79,7 +80,7 @@ class KafkaInternalsTest {
   }
 
   private static String section(String heading) throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/kafka-libraries.md"));
+    String page = Files.readString(ROOT.resolve("docs/internals/kafka-libraries.md"));
     return matches("(?s)\n## " + heading + "\n(.*?)\n## ", page).getFirst();
   }
 

@@ -21,8 +21,8 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Runs the commands of `docs/tutorial.md` and checks the output that it shows. Only the ports and
-/// the directory are replaced.
+/// Runs the commands of `docs/start/tutorial.md` and checks the output that it shows. Only the
+/// ports and the directory are replaced.
 @OnlyMillrace
 class TutorialTest {
   private static final Pattern STEP = Pattern.compile("(?m)^\\$ (.+)\n((?:[^$`\n].*\n)*)");
@@ -43,7 +43,7 @@ class TutorialTest {
   @Test
   void eachCommandPrintsWhatTheTutorialShows() throws IOException {
     String page =
-        Files.readString(Suite.basedir().resolveSibling("docs/tutorial.md"))
+        Files.readString(Suite.basedir().resolveSibling("docs/start/tutorial.md"))
             .replace("19092", ports.getFirst().toString())
             .replace("1939{id}", "0");
     List<MatchResult> steps = STEP.matcher(page).results().toList();

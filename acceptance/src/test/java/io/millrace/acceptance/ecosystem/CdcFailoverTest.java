@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The runbook for failover and failback in `docs/cdc-operations.md`.
+/// The runbook for failover and failback in `docs/use/cdc.md`.
 @OnlyMillrace
 @Tag("long")
 class CdcFailoverTest {

@@ -27,8 +27,8 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Three brokers and three voters whose software is replaced node by node, as in `docs/upgrade.md`.
-/// Each node keeps its properties file, ports and directory.
+/// Three brokers and three voters whose software is replaced node by node, as in
+/// `docs/operate/upgrade.md`. Each node keeps its properties file, ports and directory.
 public final class RollingCluster implements AutoCloseable {
 
   public static final List<Integer> BROKERS = List.of(1, 2, 3);

@@ -20,7 +20,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// Follows "Missing keys" in `docs/tier-recovery.md`.
+/// Follows "Missing keys" in `docs/operate/tiered-storage.md`.
 @OnlyMillrace
 class MissingKeysTest {
   private static final Map<String, String> SETTINGS =

@@ -28,7 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Runs the commands of docs/recovery.md, with the test's paths and addresses.
+/// Runs the commands of docs/operate/recovery.md, with the test's paths and addresses.
 @OnlyMillrace
 class RunbookTest {
   private final SharedStore store = new SharedStore();
@@ -144,7 +144,7 @@ class RunbookTest {
   /// The commands in the code blocks of a section.
   private static Deque<String> runbook(String heading, LocalCluster cluster) throws IOException {
     String text =
-        Files.readString(Path.of("../docs/recovery.md"))
+        Files.readString(Path.of("../docs/operate/recovery.md"))
             .replace(
                 "server.properties", cluster.directory().resolve("node-1.properties").toString());
     for (JsonNode node : cluster.nodes()) {

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 
-/// Runs the commands of the trash's runbooks in `docs/recovery.md`.
+/// Runs the commands of the trash's runbooks in `docs/operate/recovery.md`.
 @OnlyMillrace
 class TrashRunbookTest {
   @Test
@@ -76,7 +76,7 @@ class TrashRunbookTest {
 
   private static void follow(String heading, LocalCluster cluster, String topic)
       throws IOException {
-    String page = Files.readString(Suite.basedir().resolveSibling("docs/recovery.md"));
+    String page = Files.readString(Suite.basedir().resolveSibling("docs/operate/recovery.md"));
     String commands = page.substring(page.indexOf("## " + heading)).split("```")[1];
     for (String command : commands.strip().lines().toList()) {
       cluster.millrace(command.replace("orders", topic).substring("millrace ".length()).split(" "));

@@ -61,7 +61,7 @@ final class RestoreHealth {
             ProblemKind.LOG_UNLISTED,
             "broker %s has records that the restored metadata does not list, such as %s"
                 .formatted(broker, logs.getFirst().folder()),
-            "Follow \"Recover an unlisted log\" in docs/recovery.md, or remove the folders if the records are not needed."
+            "Follow \"Recover an unlisted log\" in docs/operate/recovery.md, or remove the folders if the records are not needed."
                 + (hasTransactions
                     ? " End the transactions that lost their coordinator with `" + ABORT + "`."
                     : ""))

@@ -1,6 +1,7 @@
 package io.millrace.admin.sizing;
 
-/// A unit of work and its cost in CPU seconds. `docs/scaling.md` gives the source of each value.
+/// A unit of work and its cost in CPU seconds. `docs/operate/sizing.md` gives the source of each
+/// value.
 public enum CpuTerm {
   /// A produce or fetch request, at one broker. Includes its first batch.
   REQUEST(82e-6),

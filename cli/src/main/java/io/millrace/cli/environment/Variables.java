@@ -72,7 +72,7 @@ final class Variables {
     return unsupported.isEmpty()
         ? List.of()
         : List.of(
-            "These variables of Kafka's scripts have no effect (see docs/containers.md): "
+            "These variables of Kafka's scripts have no effect (see docs/start/containers.md): "
                 + String.join(", ", unsupported));
   }
 

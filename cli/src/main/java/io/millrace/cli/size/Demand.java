@@ -2,8 +2,8 @@ package io.millrace.cli.size;
 
 import io.millrace.admin.sizing.CpuLoad;
 
-/// The resources that a workload needs from all nodes together. `docs/scaling.md` derives the unit
-/// costs from benchmark rows.
+/// The resources that a workload needs from all nodes together. `docs/operate/sizing.md` derives
+/// the unit costs from benchmark rows.
 ///
 /// @param replicas online replicas per partition, on average
 record Demand(Workload workload, long partitions, double replicas, boolean tiered) {

@@ -51,7 +51,7 @@ public final class SizeCommand implements Callable<Integer> {
     } else {
       both.forEach(this::print);
       console.line("Disk and network follow from the inputs. CPU and heap are extrapolated from");
-      console.line("measurements on two cores (docs/scaling.md). Latency is not modelled.");
+      console.line("measurements on two cores (docs/operate/sizing.md). Latency is not modelled.");
     }
     return ExitCode.OK;
   }

@@ -65,7 +65,8 @@ final class StoreOptions {
       return new StoreSettings(properties());
     } catch (ConfigException e) {
       throw CommandFailure.usage(
-          String.valueOf(e.getMessage()), "docs/tier-stores.md lists the settings");
+          String.valueOf(e.getMessage()),
+          "docs/reference/settings.md#tiered-storage lists the settings");
     }
   }
 }

@@ -10,12 +10,15 @@ import java.util.List;
 final class ApiReference {
   private static final List<Section> SECTIONS =
       List.of(
-          new Section("Cluster links", "links/", "links.md#commands"),
-          new Section("Trash", "trash/", "trash.md"),
-          new Section("Backups", "backup", "backup.md"),
-          new Section("Tiered storage", "tier", "tier-recovery.md"),
-          new Section("Queues", "share-", "queues.md"),
-          new Section("Cluster, topics and groups", "", "management-api.md"));
+          new Section("Cluster links", "links/", "operate/links.md#commands"),
+          new Section("Trash", "trash/", "operate/trash.md"),
+          new Section("Backups", "backup", "operate/backup.md"),
+          new Section(
+              "Tiered storage",
+              "tier",
+              "operate/tiered-storage.md#verify-and-restore-tiered-storage"),
+          new Section("Queues", "share-", "use/queues.md"),
+          new Section("Cluster, topics and groups", "", "reference/management-api.md"));
 
   private ApiReference() {}
 
@@ -36,7 +39,7 @@ final class ApiReference {
                   .collect(joining(", ")),
               method
                   .path("x-required-acl")
-                  .asText("[see permissions](../management-api.md#permissions)"),
+                  .asText("[see permissions](management-api.md#permissions)"),
               method.get("summary").asText());
         });
     return page.markdown();

@@ -23,40 +23,43 @@ import java.util.TreeSet;
 final class MetricsReference extends MetricSink {
   private static final List<Section> SECTIONS =
       List.of(
-          new Section("Cluster links", "millrace_link", "links.md#monitoring"),
-          new Section("Queues", "millrace_share", "queues.md#operating"),
+          new Section("Cluster links", "millrace_link", "operate/links.md#monitoring"),
+          new Section("Queues", "millrace_share", "use/queues.md#operating"),
           new Section(
               "Tiered storage",
               "millrace_tier|.*topicmetrics_(build)?remote",
-              "tiered-storage.md#metrics"),
+              "operate/tiered-storage.md#metrics"),
           new Section(
-              "Consumer groups", ".*_consumer|kafka_coordinator", "console.md#consumer-lag"),
-          new Section("Transactions", "kafka_server_transaction", "architecture.md#request-paths"),
-          new Section("Trash", "millrace_(trash|replica_saved)", "trash.md#disk-space"),
+              "Consumer groups", ".*_consumer|kafka_coordinator", "use/console.md#consumer-lag"),
+          new Section(
+              "Transactions",
+              "kafka_server_transaction",
+              "internals/architecture.md#request-paths"),
+          new Section("Trash", "millrace_(trash|replica_saved)", "operate/trash.md#disk-space"),
           new Section(
               "Disks and background work",
               "millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
-              "background-work.md"),
+              "operate/resources.md#background-work-and-budgets"),
           new Section(
               "Replication",
               "kafka_(server_replica|cluster)|millrace_(follower|broker|unreachable)",
-              "architecture.md#high-watermark-and-isr"),
+              "internals/architecture.md#high-watermark-and-isr"),
           new Section(
               "Topics and partitions",
               "kafka_(topic|log|server_brokertopic)|millrace_partition",
-              "monitoring.md#metrics"),
+              "operate/monitoring.md#metrics"),
           new Section(
               "Controller and metadata",
               "kafka_(controller|server_raft|server_broker_)|millrace_(quorum|cluster)",
-              "operate.md#several-nodes"),
-          new Section("Quotas", "kafka_server_quota", "quotas.md"),
-          new Section("Audit log", "millrace_audit", "audit.md"),
-          new Section("Export", "millrace_(export|client_telemetry)", "export.md"),
+              "operate/troubleshooting.md#several-nodes"),
+          new Section("Quotas", "kafka_server_quota", "secure/quotas.md"),
+          new Section("Audit log", "millrace_audit", "secure/audit.md"),
+          new Section("Export", "millrace_(export|client_telemetry)", "operate/export.md"),
           new Section(
               "Process",
               "jvm|process|millrace_thread|kafka_(broker|server_kafkaserver)",
-              "resources.md"),
-          new Section("Requests and connections", "", "monitoring.md#metrics"));
+              "operate/resources.md"),
+          new Section("Requests and connections", "", "operate/monitoring.md#metrics"));
 
   /// The labels of families that lack samples on an idle single node. The first match applies.
   private static final List<Map.Entry<String, String>> LABELS =

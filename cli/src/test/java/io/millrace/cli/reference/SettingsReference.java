@@ -16,25 +16,34 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 final class SettingsReference {
   private static final List<Section> SECTIONS =
       List.of(
-          new Section("Trash", "trash", "trash.md"),
-          new Section("Consent", "change", "reviewed-changes.md#consent"),
-          new Section("Backups", "backup", "backup.md"),
-          new Section("Recovery", "coordinator|metadata", "recovery.md"),
-          new Section("Logging and export", "log.file|log.format|export", "export.md"),
-          new Section("Journal", "log.journal", "log-format.md#the-journal"),
-          new Section("Storage", "log|producer", "background-work.md"),
-          new Section("Tiered storage", "tier", "tier-stores.md"),
-          new Section("Replication and regions", "min.insync|preferred|replica", "regions.md"),
-          new Section("Cluster links", "link", "links.md"),
-          new Section("Moving clients", "rebootstrap", "link-clients.md"),
-          new Section("Balancer", "balancer", "balance.md"),
-          new Section("Queues", "share|errors", "queues.md#group-settings"),
-          new Section("Metrics", "metrics", "monitoring.md"),
-          new Section("Audit log", "audit", "audit.md"),
-          new Section("OpenID Connect", "console.openid", "console-sign-in.md#openid-connect"),
+          new Section("Trash", "trash", "operate/trash.md"),
+          new Section("Consent", "change", "operate/reviewed-changes.md#consent"),
+          new Section("Backups", "backup", "operate/backup.md"),
+          new Section("Recovery", "coordinator|metadata", "operate/recovery.md"),
+          new Section("Logging and export", "log.file|log.format|export", "operate/export.md"),
+          new Section("Journal", "log.journal", "internals/log-format.md#the-journal"),
           new Section(
-              "Records in the console", "console.(masks|schema|read.bytes)", "console-records.md"),
-          new Section("Console", "console", "console.md"));
+              "Storage", "log|producer", "operate/resources.md#background-work-and-budgets"),
+          new Section(
+              "Tiered storage", "tier", "operate/tiered-storage.md#stores-for-tiered-storage"),
+          new Section(
+              "Replication and regions", "min.insync|preferred|replica", "operate/regions.md"),
+          new Section("Cluster links", "link", "operate/links.md"),
+          new Section(
+              "Moving clients",
+              "rebootstrap",
+              "operate/links.md#moving-clients-between-linked-clusters"),
+          new Section("Balancer", "balancer", "operate/balance.md"),
+          new Section("Queues", "share|errors", "use/queues.md#group-settings"),
+          new Section("Metrics", "metrics", "operate/monitoring.md"),
+          new Section("Audit log", "audit", "secure/audit.md"),
+          new Section(
+              "OpenID Connect", "console.openid", "secure/authentication.md#openid-connect"),
+          new Section(
+              "Records in the console",
+              "console.(masks|schema|read.bytes)",
+              "use/console.md#records-in-the-web-console"),
+          new Section("Console", "console", "use/console.md"));
 
   private SettingsReference() {}
 

@@ -85,7 +85,8 @@ class SizeCommandTest {
 
   @Test
   void theManualShowsTheCurrentOutput() throws IOException {
-    assertThat(Files.readString(Path.of("../docs/scaling.md"))).contains(size("--tls").out());
+    assertThat(Files.readString(Path.of("../docs/operate/sizing.md")))
+        .contains(size("--tls").out());
   }
 
   private static double cores(int replicas, int partitionsPerRequest) throws IOException {

@@ -22,7 +22,7 @@ public final class IdentityException extends RuntimeException {
             + " To keep this node's cluster, stop the nodes of the new one, move their"
             + " directories away, and start them with --no-initial-controllers and --cluster-id."
             + " To join the new cluster, start"
-            + " this node on empty directories. See \"Restore the metadata\" in docs/recovery.md.");
+            + " this node on empty directories. See \"Restore the metadata\" in docs/operate/recovery.md.");
   }
 
   public static IdentityException divergedHistory(Path metadataLog, long committedOffset) {
@@ -34,7 +34,7 @@ public final class IdentityException extends RuntimeException {
             + " empty disks. No data was changed. To keep this metadata, stop all nodes and replace"
             + " that folder on the others with a copy of this one. To accept the quorum's"
             + " metadata, move the folder out of the log directory and start with --cluster-id."
-            + " See \"Restore the metadata\" in docs/recovery.md.");
+            + " See \"Restore the metadata\" in docs/operate/recovery.md.");
   }
 
   static IdentityException quorumRecovered() {

@@ -222,7 +222,7 @@ final class PeerVerifier implements RaftQueue.Gate {
       warn(
           "This node withholds its vote: "
               + objection
-              + ". See \"Restore the metadata\" in docs/recovery.md");
+              + ". See \"Restore the metadata\" in docs/operate/recovery.md");
     }
     return objection == null;
   }

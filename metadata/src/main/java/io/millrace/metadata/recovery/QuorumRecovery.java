@@ -150,7 +150,7 @@ public record QuorumRecovery(
         .metadataVersionOrThrow()
         .isLessThan(MetadataVersion.IBP_3_9_IV0)) {
       refusals.add(
-          "A recovery needs metadata.version 3.9 or later. Follow \"Restore the metadata\" in docs/recovery.md.");
+          "A recovery needs metadata.version 3.9 or later. Follow \"Restore the metadata\" in docs/operate/recovery.md.");
     }
     return refusals;
   }

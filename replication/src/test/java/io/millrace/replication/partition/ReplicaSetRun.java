@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Three replicas of one partition under a random schedule: appends, fetches whose answers are
 /// delayed or lost, metadata that arrives late, fenced, frozen, killed and (where the topic asks
-/// for fsync) unplugged brokers, moved leaderships. The invariants of docs/architecture.md are held
-/// after every step, by a view from outside:
+/// for fsync) unplugged brokers, moved leaderships. The invariants of
+/// docs/internals/architecture.md are held after every step, by a view from outside:
 ///
 /// 1. What was acknowledged with `acks=all` is in every in-sync replica, at its offset.
 /// 2. What was once below a high watermark is the same below every other.

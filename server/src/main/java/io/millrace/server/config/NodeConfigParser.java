@@ -126,7 +126,7 @@ final class NodeConfigParser {
             + " and Millrace do not use",
         "For a new cluster, remove the zookeeper properties and set process.roles, node.id,"
             + " controller.listener.names and controller.quorum.bootstrap.servers. A cluster with"
-            + " data moves to KRaft with Kafka 3.9 first (docs/migrate-from-kafka.md)");
+            + " data moves to KRaft with Kafka 3.9 first (docs/start/migrate-from-kafka.md)");
     throw new InvalidConfiguration(problems.list());
   }
 

@@ -39,7 +39,8 @@ public final class Exposures {
   private static final String TIER_KEY_FILE = "tier.encryption.key.file";
   private static final String TIER_ENCRYPTION_REQUIRED = "tier.encryption.required";
   private static final int MAX_GROUPS = 10;
-  private static final String ADD_ACLS = "set " + AUTHORIZER + " and add ACLs: see docs/acls.md";
+  private static final String ADD_ACLS =
+      "set " + AUTHORIZER + " and add ACLs: see docs/secure/acls.md";
   private static final Set<String> EDITABLE_CLAIMS =
       Set.of("name", "nickname", "given_name", "family_name", "preferred_username", "email");
 
@@ -85,7 +86,7 @@ public final class Exposures {
           || !ConsoleSettings.text(settings, "ssl.client.auth").equalsIgnoreCase("required")) {
         add(
             name + " accepts other hosts without authentication",
-            "use SASL_SSL, or SSL with ssl.client.auth=required: see docs/secure-running-cluster.md");
+            "use SASL_SSL, or SSL with ssl.client.auth=required: see docs/secure/cluster.md");
       }
       return;
     }
@@ -100,7 +101,7 @@ public final class Exposures {
     if (protocol == SecurityProtocol.SASL_PLAINTEXT && (bearer || mechanism.equals("PLAIN"))) {
       add(
           listener + " receives " + mechanism + " credentials without TLS",
-          "use SASL_SSL, then change the credentials: see docs/secure-running-cluster.md");
+          "use SASL_SSL, then change the credentials: see docs/secure/cluster.md");
     }
     if (mechanism.startsWith("SCRAM") && ofMechanism(settings, mechanism, REAUTH).equals("0")) {
       add("removed users stay connected to " + listener, "set " + REAUTH + "=3600000 and restart");

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 
-/// Restores metadata from before a change to a topic, and then follows docs/recovery.md. The
-/// operator recovers only the logs that the brokers report. Other faults may only delay it.
+/// Restores metadata from before a change to a topic, and then follows docs/operate/recovery.md.
+/// The operator recovers only the logs that the brokers report. Other faults may only delay it.
 final class OutdatedMetadata extends ClusterRestore {
   private static final Map<String, String> TIERED =
       Map.of("remote.storage.enable", "true", "local.retention.ms", "500");

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the search syntax that `docs/console-records.md` describes.
+/// Parses the search syntax that `docs/use/console.md` describes.
 public final class QueryParser {
 
   private static final int MAX_CHARACTERS = 4_000;

@@ -149,7 +149,7 @@ final class BoringSsl {
         };
     if (verifiesPeers && !allowed.verifiesPeers()) {
       throw new SSLException(
-          "BoringSSL cannot verify peers of every key type (see ssl.provider in docs/tls.md)");
+          "BoringSSL cannot verify peers of every key type (see ssl.provider in docs/secure/tls.md)");
     }
     if (!OpenSsl.isAvailable()) {
       throw new SSLException("BoringSSL is not available on this platform");

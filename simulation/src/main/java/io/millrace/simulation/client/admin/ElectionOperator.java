@@ -19,8 +19,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.TopicIdPartition;
 
-/// Asks for an unclean election where the last known leader has lost its disk, as docs/recovery.md
-/// tells operators to.
+/// Asks for an unclean election where the last known leader has lost its disk, as
+/// docs/operate/recovery.md tells operators to.
 ///
 /// No replica is known to be whole then, so the controller elects none by itself. What the election
 /// loses is judged like any other loss.
