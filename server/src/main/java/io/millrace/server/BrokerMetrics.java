@@ -49,7 +49,7 @@ final class BrokerMetrics {
     return List.of(
         new BrokerFigures(
             nodeId,
-            cluster,
+            cluster::image,
             quorum.lifecycle()::state,
             sessions,
             new Fetchers(broker.partitions(), world.clock())),
@@ -62,6 +62,6 @@ final class BrokerMetrics {
         new CompactionFigures(logs.compactor().figures()),
         new GroupFigures(coordinators.groups()::groups, ends, world.clock()),
         BorrowedMetrics.of(coordinators.groups().metrics(), "kafka_server"),
-        new TransactionFigures(nodeId, cluster, coordinators.transactions(), world.clock()));
+        new TransactionFigures(nodeId, cluster::image, coordinators.transactions(), world.clock()));
   }
 }

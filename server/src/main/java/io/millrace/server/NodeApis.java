@@ -212,7 +212,7 @@ final class NodeApis {
   }
 
   private @Nullable ReplicaChoice replicaChoice() {
-    ReplicaSelector selector = ModuleSettings.replicaSelector(config.values());
+    ReplicaSelector selector = ReplicaChoice.selector(config.values());
     return selector == null ? null : new ReplicaChoice(selector, cluster::image);
   }
 

@@ -329,7 +329,7 @@ public final class NodeAssembly {
     if (deciding != null) {
       quotas.plug(PluggedQuotas.of(deciding, config.values().originals(), identity.clusterId()));
     }
-    metrics.add(new ClusterFigures(clients));
+    metrics.add(new ClusterFigures(clients::image, clients::quorumLeader));
     metrics.add(new QuotaFigures(quotas));
     addRaftMetrics(BorrowedMetrics.of(quorumNode.raft().metrics(), "kafka_server"));
     addRaftMetrics(new RaftFigures(quorumNode.raft().metrics(), peers.controllers().traffic()));

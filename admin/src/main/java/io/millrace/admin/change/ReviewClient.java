@@ -6,7 +6,6 @@ import io.millrace.admin.change.Change.DeleteTopic;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk.Kind;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
@@ -24,8 +23,6 @@ import org.apache.kafka.common.utils.Utils;
 /// one instance serves one command.
 public final class ReviewClient {
   private static final int TIMEOUT_MS = 5_000;
-  private static final Rules RULES =
-      Rules.with(List.of(new TieringRules(), new LinkRules(), new QueueRules()));
 
   /// The request travels in a protocol string.
   private static final int MAX_REQUEST_BYTES = 32_000;
@@ -67,7 +64,7 @@ public final class ReviewClient {
 
   /// The review by this process, from facts that any Kafka broker provides.
   public Review locally(Change change) {
-    return RULES.review(change, facts, facts.usage(change));
+    return Rules.ALL.review(change, facts, facts.usage(change));
   }
 
   private Optional<Review> fromBroker(Change change) {

@@ -4,7 +4,6 @@ import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
-import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage;
@@ -13,15 +12,10 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.limits.ThrottledReplicas;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.Clock;
-import io.millrace.server.api.data.RegionReplicaSelector;
-import io.millrace.server.api.data.ReplicaChoice;
 import java.util.Properties;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.server.config.QuotaConfig;
-import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
-import org.jspecify.annotations.Nullable;
 
 /// Translates Kafka's keys into the settings of the modules below, which do not know the keys.
 public final class ModuleSettings {
@@ -97,16 +91,6 @@ public final class ModuleSettings {
   /// How many fetch sessions a broker remembers.
   public static int fetchSessionSlots(KafkaValues values) {
     return values.getInt("max.incremental.fetch.session.cache.slots");
-  }
-
-  /// Chooses the replica that a consumer reads from (KIP-392); null where all read from leaders.
-  public static @Nullable ReplicaSelector replicaSelector(KafkaValues values) {
-    ReplicaSelector configured =
-        ReplicaChoice.selector(
-            values.getString(ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG), values.originals());
-    return configured == null && Rack.hasZone(values.getString("broker.rack"))
-        ? new RegionReplicaSelector()
-        : configured;
   }
 
   /// For followers, their leaders and the copies between directories.

@@ -1,10 +1,5 @@
 package io.millrace.server.feature;
 
-import io.millrace.admin.change.Change;
-import io.millrace.admin.change.Facts;
-import io.millrace.admin.change.Rules;
-import io.millrace.admin.change.Usage;
-import io.millrace.admin.plan.Review;
 import io.millrace.network.management.OperationRegistry;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +8,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /// An optional capability of a cluster. Stateless: the configuration parser and controllers use its
-/// declarations without a running broker.
-public interface Feature extends Rules {
+/// declarations without a running broker. Its review rules are in
+/// [io.millrace.admin.change.Rules#ALL], because commands run them too.
+public interface Feature {
 
   /// The settings that this feature adds to Kafka's. The parser validates their values and reports
   /// misspelled keys.
@@ -49,12 +45,6 @@ public interface Feature extends Rules {
 
   default List<InternalTopic> internalTopics() {
     return List.of();
-  }
-
-  /// The refusals and risks that this feature adds to a change.
-  @Override
-  default Review review(Change change, Facts facts, Usage usage) {
-    return Review.SAFE;
   }
 
   /// Registers the operations that the console of a dedicated controller reads from brokers.

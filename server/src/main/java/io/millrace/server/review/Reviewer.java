@@ -44,7 +44,6 @@ public record Reviewer(
     NodeConfig node,
     OperationDispatcher dispatcher,
     OperationHandler<LagReport.Request, LagReport> lag) {
-  private static final Rules RULES = Rules.with(Features.ALL);
 
   /// Below the time that the command waits for a review.
   private static final int USAGE_TIMEOUT_MS = 3_500;
@@ -61,7 +60,7 @@ public record Reviewer(
     } else if (change instanceof AddPartitions growth) {
       refusal = Features.internalTopic(growth.topic()).flatMap(InternalTopic::expansionError);
     }
-    return refusal.map(Review::refused).orElseGet(() -> RULES.review(change, facts, usage));
+    return refusal.map(Review::refused).orElseGet(() -> Rules.ALL.review(change, facts, usage));
   }
 
   /// For the controller, which also receives requests through brokers that do not review them.

@@ -6,6 +6,7 @@ import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadAnswer;

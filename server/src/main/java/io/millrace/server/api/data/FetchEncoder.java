@@ -11,6 +11,7 @@ import static io.millrace.network.request.wire.WireWriter.uuid;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.replication.follower.Pipelining;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.session.FetchPartition;
 import io.millrace.replication.session.FetchSessions;
@@ -75,7 +76,7 @@ final class FetchEncoder {
       int heldMicros) {
     findLeaders();
     int groups = 0;
-    int tags = flexible ? hints.tagsSize() : 0;
+    int tags = flexible ? LeaderHintEncoder.tagsSize(hints.nodes()) : 0;
     tags += heldMicros < 0 ? 0 : PIPELINING_HEAD_BYTES + Integer.BYTES;
     long size = 4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + tags;
     for (int start = next(0); start < results.length; start = next(end(start))) {
@@ -107,7 +108,7 @@ final class FetchEncoder {
     }
     if (flexible) {
       ByteBuffer tail = out.reserve(tags);
-      hints.writeTags(tail, heldMicros < 0 ? 0 : 1);
+      LeaderHintEncoder.writeTags(tail, hints.nodes(), heldMicros < 0 ? 0 : 1);
       if (heldMicros >= 0) {
         unsignedVarint(tail, Pipelining.TAG);
         tail.put((byte) Integer.BYTES).putInt(heldMicros);
@@ -218,7 +219,8 @@ final class FetchEncoder {
       size += 1 + sizeOfUnsignedVarint(DIVERGING_BYTES) + DIVERGING_BYTES;
     }
     if (leaders[i] != null) {
-      size += 1 + sizeOfUnsignedVarint(LeaderHints.LEADER_BYTES) + LeaderHints.LEADER_BYTES;
+      size +=
+          1 + sizeOfUnsignedVarint(LeaderHintEncoder.LEADER_BYTES) + LeaderHintEncoder.LEADER_BYTES;
     }
     return size;
   }
@@ -277,8 +279,8 @@ final class FetchEncoder {
     }
     if (leader != null) {
       tags.put((byte) CURRENT_LEADER);
-      unsignedVarint(tags, LeaderHints.LEADER_BYTES);
-      LeaderHints.write(tags, leader);
+      unsignedVarint(tags, LeaderHintEncoder.LEADER_BYTES);
+      LeaderHintEncoder.write(tags, leader);
     }
     if (pipelined) {
       unsignedVarint(tags, Pipelining.TAG);

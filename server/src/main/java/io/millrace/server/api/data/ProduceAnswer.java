@@ -12,6 +12,7 @@ import io.millrace.log.append.RecordError;
 import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.AckWaiter;
@@ -356,7 +357,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     buffer.putInt(throttleMs);
     LeaderHints leaderHints = hints;
     if (leaderHints != null) {
-      leaderHints.writeTags(buffer, 0);
+      LeaderHintEncoder.writeTags(buffer, leaderHints.nodes(), 0);
     } else if (flexible) {
       buffer.put((byte) 0);
     }
@@ -422,8 +423,8 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       nullableString(buffer, flexible, utf8(messages[row]));
     }
     if (hints != null && errors[row] == Errors.NOT_LEADER_OR_FOLLOWER) {
-      buffer.put((byte) 1).put((byte) CURRENT_LEADER).put((byte) LeaderHints.LEADER_BYTES);
-      LeaderHints.write(buffer, leaders[row]);
+      buffer.put((byte) 1).put((byte) CURRENT_LEADER).put((byte) LeaderHintEncoder.LEADER_BYTES);
+      LeaderHintEncoder.write(buffer, leaders[row]);
     } else if (flexible) {
       buffer.put((byte) 0);
     }
@@ -433,7 +434,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     int tag = flexible ? 1 : 0;
     LeaderHints leaderHints = hints;
     int size = 4 + tag + sizeOfLength(flexible, topicCount) + 4;
-    size += leaderHints != null ? leaderHints.tagsSize() : tag;
+    size += leaderHints != null ? LeaderHintEncoder.tagsSize(leaderHints.nodes()) : tag;
     int row = 0;
     for (int topic = 0; topic < topicCount; topic++) {
       size += version >= 13 ? 16 : sizeOfString(flexible, topicNames[topic]);
@@ -441,7 +442,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       for (; row < topicEnds[topic]; row++) {
         size += 4 + 2 + 8 + 8 + tag + (version >= 5 ? 8 : 0);
         if (leaderHints != null && errors[row] == Errors.NOT_LEADER_OR_FOLLOWER) {
-          size += 2 + LeaderHints.LEADER_BYTES;
+          size += 2 + LeaderHintEncoder.LEADER_BYTES;
         }
         if (version >= 8) {
           size += sizeOfLength(flexible, recordErrors[row].size());

@@ -1,10 +1,11 @@
 package io.millrace.server.api.data;
 
 import io.millrace.metadata.config.Plugins;
+import io.millrace.metadata.config.Rack;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.Caller;
+import io.millrace.server.config.KafkaValues;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
@@ -70,19 +71,15 @@ public final class ReplicaChoice {
         : registration.node(listener).orElse(Node.noNode());
   }
 
-  /// The selector of that class, configured; null when none is named.
+  /// The configured selector, or the one for zones; null if all consumers read from leaders.
   ///
-  /// @param className `replica.selector.class`
-  /// @throws org.apache.kafka.common.config.ConfigException when it cannot be made
-  public static @Nullable ReplicaSelector selector(
-      @Nullable String className, Map<String, ?> configs) {
-    if (className == null || className.isBlank()) {
-      return null;
+  /// @throws org.apache.kafka.common.config.ConfigException if the class cannot be created
+  public static @Nullable ReplicaSelector selector(KafkaValues values) {
+    String key = ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG;
+    String className = values.getString(key);
+    if (className != null && !className.isBlank()) {
+      return Plugins.create(key, className, ReplicaSelector.class, values.originals());
     }
-    return Plugins.create(
-        ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG,
-        className,
-        ReplicaSelector.class,
-        configs);
+    return Rack.hasZone(values.getString("broker.rack")) ? new RegionReplicaSelector() : null;
   }
 }

@@ -1,11 +1,6 @@
 package io.millrace.server.feature.linking;
 
-import io.millrace.admin.change.Change;
-import io.millrace.admin.change.Facts;
-import io.millrace.admin.change.LinkRules;
-import io.millrace.admin.change.Usage;
 import io.millrace.admin.link.LinkOperations;
-import io.millrace.admin.plan.Review;
 import io.millrace.linking.Links;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
@@ -67,11 +62,6 @@ public final class LinkingFeature implements Feature {
   @Override
   public void registerRemoteOperations(OperationRegistry registry) {
     registry.forwarded(LinkOperations.STATUS);
-  }
-
-  @Override
-  public Review review(Change change, Facts facts, Usage usage) {
-    return new LinkRules().review(change, facts, usage);
   }
 
   @Override

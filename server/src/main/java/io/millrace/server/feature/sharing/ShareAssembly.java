@@ -15,7 +15,6 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.security.DeadLetterAuthorization;
-import io.millrace.server.api.data.ClusterTopics;
 import io.millrace.server.feature.BrokerContext;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.sharing.ShareContext;
@@ -183,7 +182,8 @@ final class ShareAssembly implements FeatureInstance {
     handlers =
         new ShareFetchHandlers(
             new ShareService(context),
-            new ClusterTopics(broker.partitions(), broker.clientImage()),
+            broker.partitions(),
+            broker.clientImage(),
             authorization,
             () -> broker.settings().get().values().getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     return handlers;

@@ -2,9 +2,9 @@ package io.millrace.server.feature.sharing;
 
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.security.Authorization;
-import io.millrace.server.api.data.ClusterTopics;
-import io.millrace.server.api.data.LeaderHints;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.session.PartitionId;
 import io.millrace.sharing.session.ShareRequest;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// Validates and authorizes ShareFetch and ShareAcknowledge.
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// @param maxFetchBytes the broker's `fetch.max.bytes`
 public record ShareFetchHandlers(
     ShareService service,
-    ClusterTopics topics,
+    Partitions hosted,
+    Supplier<MetadataImage> image,
     Authorization authorization,
     IntSupplier maxFetchBytes) {
   private static final int MAX_MEMBER_ID_LENGTH = 36;
@@ -132,6 +135,6 @@ public record ShareFetchHandlers(
   }
 
   private LeaderHints hints(Request request) {
-    return new LeaderHints(topics.image(), topics.hosted(), request.listenerName());
+    return new LeaderHints(image.get(), hosted.table(), request.listenerName());
   }
 }

@@ -1,6 +1,6 @@
 package io.millrace.server.feature.sharing;
 
-import io.millrace.server.api.data.LeaderHints;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.sharing.partition.Acquired;
 import io.millrace.sharing.session.PartitionId;
 import io.millrace.sharing.session.ShareResponse;

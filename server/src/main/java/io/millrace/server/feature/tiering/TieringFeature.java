@@ -1,10 +1,5 @@
 package io.millrace.server.feature.tiering;
 
-import io.millrace.admin.change.Change;
-import io.millrace.admin.change.Facts;
-import io.millrace.admin.change.TieringRules;
-import io.millrace.admin.change.Usage;
-import io.millrace.admin.plan.Review;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.network.management.OperationRegistry;
@@ -55,11 +50,6 @@ public final class TieringFeature implements Feature {
   public void registerRemoteOperations(OperationRegistry registry) {
     registry.remote(BrokerReports.TIERED);
     registry.remote(RecoveryOperations.STATUS);
-  }
-
-  @Override
-  public Review review(Change change, Facts facts, Usage usage) {
-    return new TieringRules().review(change, facts, usage);
   }
 
   @Override

@@ -6,8 +6,8 @@ import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
-import io.millrace.server.api.ClusterView;
 import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerState;
@@ -18,19 +18,19 @@ import org.apache.kafka.metadata.PartitionRegistration;
 public final class BrokerFigures implements MetricSource {
 
   private final int nodeId;
-  private final ClusterView cluster;
+  private final Supplier<MetadataImage> metadata;
   private final Supplier<BrokerState> state;
   private final FetchSessions sessions;
   private final Fetchers fetchers;
 
   public BrokerFigures(
       int nodeId,
-      ClusterView cluster,
+      Supplier<MetadataImage> metadata,
       Supplier<BrokerState> state,
       FetchSessions sessions,
       Fetchers fetchers) {
     this.nodeId = nodeId;
-    this.cluster = cluster;
+    this.metadata = metadata;
     this.state = state;
     this.sessions = sessions;
     this.fetchers = fetchers;
@@ -43,7 +43,7 @@ public final class BrokerFigures implements MetricSource {
         Kind.GAUGE,
         "1 starting, 2 recovering, 3 running, 6 in controlled shutdown, 7 shutting down.",
         state.get().value());
-    BrokerRegistration registration = cluster.image().cluster().broker(nodeId);
+    BrokerRegistration registration = metadata.get().cluster().broker(nodeId);
     out.family(
         "kafka_broker_info",
         Kind.GAUGE,
@@ -63,13 +63,13 @@ public final class BrokerFigures implements MetricSource {
             "kafka_server_fetchsessioncache_incrementalfetchsessionevictions",
             "Evicted fetch sessions.")
         .sample(sessions.evictions());
-    fetchers.write(out, nodeId, cluster.image());
+    fetchers.write(out, nodeId, metadata.get());
     queues(out);
   }
 
   /// By the names of the Kafka exporter.
   private void topics(MetricSink out) {
-    var topics = cluster.image().topics().topicsByName().values();
+    var topics = metadata.get().topics().topicsByName().values();
     out.family(
         "kafka_topic_partitions",
         Kind.GAUGE,

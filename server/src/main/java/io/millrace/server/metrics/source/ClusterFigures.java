@@ -3,21 +3,25 @@ package io.millrace.server.metrics.source;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.api.ClusterView;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
 
 /// How far this node has followed the metadata, and who leads the quorum as far as it knows:
 /// Kafka's `broker-metadata-metrics`, and `KafkaServer`'s state.
 public final class ClusterFigures implements MetricSource {
 
-  private final ClusterView cluster;
+  private final Supplier<MetadataImage> metadata;
+  private final IntSupplier quorumLeader;
 
-  public ClusterFigures(ClusterView cluster) {
-    this.cluster = cluster;
+  public ClusterFigures(Supplier<MetadataImage> metadata, IntSupplier quorumLeader) {
+    this.metadata = metadata;
+    this.quorumLeader = quorumLeader;
   }
 
   @Override
   public void write(MetricSink out) {
-    var image = cluster.image();
+    var image = metadata.get();
     out.single(
         "kafka_server_broker_metadata_metrics_last_applied_record_offset",
         Kind.GAUGE,
@@ -32,7 +36,7 @@ public final class ClusterFigures implements MetricSource {
         "millrace_quorum_leader",
         Kind.GAUGE,
         "The node that leads the metadata quorum, -1 for none.",
-        cluster.quorumLeader());
+        quorumLeader.getAsInt());
     long fenced =
         image.cluster().brokers().values().stream().filter(broker -> broker.fenced()).count();
     out.single(

@@ -6,11 +6,12 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.api.ClusterView;
 import io.millrace.server.metrics.Lookback;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.transaction.TransactionState;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /// The transactions that this broker coordinates: Kafka's and Confluent's
@@ -20,16 +21,19 @@ public final class TransactionFigures implements MetricSource {
   private static final String PREFIX = "kafka_server_transaction_coordinator_metrics_";
 
   private final int nodeId;
-  private final ClusterView cluster;
+  private final Supplier<MetadataImage> metadata;
   private final TransactionCoordinator coordinator;
   private final Clock clock;
   private final Lookback<Long> timeouts;
   private volatile List<TransactionView> known = List.of();
 
   public TransactionFigures(
-      int nodeId, ClusterView cluster, TransactionCoordinator coordinator, Clock clock) {
+      int nodeId,
+      Supplier<MetadataImage> metadata,
+      TransactionCoordinator coordinator,
+      Clock clock) {
     this.nodeId = nodeId;
-    this.cluster = cluster;
+    this.metadata = metadata;
     this.coordinator = coordinator;
     this.clock = clock;
     this.timeouts = new Lookback<>(0L, clock.nanos());
@@ -99,7 +103,7 @@ public final class TransactionFigures implements MetricSource {
   }
 
   private long shards() {
-    TopicImage topic = cluster.image().topics().getTopic(Topic.TRANSACTION_STATE_TOPIC_NAME);
+    TopicImage topic = metadata.get().topics().getTopic(Topic.TRANSACTION_STATE_TOPIC_NAME);
     return topic == null
         ? 0
         : topic.partitions().values().stream().filter(one -> one.leader == nodeId).count();

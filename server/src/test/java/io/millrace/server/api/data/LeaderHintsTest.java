@@ -2,6 +2,7 @@ package io.millrace.server.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.replication.hosted.TopicTable;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -95,9 +96,9 @@ class LeaderHintsTest {
 
   /// A Fetch answer without partitions that ends with these hints.
   private static FetchResponseData read(LeaderHints hints) {
-    ByteBuffer bytes = ByteBuffer.allocate(11 + hints.tagsSize());
+    ByteBuffer bytes = ByteBuffer.allocate(11 + LeaderHintEncoder.tagsSize(hints.nodes()));
     bytes.putInt(0).putShort((short) 0).putInt(0).put((byte) 1);
-    hints.writeTags(bytes, 0);
+    LeaderHintEncoder.writeTags(bytes, hints.nodes(), 0);
     assertThat(bytes.hasRemaining()).isFalse();
     return new FetchResponseData(new ByteBufferAccessor(bytes.flip()), (short) 17);
   }

@@ -1,19 +1,7 @@
-package io.millrace.server.api.data;
+package io.millrace.replication.hosted;
 
-import static io.millrace.network.request.wire.WireWriter.length;
-import static io.millrace.network.request.wire.WireWriter.nullableString;
-import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
-import static io.millrace.network.request.wire.WireWriter.sizeOfNullableString;
-import static io.millrace.network.request.wire.WireWriter.sizeOfString;
-import static io.millrace.network.request.wire.WireWriter.sizeOfUnsignedVarint;
-import static io.millrace.network.request.wire.WireWriter.string;
-import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
-
-import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.KnownLeader;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,12 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// once (KIP-951): `CurrentLeader` in a partition's part of the answer, `NodeEndpoints` at its end.
 /// Belongs to one answer.
 public final class LeaderHints {
-
-  /// Leader id, leader epoch, no tagged fields.
-  static final int LEADER_BYTES = 4 + 4 + 1;
-
-  /// Tag of `NodeEndpoints` in Produce and in Fetch answers.
-  private static final int NODE_ENDPOINTS = 0;
 
   private final MetadataImage image;
   private final TopicTable hosted;
@@ -85,56 +67,5 @@ public final class LeaderHints {
 
   public MetadataImage image() {
     return image;
-  }
-
-  /// Size of the answer's tagged fields.
-  int tagsSize() {
-    if (nodes.isEmpty()) {
-      return 1;
-    }
-    int size = nodesSize();
-    return 1 + sizeOfUnsignedVarint(NODE_ENDPOINTS) + sizeOfUnsignedVarint(size) + size;
-  }
-
-  private int nodesSize() {
-    int size = sizeOfLength(true, nodes.size());
-    for (Node node : nodes.values()) {
-      size += 4 + sizeOfString(true, utf8(node.host())) + 4;
-      size += sizeOfNullableString(true, rack(node)) + 1;
-    }
-    return size;
-  }
-
-  /// Writes the answer's tagged fields.
-  ///
-  /// @param following how many fields with higher tags the caller appends
-  void writeTags(ByteBuffer out, int following) {
-    unsignedVarint(out, following + (nodes.isEmpty() ? 0 : 1));
-    if (nodes.isEmpty()) {
-      return;
-    }
-    unsignedVarint(out, NODE_ENDPOINTS);
-    unsignedVarint(out, nodesSize());
-    length(out, true, nodes.size());
-    for (Node node : nodes.values()) {
-      out.putInt(node.id());
-      string(out, true, utf8(node.host()));
-      out.putInt(node.port());
-      nullableString(out, true, rack(node));
-      out.put((byte) 0);
-    }
-  }
-
-  /// Writes a partition's `CurrentLeader` without its tag.
-  static void write(ByteBuffer out, Leader leader) {
-    out.putInt(leader.id()).putInt(leader.epoch()).put((byte) 0);
-  }
-
-  private static byte @Nullable [] rack(Node node) {
-    return node.hasRack() ? utf8(node.rack()) : null;
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }
