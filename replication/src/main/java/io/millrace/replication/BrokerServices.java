@@ -1,7 +1,9 @@
 package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
+import io.millrace.log.TruncationReason;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -292,8 +294,15 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   }
 
   @Override
+  public void saveTail(Partition partition, long offset, TruncationReason reason)
+      throws IOException {
+    var source = new OwnedLog(partition.hosted(), partition);
+    maintain(partition, () -> directories.trash().saveTail(source, offset, reason));
+  }
+
+  @Override
   public int uncleanEpoch(TopicIdPartition partition) {
-    return directories.trash().rules().uncleanEpoch(partition);
+    return directories.trash().uncleanEpoch(partition);
   }
 
   @Override

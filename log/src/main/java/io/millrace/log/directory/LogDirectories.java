@@ -14,8 +14,6 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.journal.JournalFigures;
 import io.millrace.log.scrub.Scrubber;
-import io.millrace.log.trash.LogTrash;
-import io.millrace.log.trash.Trash;
 import io.millrace.log.writeback.Backlog;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
@@ -75,9 +73,9 @@ public final class LogDirectories {
   private final Compactor compactor;
   private final LogTable table;
   private final ReplicaInventory inventory;
-  private final Trash trash;
   private final UnlistedLogs unlisted;
   private final List<LogDirectory> copies;
+  private volatile DirectoryTrash trash = DirectoryTrash.NONE;
   private volatile boolean closing;
 
   private LogDirectories(
@@ -110,7 +108,6 @@ public final class LogDirectories {
     this.notes = new BootNotes(world.disk(), this.directories);
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
     this.removal = new FolderRemoval(world, this::workers, this::fail, this::isClosing);
-    this.trash = new Trash(world, new TrashDuty(world, this, removal));
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.producerBudget = config.budgets().producerBudget(world.memory().heapBytes());
     // The kernel has one limit for all devices.
@@ -356,8 +353,15 @@ public final class LogDirectories {
     return copies.contains(directory);
   }
 
-  public Trash trash() {
+  public DirectoryTrash trash() {
     return trash;
+  }
+
+  /// Called once, before [#load].
+  public <T extends DirectoryTrash> T installTrash(Function<TrashHost, T> factory) {
+    T installed = factory.apply(new TrashDuty(world, this, removal));
+    trash = installed;
+    return installed;
   }
 
   public UnlistedLogs unlisted() {
@@ -470,8 +474,7 @@ public final class LogDirectories {
       }
       boolean kept =
           switch (reason) {
-            case DeletionReason.TopicDeleted deleted ->
-                LogTrash.of(log).keepDeleted(deleted.highWatermark(), deleted.inSync());
+            case DeletionReason.TopicDeleted deleted -> trash.keepDeleted(entry.hosted, deleted);
             case DeletionReason.Reassigned _ -> false;
           };
       if (!kept) {

@@ -2,7 +2,6 @@ package io.millrace.log.directory;
 
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.log.trash.TrashHost;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;

@@ -365,12 +365,8 @@ public final class LogTrash implements RemovalListener {
     return item;
   }
 
-  /// Keeps the records that a truncation to `offset` will remove. Blocks; the caller does not hold
-  /// the guard.
-  ///
-  /// @throws IOException if the log must not be truncated
-  public static void saveTail(OwnedLog source, long offset, TruncationReason reason)
-      throws IOException {
+  /// See [Trash#saveTail].
+  static void saveTail(OwnedLog source, long offset, TruncationReason reason) throws IOException {
     LogTrash self = of(source.hosted().log());
     @Nullable TrashItem[] saved = new TrashItem[1];
     try {
@@ -418,7 +414,7 @@ public final class LogTrash implements RemovalListener {
   /// Moves the folder of a deleted topic's log, which is closed, into the trash.
   ///
   /// @return false if the caller must delete it
-  public boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
+  boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
     if (!isEnabled()) {
       return false;
     }

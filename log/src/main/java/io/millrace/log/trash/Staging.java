@@ -3,6 +3,7 @@ package io.millrace.log.trash;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.OpenTransactions;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.directory.DirectoryTrash;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.LogDirectory;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Builds the logs of a restored topic before the topic exists, and hands them over when it is
 /// created. The sources stay unchanged, so a restore can be interrupted at any point. Methods
 /// block.
-public final class Staging {
+public final class Staging implements DirectoryTrash.StagedLogs {
 
   /// @param markerEpoch the leader epoch for the markers that abort open transactions
   public record Target(TopicIdPartition partition, long start, long end, int markerEpoch) {}
@@ -205,12 +206,12 @@ public final class Staging {
         .orElse(null);
   }
 
-  /// Null unless a log is staged for the partition.
+  @Override
   public @Nullable LogDirectory directoryOf(TopicIdPartition partition) {
     return find(partition) instanceof TrashItem item ? item.directory() : null;
   }
 
-  /// Gives the partition's staged log, if there is one, its final folder name.
+  @Override
   public void adopt(TopicIdPartition partition) throws IOException {
     if (find(partition) instanceof TrashItem item) {
       trash.disk.rename(
@@ -220,7 +221,7 @@ public final class Staging {
     }
   }
 
-  /// Corrects the checkpointed state of a folder that was adopted just now, or just before a crash.
+  @Override
   public LogOpenState openState(LogDirectory directory, Path folder, LogOpenState stored)
       throws IOException {
     if (!(TrashNote.read(trash.disk, folder) instanceof TrashNote note)) {

@@ -4,11 +4,17 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TruncationReason;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.DeletionReason;
+import io.millrace.log.directory.DirectoryTrash;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.TrashHost;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
@@ -37,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /// The items of all log directories, their expiry, and their eviction from a full disk.
 /// Thread-safe. Methods that throw [IOException] block.
-public final class Trash {
+public final class Trash implements DirectoryTrash {
   private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
   private static final long RESERVE_BYTES = 2L << 30;
 
@@ -72,6 +78,11 @@ public final class Trash {
     this.host = host;
   }
 
+  /// @param directories of a running broker
+  public static Trash of(LogDirectories directories) {
+    return (Trash) directories.trash();
+  }
+
   /// Before the logs are loaded.
   public void configure(TrashRules clusterRules) {
     rules = clusterRules;
@@ -89,13 +100,30 @@ public final class Trash {
     return remote;
   }
 
+  @Override
   public Staging staging() {
     return staging;
   }
 
-  /// Starts to keep what the log removes.
+  @Override
   public void watch(HostedLog hosted) {
     hosted.log().removal().listen(new LogTrash(this, hosted));
+  }
+
+  @Override
+  public boolean keepDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
+      throws IOException {
+    return LogTrash.of(hosted.log()).keepDeleted(deletion.highWatermark(), deletion.inSync());
+  }
+
+  @Override
+  public void saveTail(OwnedLog source, long offset, TruncationReason reason) throws IOException {
+    LogTrash.saveTail(source, offset, reason);
+  }
+
+  @Override
+  public int uncleanEpoch(TopicIdPartition partition) {
+    return rules.uncleanEpoch(partition);
   }
 
   /// The items in online directories.
@@ -118,8 +146,17 @@ public final class Trash {
     return items(which).stream().filter(TrashItem::exists).toList();
   }
 
-  public List<TrashItem> conflicts() {
-    return items(note -> note.cause().isConflict()).stream().filter(this::mayExist).toList();
+  @Override
+  public List<Conflict> conflicts() {
+    return items(note -> note.cause().isConflict()).stream()
+        .filter(this::mayExist)
+        .map(item ->
+            new Conflict(
+                item.note().partition().topicPartition(),
+                item.folder(),
+                item.note().extent().start(),
+                item.note().cause() == TrashCause.REMOTE_CONFLICT))
+        .toList();
   }
 
   private boolean mayExist(TrashItem item) {
@@ -174,7 +211,7 @@ public final class Trash {
     return add(directory, folder, note);
   }
 
-  /// Examines a `-stray` folder at startup.
+  @Override
   public void load(LogDirectory directory, Path folder) throws IOException {
     if (TrashNote.read(disk, folder) instanceof TrashNote note) {
       add(directory, folder, note);
@@ -199,7 +236,7 @@ public final class Trash {
     }
   }
 
-  /// Adds the `-stray` folder of a topic that disappeared while this broker was down.
+  @Override
   public void addMissed(
       LogDirectory directory, Path folder, TopicPartition partition, LogOpenState state)
       throws IOException {
@@ -289,6 +326,11 @@ public final class Trash {
         .toList();
   }
 
+  @Override
+  public int recentEvictions() {
+    return evictions().size();
+  }
+
   public synchronized long evictionCount() {
     return evictionCount;
   }
@@ -302,6 +344,7 @@ public final class Trash {
         .toList();
   }
 
+  @Override
   public long reclaimableBytes(LogDirectory directory) {
     return summary(directory).reclaimableBytes;
   }
@@ -310,6 +353,7 @@ public final class Trash {
   /// other data has filled, a small trash stays while 2 GiB and its own size are free.
   ///
   /// @return whether anything was deleted
+  @Override
   public boolean reclaim(LogDirectory directory, long usableBytes) throws IOException {
     long wanted =
         Math.max(

@@ -2,9 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.TruncationReason;
 import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.trash.LogTrash;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.remote.RemoteLog;
@@ -92,15 +90,9 @@ public interface ReplicaHost {
 
   /// Durably copies the log from `offset` on, before committed records are truncated. Blocks.
   default void saveTail(Partition partition, long offset, TruncationReason reason)
-      throws IOException {
-    if (partition.hosted().log().removal().listener() instanceof LogTrash) {
-      maintain(
-          partition,
-          () -> LogTrash.saveTail(new OwnedLog(partition.hosted(), partition), offset, reason));
-    }
-  }
+      throws IOException {}
 
-  /// See [io.millrace.log.trash.TrashRules#uncleanEpoch].
+  /// See [io.millrace.log.directory.DirectoryTrash#uncleanEpoch].
   default int uncleanEpoch(TopicIdPartition partition) {
     return -1;
   }

@@ -28,7 +28,7 @@ public record CapacityReports(Partitions partitions) {
             .toList(),
         logs.producerBudget().usedBytes(),
         logs.producerBudget().limitBytes(),
-        logs.trash().evictions().size());
+        logs.trash().recentEvictions());
   }
 
   private CapacityStatus.Space describe(LogDirectory directory, DirectorySpace space) {

@@ -7,7 +7,6 @@ import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.ReplicaConflict;
-import io.millrace.log.trash.TrashCause;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.management.OperationRegistry;
@@ -146,11 +145,11 @@ public record PartitionReports(
     for (var tail : partitions.directories().trash().conflicts()) {
       conflicts.add(
           new ReplicaConflict(
-              tail.note().partition().topicPartition(),
+              tail.partition(),
               List.of(),
               tail.folder().toString(),
-              tail.note().extent().start(),
-              tail.note().cause() == TrashCause.REMOTE_CONFLICT));
+              tail.startOffset(),
+              tail.remote()));
     }
     return conflicts;
   }

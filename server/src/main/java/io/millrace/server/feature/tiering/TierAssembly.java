@@ -3,6 +3,7 @@ package io.millrace.server.feature.tiering;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.trash.Trash;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.World;
 import io.millrace.server.feature.BrokerContext;
@@ -55,9 +56,9 @@ final class TierAssembly {
             new LeaderCheck(broker.quorum().controllerChannel(), broker.quorum()::brokerEpoch),
             partitions::table,
             new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request,
-            topicId -> partitions.directories().trash().rules().keepsDeleted(topicId));
+            topicId -> Trash.of(partitions.directories()).rules().keepsDeleted(topicId));
     partitions.tierTo(tiering::remoteLog);
-    partitions.directories().trash().tierTo(tiering);
+    Trash.of(partitions.directories()).tierTo(tiering);
     return tiering;
   }
 

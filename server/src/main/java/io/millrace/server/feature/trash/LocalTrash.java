@@ -85,7 +85,7 @@ final class LocalTrash {
 
   LocalTrash(BrokerContext broker, TopicHistory history, OffsetTrash offsets) {
     this.broker = broker;
-    this.trash = broker.partitions().directories().trash();
+    this.trash = Trash.of(broker.partitions().directories());
     this.history = history;
     this.offsets = offsets;
     this.reader = new WorkerShare(broker.world().workers(), 1);

@@ -4,6 +4,7 @@ import io.millrace.admin.text.Redaction;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.trash.RemoteTrash;
+import io.millrace.log.trash.Trash;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.network.management.KafkaResponses;
 import io.millrace.network.management.OperationDispatcher;
@@ -205,7 +206,7 @@ final class RestoreRun {
   }
 
   private CompletableFuture<Void> restoreRemote() {
-    RemoteTrash store = broker.partitions().directories().trash().remote();
+    RemoteTrash store = Trash.of(broker.partitions().directories()).remote();
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (PartitionSource partition : restore.partitions()) {
       long localStart = localStarts.getOrDefault(partition.index(), 0L);

@@ -65,7 +65,8 @@ public final class TrashFeature implements Feature {
     Running(BrokerContext broker, long retentionMs) {
       this.broker = broker;
       this.retentionMs = retentionMs;
-      this.trash = broker.partitions().directories().trash();
+      this.trash =
+          broker.partitions().directories().installTrash(host -> new Trash(broker.world(), host));
       this.history = new TopicHistory(broker, retentionMs);
       this.offsets = new OffsetTrash(broker);
       this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);

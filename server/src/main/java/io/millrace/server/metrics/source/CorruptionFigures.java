@@ -1,7 +1,7 @@
 package io.millrace.server.metrics.source;
 
+import io.millrace.log.directory.DirectoryTrash;
 import io.millrace.log.scrub.ScrubFigures;
-import io.millrace.log.trash.Trash;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
@@ -12,10 +12,10 @@ public final class CorruptionFigures implements MetricSource {
 
   private final ScrubFigures figures;
   private final CorruptionRepairs repairs;
-  private final Trash trash;
+  private final DirectoryTrash trash;
   private volatile int unrepaired;
 
-  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs, Trash trash) {
+  public CorruptionFigures(ScrubFigures figures, CorruptionRepairs repairs, DirectoryTrash trash) {
     this.trash = trash;
     this.figures = figures;
     this.repairs = repairs;

@@ -1,4 +1,4 @@
-package io.millrace.log.trash;
+package io.millrace.log.directory;
 
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.hosted.LogDirectory;
