@@ -174,6 +174,9 @@ final class DirectoryDuties {
 
   private void measureSpace() throws IOException {
     boolean wasLow = space.isLow();
+    if (wasLow) {
+      removal.removeDelayed(directory);
+    }
     owner.trash().reclaim(directory, space.lowBytes());
     space.measure(world.disk(), world.clock().nanos(), owner.trash().reclaimableBytes(directory));
     directory.setImpaired(Impairment.FULL, space.needsHandover());
