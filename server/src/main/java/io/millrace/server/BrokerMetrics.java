@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.peer.BrokerConnections;
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
@@ -43,8 +43,8 @@ final class BrokerMetrics {
         new PartitionEnds(
             broker::hosted,
             cluster::image,
-            loop,
-            new BrokerConnections(brokers, loop, "lag-" + nodeId, cluster::image));
+            new BrokerClient(
+                brokers, "lag-" + nodeId, cluster::image, loop, PartitionEnds.TIMEOUT_MS));
     Coordinators coordinators = broker.coordinators();
     return List.of(
         new BrokerFigures(

@@ -11,6 +11,7 @@ import io.millrace.coordination.share.ShareStateClient;
 import io.millrace.coordination.transaction.CoordinatorVerifier;
 import io.millrace.coordination.transaction.MarkerWriter;
 import io.millrace.coordination.transaction.TransactionCoordinator;
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.metadata.peer.BrokerConnections;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
@@ -74,9 +75,8 @@ record Coordinators(
         new ShareCoordinatorHost(world, nodeId, () -> configs.current().values(), logs);
     var latestOffsets =
         new LatestOffsets(
-            loop,
             partitions,
-            new BrokerConnections(brokers, loop, "share-lag-" + nodeId, image),
+            new BrokerClient(brokers, "share-lag-" + nodeId, image, loop, LatestOffsets.TIMEOUT_MS),
             image);
     GroupStatePersister shareState =
         new GroupStatePersister(

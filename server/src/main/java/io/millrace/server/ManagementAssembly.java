@@ -136,7 +136,7 @@ final class ManagementAssembly {
   }
 
   private BrokerFanOut fanOut(int timeoutMs) {
-    var brokers = new BrokerFanOut(nodeId, image, peers, world.loops().getLast(), loop, timeoutMs);
+    var brokers = new BrokerFanOut(nodeId, image, peers, loop, timeoutMs);
     onClose.add(brokers::close);
     return brokers;
   }

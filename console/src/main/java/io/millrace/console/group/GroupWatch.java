@@ -14,6 +14,7 @@ import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.report.Reports;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.server.NodeView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
@@ -147,9 +147,7 @@ public final class GroupWatch {
   }
 
   private boolean hasAllCoordinators() {
-    TopicImage offsets = node.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
-    return offsets == null
-        || offsets.partitions().values().stream().allMatch(PartitionRegistration::hasLeader);
+    return !Leaders.coordinators(node.image()).containsValue(Leaders.NONE);
   }
 
   /// One report of each coordinator. A broker of an older version gives none.

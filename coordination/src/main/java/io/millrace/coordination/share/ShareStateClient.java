@@ -3,6 +3,7 @@ package io.millrace.coordination.share;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.millrace.metadata.peer.BrokerConnections;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
@@ -12,14 +13,11 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /// Sends state requests to a share-partition's coordinator, on this broker or another. Confined to
@@ -73,7 +71,7 @@ public final class ShareStateClient {
     Runnable fail =
         () -> respond.accept(StateMessages.error(call.request, Errors.COORDINATOR_NOT_AVAILABLE));
     MetadataImage current = image.get();
-    int coordinator = leaderOf(ShareCoordinatorHost.shardOf(call.key, current), current);
+    int coordinator = Leaders.of(current, ShareCoordinatorHost.shardOf(call.key, current));
     if (coordinator == nodeId) {
       CompletableFuture.completedFuture(call.request)
           .thenCompose(local::handle)
@@ -114,13 +112,6 @@ public final class ShareStateClient {
           image.get().topics().getPartition(key.topicId(), key.partition()) != null;
       default -> error.exception() instanceof RetriableException;
     };
-  }
-
-  /// Returns -1 if the partition has no leader or does not exist.
-  static int leaderOf(TopicPartition id, MetadataImage image) {
-    TopicImage topic = image.topics().getTopic(id.topic());
-    PartitionRegistration partition = topic == null ? null : topic.partitions().get(id.partition());
-    return partition == null ? -1 : partition.leader;
   }
 
   public void close() {

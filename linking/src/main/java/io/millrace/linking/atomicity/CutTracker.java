@@ -181,8 +181,7 @@ public final class CutTracker {
                     return completedFuture(null);
                   }
                   fetchClient =
-                      Objects.requireNonNullElseGet(
-                          fetchClient, () -> logs.remote().duplicate(host.broker().world()));
+                      Objects.requireNonNullElseGet(fetchClient, () -> logs.remote().duplicate());
                   return trackInternalTopics(cut, logs)
                       .thenCompose(_ -> findJoining(cut, logs))
                       .thenCompose(_ ->

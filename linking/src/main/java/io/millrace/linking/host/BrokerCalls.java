@@ -13,6 +13,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.RemoteName;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.management.Deadlines;
 import io.millrace.runtime.EventLoop;
@@ -26,7 +27,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +54,8 @@ public final class BrokerCalls {
   BrokerCalls(LocalBroker broker, EventLoop loop, Supplier<MetadataImage> image) {
     this.broker = broker;
     this.loop = loop;
-    EventLoop connections = broker.world().loops().getLast();
-    quick =
-        new BrokerFanOut(
-            broker.nodeId(), image, broker.brokers(), connections, loop, STATUS_TIMEOUT_MS);
-    slow =
-        new BrokerFanOut(broker.nodeId(), image, broker.brokers(), connections, loop, TIMEOUT_MS);
+    quick = new BrokerFanOut(broker.nodeId(), image, broker.brokers(), loop, STATUS_TIMEOUT_MS);
+    slow = new BrokerFanOut(broker.nodeId(), image, broker.brokers(), loop, TIMEOUT_MS);
   }
 
   /// Lets this broker call its own handler without JSON encoding. Only while the node is assembled.
@@ -150,18 +146,20 @@ public final class BrokerCalls {
             }
           });
     }
-    ApiMessage message = KafkaTransport.read(operation, request);
-    return (connections.isSelf(brokerId)
-            ? broker.apis().apply(message)
-            : connections.send(brokerId, message))
+    if (!connections.isSelf(brokerId)) {
+      return connections.call(brokerId, operation, request);
+    }
+    return broker
+        .apis()
+        .apply(KafkaTransport.read(operation, request))
         .whenCompleteAsync((_, _) -> {}, loop)
         .thenApply(
             response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response));
   }
 
-  /// Sends a Kafka request with this broker's credentials.
-  public CompletableFuture<ApiMessage> send(int brokerId, ApiMessage request) {
-    return slow.send(brokerId, request).whenCompleteAsync((_, _) -> {}, loop);
+  /// For Kafka requests.
+  public BrokerClient client() {
+    return slow.client();
   }
 
   void close() {

@@ -205,7 +205,7 @@ public final class LinkHost {
   /// @param expected null for any
   public CompletableFuture<ClusterIdentity> probe(
       RemoteCluster remote, @Nullable ClusterIdentity expected) {
-    RemoteCluster client = remote.duplicate(broker.world());
+    RemoteCluster client = remote.duplicate();
     return client
         .metadata(Requests.clusterId(), expected)
         .whenComplete((_, _) -> client.close())

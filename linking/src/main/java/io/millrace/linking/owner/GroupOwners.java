@@ -16,6 +16,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.peer.Leaders;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +169,7 @@ public record GroupOwners(LinkHost host, Link link) {
   }
 
   private CompletableFuture<?> markAsCopies(List<String> groups) {
-    Map<Integer, Integer> leaders = GroupSurvey.leaders(host.image());
+    Map<Integer, Integer> leaders = Leaders.coordinators(host.image());
     Map<Integer, List<String>> byShard =
         groups.stream()
             .filter(group -> get(group).isCopied())

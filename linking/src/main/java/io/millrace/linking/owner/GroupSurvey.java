@@ -7,17 +7,14 @@ import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.peer.Leaders;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
 
 /// The selected groups in this cluster, with their clients' commits on a link's topics.
 ///
@@ -36,7 +33,7 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
   public static CompletableFuture<GroupSurvey> read(LinkHost host, LinkName request) {
     Link link = Link.require(host.image(), request.name());
     Set<String> topics = link.topics(host.image()).keySet();
-    Map<Integer, Integer> led = leaders(host.image());
+    Map<Integer, Integer> led = Leaders.coordinators(host.image());
     led.values().removeIf(leader -> leader != host.broker().nodeId());
     return Requests.forAll(
             led.keySet(),
@@ -59,16 +56,7 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
 
   /// False while a coordinator is unavailable, or runs an earlier release.
   public boolean coversAll(MetadataImage image) {
-    return shards.equals(List.copyOf(leaders(image).keySet()));
-  }
-
-  /// By partition of the offsets topic.
-  static SortedMap<Integer, Integer> leaders(MetadataImage image) {
-    SortedMap<Integer, Integer> leaders = new TreeMap<>();
-    if (image.topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME) instanceof TopicImage topic) {
-      topic.partitions().forEach((index, partition) -> leaders.put(index, partition.leader));
-    }
-    return leaders;
+    return shards.equals(List.copyOf(Leaders.coordinators(image).keySet()));
   }
 
   private static GroupSurvey merge(Collection<GroupSurvey> parts) {

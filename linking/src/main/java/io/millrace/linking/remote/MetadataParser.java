@@ -1,14 +1,11 @@
 package io.millrace.linking.remote;
 
-import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.ResponseHandler;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
-import java.util.function.Consumer;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /// Parses Metadata responses, with each topic's partitions in the order of their indexes.
@@ -21,20 +18,6 @@ final class MetadataParser {
 
   /// The last response with topics.
   private @Nullable Parsed last;
-
-  ResponseHandler handler(Consumer<ApiMessage> onMessage, Consumer<PeerFailure> onFailure) {
-    return new ResponseHandler() {
-      @Override
-      public void onResponse(short version, ByteBuffer body) {
-        onMessage.accept(parse(version, body));
-      }
-
-      @Override
-      public void onFailure(PeerFailure failure) {
-        onFailure.accept(failure);
-      }
-    };
-  }
 
   MetadataResponseData parse(short version, ByteBuffer body) {
     if (last != null && last.version == version && last.bytes.equals(body)) {

@@ -7,11 +7,14 @@ import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.metadata.identity.ClusterIncarnation;
-import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.ListedOffset;
+import io.millrace.metadata.peer.NoResponseException;
+import io.millrace.metadata.peer.PartitionRequests;
 import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
 import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.metadata.peer.Peers;
+import io.millrace.metadata.peer.ResponseReader;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.Collection;
@@ -19,9 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
@@ -41,6 +42,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// A client for everything but the mirror's fetches. Call it on the loop `links`, where its futures
@@ -49,7 +51,6 @@ public final class RemoteCluster {
   public static final String CLIENT_ID = "millrace-link";
   public static final int TIMEOUT_MS = 10_000;
 
-  private static final int MAX_IN_FLIGHT = 64;
   private static final int MAX_ATTEMPTS = 3;
   private static final int METADATA_TIMEOUT_MS = 5_000;
 
@@ -57,7 +58,6 @@ public final class RemoteCluster {
   private final RemoteSecurity security;
   private final boolean ownsSecurity;
   private final EventLoop loop;
-  private final EventLoop connectionLoop;
 
   /// The bootstrap servers, then the brokers of the last response.
   private List<Node> candidates;
@@ -68,36 +68,33 @@ public final class RemoteCluster {
   /// disconnects report it too.
   private volatile @Nullable ApiException wrongCluster;
 
-  // On the connection loop.
-  private final Map<String, PeerConnection> connections = new TreeMap<>();
   private final MetadataParser metadataParser = new MetadataParser();
-  private boolean closed;
+
+  /// Null until the TLS stores and the login have been opened.
+  private volatile @Nullable BrokerClient client;
+
+  private volatile boolean closed;
 
   public RemoteCluster(World world, EventLoop loop, RemoteSettings settings) {
-    this(world, loop, settings, new RemoteSecurity(world, settings), true);
+    this(loop, settings, new RemoteSecurity(world, settings), true);
   }
 
   private RemoteCluster(
-      World world,
-      EventLoop loop,
-      RemoteSettings settings,
-      RemoteSecurity security,
-      boolean ownsSecurity) {
+      EventLoop loop, RemoteSettings settings, RemoteSecurity security, boolean ownsSecurity) {
     this.settings = settings;
     this.security = security;
     this.ownsSecurity = ownsSecurity;
     this.loop = loop;
-    this.connectionLoop = world.loops().getLast();
     this.candidates = settings.bootstrap();
     this.contact = candidates.getFirst();
   }
 
   /// A client with its own connections, which the caller closes.
-  public RemoteCluster duplicate(World world) {
-    var client = new RemoteCluster(world, loop, settings, security, false);
-    client.candidates = candidates;
-    client.contact = contact;
-    return client;
+  public RemoteCluster duplicate() {
+    var copy = new RemoteCluster(loop, settings, security, false);
+    copy.candidates = candidates;
+    copy.contact = contact;
+    return copy;
   }
 
   /// Applies changed credentials. This client reconnects, so the status shows wrong ones at once.
@@ -106,11 +103,11 @@ public final class RemoteCluster {
         .thenCompose(_ -> security.rotate(RemoteSettings.parse(name(), properties)))
         .thenAcceptAsync(
             changed -> {
-              if (changed) {
-                List.copyOf(connections.keySet()).forEach(this::disconnect);
+              if (changed && client instanceof BrokerClient open) {
+                open.disconnectAll();
               }
             },
-            connectionLoop);
+            loop);
   }
 
   public String name() {
@@ -170,7 +167,9 @@ public final class RemoteCluster {
         .exceptionallyCompose(failure -> {
           contact = candidates.get((candidates.indexOf(asked) + 1) % candidates.size());
           // A new connection resolves the name again.
-          connectionLoop.execute(() -> disconnect(address(asked)));
+          if (client instanceof BrokerClient open) {
+            open.disconnect(asked);
+          }
           return attempts > 1 ? metadata(request, expected, attempts - 1) : failedFuture(failure);
         });
   }
@@ -246,8 +245,9 @@ public final class RemoteCluster {
             led ->
                 send(
                         led.getKey(),
-                        Requests.listOffsets(led.getValue().keySet(), timestamp, isolation))
-                    .thenApply(Requests::offsets)
+                        PartitionRequests.listOffsets(
+                            PartitionRequests.at(led.getValue().keySet(), timestamp), isolation))
+                    .thenApply(response -> ListedOffset.requireAll(ListedOffset.parse(response)))
                     .thenAccept(offsets ->
                         led.getValue()
                             .forEach((name, id) ->
@@ -268,39 +268,30 @@ public final class RemoteCluster {
   }
 
   private CompletableFuture<ApiMessage> send(Node broker, PeerRequest request, int timeoutMs) {
-    return security
-        .peers()
-        .thenComposeAsync(
-            peers -> {
-              CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-              if (!closed) {
-                connections
-                    .computeIfAbsent(
-                        address(broker),
-                        _ ->
-                            peers.connection(
-                                broker.host(),
-                                broker.port(),
-                                connectionLoop,
-                                CLIENT_ID,
-                                TIMEOUT_MS,
-                                MAX_IN_FLIGHT,
-                                PeerObserver.NONE))
-                    .send(request, timeoutMs, handler(broker, request.api(), response));
-              }
-              return response;
-            },
-            connectionLoop)
-        .whenCompleteAsync((_, _) -> {}, loop);
+    if (closed) {
+      return new CompletableFuture<>();
+    }
+    if (!(client instanceof BrokerClient open)) {
+      return security
+          .peers()
+          .whenCompleteAsync((_, _) -> {}, loop)
+          .thenAccept(this::maybeOpen)
+          .thenCompose(_ -> send(broker, request, timeoutMs));
+    }
+    ResponseReader reader =
+        request.api() == ApiKeys.METADATA
+            ? metadataParser::parse
+            : ResponseReader.copying(request.api());
+    return open.send(broker, request, timeoutMs, reader)
+        .exceptionallyCompose(failure ->
+            failedFuture(
+                failure instanceof NoResponseException it ? error(broker, it.failure()) : failure));
   }
 
-  private ResponseHandler handler(
-      Node broker, ApiKeys api, CompletableFuture<ApiMessage> response) {
-    Consumer<PeerFailure> onFailure =
-        failure -> response.completeExceptionally(error(broker, failure));
-    return api == ApiKeys.METADATA
-        ? metadataParser.handler(response::complete, onFailure)
-        : ResponseHandler.parsed(api, response::complete, onFailure);
+  private void maybeOpen(Peers peers) {
+    if (client == null) {
+      client = new BrokerClient(peers, CLIENT_ID, () -> MetadataImage.EMPTY, loop, TIMEOUT_MS);
+    }
   }
 
   /// Not a retriable error: an admin client would repeat the operation instead of showing the
@@ -310,7 +301,8 @@ public final class RemoteCluster {
         && wrongCluster instanceof ApiException cause) {
       return cause;
     }
-    String remote = "the remote '" + name() + "' at " + address(broker);
+    String remote =
+        "the remote '" + name() + "' at " + Utils.formatAddress(broker.host(), broker.port());
     String hint =
         failure.kind() == PeerFailure.Kind.CLOSED
             ? ". If it is running, check the remote's security.protocol."
@@ -325,23 +317,13 @@ public final class RemoteCluster {
             "Cannot reach " + remote + ": " + failure.reason() + hint);
   }
 
-  private static String address(Node broker) {
-    return Utils.formatAddress(broker.host(), broker.port());
-  }
-
-  private void disconnect(String address) {
-    if (connections.remove(address) instanceof PeerConnection connection) {
-      connection.close();
-    }
-  }
-
   public void close() {
     if (ownsSecurity) {
       security.close();
     }
-    connectionLoop.execute(() -> {
-      closed = true;
-      List.copyOf(connections.keySet()).forEach(this::disconnect);
-    });
+    closed = true;
+    if (client instanceof BrokerClient open) {
+      open.close();
+    }
   }
 }

@@ -8,29 +8,20 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.replication.fetcher.FetchResponseReader;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Requests that links send as a consumer would, and the handling of their results.
@@ -125,40 +116,6 @@ public final class Requests {
     var partition = response.responses().getFirst().partitions().getFirst();
     check(partition.errorCode(), action);
     return partition;
-  }
-
-  public static ListOffsetsRequestData listOffsets(
-      Collection<TopicPartition> partitions, long timestamp, IsolationLevel isolation) {
-    Map<String, ListOffsetsTopic> topics = new TreeMap<>();
-    for (TopicPartition partition : partitions) {
-      topics
-          .computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-          .partitions()
-          .add(
-              new ListOffsetsPartition()
-                  .setPartitionIndex(partition.partition())
-                  .setTimestamp(timestamp));
-    }
-    return new ListOffsetsRequestData()
-        .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-        .setIsolationLevel(isolation.id())
-        .setTopics(List.copyOf(topics.values()));
-  }
-
-  /// The result of [#listOffsets]. An unknown offset is an error.
-  public static Map<TopicPartition, Long> offsets(ApiMessage response) {
-    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    for (var topic : ((ListOffsetsResponseData) response).topics()) {
-      for (var partition : topic.partitions()) {
-        var id = new TopicPartition(topic.name(), partition.partitionIndex());
-        boolean unknown = partition.errorCode() == Errors.NONE.code() && partition.offset() < 0;
-        check(
-            unknown ? Errors.OFFSET_NOT_AVAILABLE.code() : partition.errorCode(),
-            "list the offsets of " + id);
-        offsets.put(id, partition.offset());
-      }
-    }
-    return offsets;
   }
 
   /// The result of [ClusterIncarnation#request].

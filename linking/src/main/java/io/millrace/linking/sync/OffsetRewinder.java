@@ -138,6 +138,7 @@ public final class OffsetRewinder {
     }
     requireCurrent(host.image());
     return host.brokers()
+        .client()
         .send(host.broker().nodeId(), ShareGroupSync.alter(group.groupId(), starts))
         .thenAccept(message -> {
           var response = (AlterShareGroupOffsetsResponseData) message;

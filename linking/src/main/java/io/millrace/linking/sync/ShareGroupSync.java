@@ -10,6 +10,7 @@ import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.peer.ListedOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,7 +21,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -31,8 +31,6 @@ import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
 
 /// Copies the start offsets of share groups, up to the mirror's last stable offset. Records above a
 /// start offset are delivered again after a switch, even if they were acknowledged.
@@ -145,28 +143,10 @@ final class ShareGroupSync {
 
   private CompletableFuture<Map<TopicPartition, Long>> endOffsets(
       List<TopicPartition> partitions, IsolationLevel isolation) {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    var byLeader =
-        partitions.stream()
-            .collect(Collectors.groupingBy(this::leader, TreeMap::new, Collectors.toList()));
-    return Requests.forAll(
-            byLeader.entrySet(),
-            led ->
-                host.brokers()
-                    .send(
-                        led.getKey(),
-                        Requests.listOffsets(
-                            led.getValue(), ListOffsetsRequest.LATEST_TIMESTAMP, isolation))
-                    .thenApply(Requests::offsets)
-                    .thenAccept(offsets::putAll))
-        .thenApply(_ -> offsets);
-  }
-
-  private int leader(TopicPartition id) {
-    return host.image().topics().getTopic(id.topic()) instanceof TopicImage topic
-            && topic.partitions().get(id.partition()) instanceof PartitionRegistration partition
-        ? partition.leader
-        : -1;
+    return host.brokers()
+        .client()
+        .listOffsets(partitions, ListOffsetsRequest.LATEST_TIMESTAMP, isolation)
+        .thenApply(ListedOffset::requireAll);
   }
 
   private CompletableFuture<Void> copy(Link link, String group, Map<TopicPartition, Long> starts) {
@@ -175,6 +155,7 @@ final class ShareGroupSync {
           var coordinator = ((FindCoordinatorResponseData) response).coordinators().getFirst();
           Requests.check(coordinator.errorCode(), "find the coordinator of share group " + group);
           return host.brokers()
+              .client()
               .send(
                   coordinator.nodeId(),
                   new ShareGroupDescribeRequestData().setGroupIds(List.of(group)))
@@ -234,6 +215,7 @@ final class ShareGroupSync {
     sent.put(group, starts);
     String action = "copy the share group " + group;
     return host.brokers()
+        .client()
         .send(coordinator, alter(group, changes))
         .thenAccept(message -> {
           var response = (AlterShareGroupOffsetsResponseData) message;

@@ -106,7 +106,7 @@ public final class SourceChecks {
             link.spec(),
             host.identity().qualifiedId(),
             List.copyOf(link.topics(host.image()).keySet()));
-    RemoteCluster client = host.remote(link).duplicate(host.broker().world());
+    RemoteCluster client = host.remote(link).duplicate();
     return client
         .metadata(Requests.clusterId(), host.ledger(link).last().remote())
         .thenCompose(_ ->

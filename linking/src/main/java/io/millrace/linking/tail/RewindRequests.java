@@ -8,14 +8,13 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.OffsetRewind;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
+import io.millrace.metadata.peer.Leaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.image.TopicImage;
 
 /// Sends truncation points to all group coordinators. Waiting points share a request, because each
 /// request scans all groups.
@@ -48,15 +47,14 @@ final class RewindRequests {
   }
 
   private CompletableFuture<?> send(List<TruncationPoint> points) {
-    if (!(host.image().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME)
-        instanceof TopicImage shards)) {
+    Map<Integer, List<Integer>> byLeader = new TreeMap<>();
+    Leaders.coordinators(host.image())
+        .forEach(
+            (shard, leader) -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(shard));
+    if (byLeader.isEmpty()) {
       return completedFuture(null);
     }
-    Map<Integer, List<Integer>> byLeader = new TreeMap<>();
-    new TreeMap<>(shards.partitions())
-        .forEach((index, shard) ->
-            byLeader.computeIfAbsent(shard.leader, _ -> new ArrayList<>()).add(index));
-    if (byLeader.containsKey(-1)) {
+    if (byLeader.containsKey(Leaders.NONE)) {
       throw Errors.COORDINATOR_NOT_AVAILABLE.exception(
           "Cannot rewind group offsets: a partition of __consumer_offsets has no leader.");
     }

@@ -10,12 +10,15 @@ import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.SideTopics;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.Leaders;
+import io.millrace.metadata.peer.ListedOffset;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -23,9 +26,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -126,18 +126,22 @@ record SideTopic(LinkHost host, String name, Uuid id, int partition) {
   }
 
   private CompletableFuture<Long> offset(long timestamp) {
-    return send(Requests.listOffsets(
+    return client()
+        .listOffsets(
             List.of(new TopicPartition(name, partition)),
             timestamp,
-            IsolationLevel.READ_UNCOMMITTED))
-        .thenApply(response -> Requests.offsets(response).values().iterator().next());
+            IsolationLevel.READ_UNCOMMITTED)
+        .thenApply(listed -> ListedOffset.requireAll(listed).values().iterator().next());
   }
 
   /// The first batch that ends at or above the offset.
   CompletableFuture<RecordBatch> read(long offset) {
     var request = Requests.oneBatch(id, partition, offset, IsolationLevel.READ_UNCOMMITTED);
     // An operator may have enabled tiering.
-    return send(request.setMinBytes(1).setMaxWaitMs(FETCH_WAIT_MS))
+    return client()
+        .send(
+            Leaders.of(host.image(), idPartition()),
+            request.setMinBytes(1).setMaxWaitMs(FETCH_WAIT_MS))
         .thenApply(response -> {
           var batches =
               FetchResponse.recordsOrFail(Requests.fetched(response, "read " + name))
@@ -159,27 +163,9 @@ record SideTopic(LinkHost host, String name, Uuid id, int partition) {
             (short) 0,
             0,
             records.toArray(SimpleRecord[]::new));
-    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(id)
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(batch))));
-    return send(request)
-        .thenAccept(response ->
-            checkAppend(
-                ((ProduceResponseData) response)
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst()
-                    .errorCode()));
+    return client()
+        .produce(idPartition(), batch, PRODUCE_TIMEOUT_MS)
+        .thenAccept(response -> checkAppend(response.errorCode()));
   }
 
   private void checkAppend(short error) {
@@ -196,8 +182,13 @@ record SideTopic(LinkHost host, String name, Uuid id, int partition) {
     throw new UnknownTopicOrPartitionException("The side topic " + name + " was deleted.");
   }
 
-  private CompletableFuture<ApiMessage> send(ApiMessage request) {
-    return host.brokers()
-        .send(Objects.requireNonNull(topic().partitions().get(partition)).leader, request);
+  private TopicIdPartition idPartition() {
+    return new TopicIdPartition(id, partition, name);
+  }
+
+  /// Fails if the topic was deleted, because another one may have its name by now.
+  private BrokerClient client() {
+    topic();
+    return host.brokers().client();
   }
 }

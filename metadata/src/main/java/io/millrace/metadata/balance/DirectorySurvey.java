@@ -1,19 +1,17 @@
 package io.millrace.metadata.balance;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.NoResponseException;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 
@@ -51,69 +49,31 @@ final class DirectorySurvey {
   ///
   /// @param onEnd called once, on the connection loop
   void ask(MetadataImage image, Consumer<Outcome> onEnd) {
-    loop.execute(() -> new Round(image, onEnd).begin());
-  }
-
-  /// One survey.
-  private final class Round {
-    private final Set<Integer> brokers;
-    private final Consumer<Outcome> onEnd;
-    private final Map<Integer, DescribeLogDirsResponseData> answers = new TreeMap<>();
-    private final BrokerConnections connections;
-    private boolean ended;
-
-    Round(MetadataImage image, Consumer<Outcome> onEnd) {
-      this.brokers = new TreeSet<>(image.cluster().brokers().keySet());
-      this.connections =
-          new BrokerConnections(peers, loop, "balancer", () -> image).withListenerFallback();
-      this.onEnd = onEnd;
+    var client =
+        new BrokerClient(peers, "balancer", () -> image, loop, TIMEOUT_MS).withListenerFallback();
+    Set<Integer> brokers = new TreeSet<>(image.cluster().brokers().keySet());
+    Map<Integer, DescribeLogDirsResponseData> answers = new TreeMap<>();
+    // The first failure decides the outcome.
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    if (brokers.isEmpty()) {
+      outcome.complete(new Outcome.Told(answers));
     }
-
-    void begin() {
-      if (brokers.isEmpty()) {
-        end(new Outcome.Told(answers));
-      }
-      for (int broker : brokers) {
-        if (!ended) {
-          ask(broker);
-        }
-      }
+    for (int id : brokers) {
+      client.onComplete(
+          client.send(
+              id,
+              new DescribeLogDirsRequestData().setTopics(null),
+              DescribeLogDirsResponseData.class),
+          answer -> {
+            answers.put(id, answer);
+            if (answer.errorCode() != Errors.NONE.code()) {
+              outcome.complete(new Outcome.Silent(id, Errors.forCode(answer.errorCode()).name()));
+            } else if (answers.size() == brokers.size()) {
+              outcome.complete(new Outcome.Told(answers));
+            }
+          },
+          failure -> outcome.complete(new Outcome.Silent(id, NoResponseException.reason(failure))));
     }
-
-    private void ask(int id) {
-      connections.send(
-          id,
-          PeerRequest.of(new DescribeLogDirsRequestData().setTopics(null)),
-          TIMEOUT_MS,
-          ResponseHandler.parsed(
-              ApiKeys.DESCRIBE_LOG_DIRS,
-              answer -> onAnswer(id, (DescribeLogDirsResponseData) answer),
-              failure -> onFailure(id, failure)));
-    }
-
-    private void onAnswer(int id, DescribeLogDirsResponseData answer) {
-      Errors error = Errors.forCode(answer.errorCode());
-      if (error != Errors.NONE) {
-        end(new Outcome.Silent(id, error.toString()));
-        return;
-      }
-      answers.put(id, answer);
-      if (answers.size() == brokers.size()) {
-        end(new Outcome.Told(answers));
-      }
-    }
-
-    private void onFailure(int id, PeerFailure failure) {
-      end(new Outcome.Silent(id, failure.toString()));
-    }
-
-    private void end(Outcome outcome) {
-      if (!ended) {
-        ended = true;
-        // Those who still wait are told that it is closed, and have nothing to say any more.
-        loop.execute(connections::close);
-        onEnd.accept(outcome);
-      }
-    }
+    client.onComplete(outcome.whenComplete((_, _) -> client.close()), onEnd, _ -> {});
   }
 }

@@ -1,10 +1,14 @@
 package io.millrace.metadata.peer;
 
 import io.millrace.runtime.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,10 @@ public final class BrokerConnections {
   private final String clientId;
   private final Supplier<MetadataImage> image;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
+
+  /// To another cluster, by address: its bootstrap servers have no ids.
+  private final Map<String, PeerConnection> remote = new TreeMap<>();
+
   private boolean listenerFallback;
   private boolean closed;
 
@@ -50,6 +58,32 @@ public final class BrokerConnections {
     }
   }
 
+  /// Sends to a broker of another cluster.
+  void send(
+      Node broker,
+      int greetingTimeoutMs,
+      PeerRequest request,
+      int timeoutMs,
+      ResponseHandler handler) {
+    if (closed) {
+      handler.onFailure(new PeerFailure(PeerFailure.Kind.CLOSED, "closed here"));
+    } else {
+      remote
+          .computeIfAbsent(
+              address(broker), _ -> open(broker.host(), broker.port(), greetingTimeoutMs))
+          .send(request, timeoutMs, handler);
+    }
+  }
+
+  private static String address(Node broker) {
+    return Utils.formatAddress(broker.host(), broker.port());
+  }
+
+  private PeerConnection open(String host, int port, int greetingTimeoutMs) {
+    return peers.connection(
+        host, port, loop, clientId, greetingTimeoutMs, MAX_IN_FLIGHT, PeerObserver.NONE);
+  }
+
   private @Nullable PeerConnection connectionTo(int broker) {
     BrokerRegistration registration = image.get().cluster().broker(broker);
     Endpoint endpoint = registration == null ? null : endpointOf(registration);
@@ -60,15 +94,7 @@ public final class BrokerConnections {
     if (known != null && known.leadsTo(endpoint.host(), endpoint.port())) {
       return known;
     }
-    PeerConnection made =
-        peers.connection(
-            endpoint.host(),
-            endpoint.port(),
-            loop,
-            clientId,
-            GREETING_TIMEOUT_MS,
-            MAX_IN_FLIGHT,
-            PeerObserver.NONE);
+    PeerConnection made = open(endpoint.host(), endpoint.port(), GREETING_TIMEOUT_MS);
     connections.put(broker, made);
     if (known != null) {
       known.close();
@@ -89,9 +115,22 @@ public final class BrokerConnections {
     }
   }
 
+  void disconnect(Node broker) {
+    if (remote.remove(address(broker)) instanceof PeerConnection connection) {
+      connection.close();
+    }
+  }
+
+  void disconnectAll() {
+    List<PeerConnection> open = new ArrayList<>(connections.values());
+    open.addAll(remote.values());
+    connections.clear();
+    remote.clear();
+    open.forEach(PeerConnection::close);
+  }
+
   public void close() {
     closed = true;
-    connections.values().forEach(PeerConnection::close);
-    connections.clear();
+    disconnectAll();
   }
 }

@@ -38,6 +38,10 @@ public final class Peers {
     this.credentials = credentials;
   }
 
+  World world() {
+    return world;
+  }
+
   /// The name of the listener that connections lead to.
   public String listener() {
     return listener;

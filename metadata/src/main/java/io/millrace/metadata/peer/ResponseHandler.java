@@ -37,12 +37,15 @@ public interface ResponseHandler {
   /// For those who want the answer as a message of its own memory.
   static ResponseHandler parsed(
       ApiKeys api, Consumer<ApiMessage> onMessage, Consumer<PeerFailure> onFailure) {
+    return parsed(ResponseReader.copying(api), onMessage, onFailure);
+  }
+
+  static ResponseHandler parsed(
+      ResponseReader reader, Consumer<ApiMessage> onMessage, Consumer<PeerFailure> onFailure) {
     return new ResponseHandler() {
       @Override
       public void onResponse(short version, ByteBuffer body) {
-        byte[] own = new byte[body.remaining()];
-        body.get(own);
-        onMessage.accept(read(api, version, ByteBuffer.wrap(own)));
+        onMessage.accept(reader.read(version, body));
       }
 
       @Override

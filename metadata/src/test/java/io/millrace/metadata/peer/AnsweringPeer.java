@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class AnsweringPeer implements ConnectionHandler {
 
   final List<RequestHeader> asked = new ArrayList<>();
+  private final ApiKeys[] moreApis;
   private @Nullable Connection connection;
+
+  /// @param moreApis supported in addition to BrokerHeartbeat
+  AnsweringPeer(ApiKeys... moreApis) {
+    this.moreApis = moreApis;
+  }
 
   @Override
   public void onOpen(Connection opened) {
@@ -48,7 +55,7 @@ final class AnsweringPeer implements ConnectionHandler {
     return 0;
   }
 
-  private static ApiVersionsResponseData versions() {
+  private ApiVersionsResponseData versions() {
     ApiVersionsResponseData versions = new ApiVersionsResponseData();
     versions
         .apiKeys()
@@ -60,6 +67,9 @@ final class AnsweringPeer implements ConnectionHandler {
     versions
         .apiKeys()
         .add(new ApiVersionsResponseData.ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id));
+    for (ApiKeys api : moreApis) {
+      versions.apiKeys().add(ApiVersionsResponse.toApiVersion(api));
+    }
     return versions;
   }
 

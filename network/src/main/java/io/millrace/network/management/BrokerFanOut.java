@@ -3,10 +3,8 @@ package io.millrace.network.management;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
@@ -22,7 +20,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -40,25 +37,22 @@ public final class BrokerFanOut implements AutoCloseable {
 
   private final int nodeId;
   private final Supplier<MetadataImage> image;
-  private final EventLoop connectionLoop;
   private final EventLoop loop;
-  private final BrokerConnections connections;
+  private final BrokerClient client;
   private final int timeoutMs;
 
   /// @param loop decodes responses and completes the results
   public BrokerFanOut(
-      int nodeId,
-      Supplier<MetadataImage> image,
-      Peers peers,
-      EventLoop connectionLoop,
-      EventLoop loop,
-      int timeoutMs) {
+      int nodeId, Supplier<MetadataImage> image, Peers peers, EventLoop loop, int timeoutMs) {
     this.nodeId = nodeId;
     this.image = image;
-    this.connectionLoop = connectionLoop;
     this.loop = loop;
-    this.connections = new BrokerConnections(peers, connectionLoop, "management-" + nodeId, image);
+    this.client = new BrokerClient(peers, "management-" + nodeId, image, loop, timeoutMs);
     this.timeoutMs = timeoutMs;
+  }
+
+  public BrokerClient client() {
+    return client;
   }
 
   Set<String> topics() {
@@ -123,26 +117,14 @@ public final class BrokerFanOut implements AutoCloseable {
   }
 
   public <Q, R> CompletableFuture<R> call(int broker, Operation<Q, R> operation, Q request) {
-    return send(broker, KafkaTransport.read(operation, request))
-        .thenApplyAsync(
-            response -> KafkaTransport.response(operation, (DescribeConfigsResponseData) response),
-            loop);
+    return client
+        .send(broker, KafkaTransport.read(operation, request), DescribeConfigsResponseData.class)
+        .thenApply(response -> KafkaTransport.response(operation, response));
   }
 
   /// Sends a Kafka request with this node's credentials.
   public CompletableFuture<ApiMessage> send(int broker, ApiMessage body) {
-    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-    PeerRequest request = PeerRequest.of(body);
-    ResponseHandler handler =
-        ResponseHandler.parsed(
-            request.api(),
-            response::complete,
-            failure ->
-                response.completeExceptionally(
-                    new NetworkException(
-                        "broker " + broker + " did not respond: " + failure.reason())));
-    connectionLoop.execute(() -> connections.send(broker, request, timeoutMs, handler));
-    return response;
+    return client.send(broker, body);
   }
 
   /// The unfenced broker with the lowest id.
@@ -156,6 +138,6 @@ public final class BrokerFanOut implements AutoCloseable {
 
   @Override
   public void close() {
-    connectionLoop.execute(connections::close);
+    client.close();
   }
 }

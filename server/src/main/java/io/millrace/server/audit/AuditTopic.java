@@ -1,9 +1,9 @@
 package io.millrace.server.audit;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.Leaders;
+import io.millrace.metadata.peer.NoResponseException;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.nio.charset.StandardCharsets;
@@ -13,18 +13,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,12 +43,9 @@ public final class AuditTopic {
 
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /// The last version that names topics.
-  private static final short NAMES_TOPICS = 12;
-
   private final World world;
   private final EventLoop loop;
-  private final BrokerConnections brokers;
+  private final BrokerClient brokers;
   private final Supplier<MetadataImage> image;
   private final String name;
   private final int nodeId;
@@ -70,7 +63,7 @@ public final class AuditTopic {
       World world, Peers peers, Supplier<MetadataImage> image, String name, int nodeId) {
     this.world = world;
     this.loop = world.loops().getLast();
-    this.brokers = new BrokerConnections(peers, loop, "audit-" + nodeId, image);
+    this.brokers = new BrokerClient(peers, "audit-" + nodeId, image, loop, TIMEOUT_MS);
     this.image = image;
     this.name = name;
     this.nodeId = nodeId;
@@ -109,8 +102,8 @@ public final class AuditTopic {
       return;
     }
     int partition = nodeId % topic.partitions().size();
-    PartitionRegistration state = topic.partitions().get(partition);
-    if (state == null || !state.hasLeader()) {
+    var id = new TopicIdPartition(topic.id(), partition, name);
+    if (Leaders.of(image.get(), id) == Leaders.NONE) {
       retry("its partition " + partition + " has no leader");
       return;
     }
@@ -123,42 +116,14 @@ public final class AuditTopic {
       }
       sent.add(line);
     }
-    brokers.send(
-        state.leader,
-        request(partition, sent),
-        TIMEOUT_MS,
-        ResponseHandler.parsed(
-            ApiKeys.PRODUCE,
-            response -> onResponse(sent.size(), response),
-            failure -> retry(failure.toString())));
+    var records = MemoryRecords.withRecords(Compression.NONE, sent.toArray(SimpleRecord[]::new));
+    brokers.onComplete(
+        brokers.produce(id, records, TIMEOUT_MS),
+        response -> onResponse(sent.size(), Errors.forCode(response.errorCode())),
+        failure -> retry(NoResponseException.reason(failure)));
   }
 
-  private PeerRequest request(int partition, List<SimpleRecord> sent) {
-    ProduceRequestData body = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-    body.topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setName(name)
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(
-                                MemoryRecords.withRecords(
-                                    Compression.NONE, sent.toArray(SimpleRecord[]::new))))));
-    return new PeerRequest(
-        ApiKeys.PRODUCE, ApiKeys.PRODUCE.oldestVersion(), NAMES_TOPICS, _ -> body);
-  }
-
-  private void onResponse(int sent, ApiMessage response) {
-    Errors error =
-        Errors.forCode(
-            ((ProduceResponseData) response)
-                .responses().stream()
-                    .flatMap(topic -> topic.partitionResponses().stream())
-                    .map(ProduceResponseData.PartitionProduceResponse::errorCode)
-                    .findFirst()
-                    .orElse(Errors.UNKNOWN_SERVER_ERROR.code()));
+  private void onResponse(int sent, Errors error) {
     if (error.exception() instanceof RetriableException) {
       retry(error.name());
       return;

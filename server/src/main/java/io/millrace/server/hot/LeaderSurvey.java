@@ -1,20 +1,21 @@
 package io.millrace.server.hot;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.NoResponseException;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
@@ -51,70 +52,65 @@ final class LeaderSurvey {
     if (questions.isEmpty()) {
       onEnd.accept(List.of());
     } else {
-      loop.execute(() -> questions.forEach(new Round(image, questions.size(), onEnd)::ask));
+      askAll(image, questions, onEnd);
     }
   }
 
-  /// One survey.
-  private final class Round {
-    private final Consumer<List<Map<String, TopicTraffic>>> onEnd;
-    private final List<Map<String, TopicTraffic>> answers = new ArrayList<>();
-    private final BrokerConnections connections;
-    private int open;
+  private void askAll(
+      MetadataImage image,
+      Map<Integer, List<String>> questions,
+      Consumer<List<Map<String, TopicTraffic>>> onEnd) {
+    var client =
+        new BrokerClient(peers, "hot-partitions", () -> image, loop, TIMEOUT_MS)
+            .withListenerFallback();
+    List<Map<String, TopicTraffic>> answers = new ArrayList<>();
+    Set<Integer> pending = new TreeSet<>(questions.keySet());
+    IntConsumer onDone =
+        id -> {
+          pending.remove(id);
+          if (pending.isEmpty()) {
+            client.close();
+            onEnd.accept(answers);
+          }
+        };
+    questions.forEach((id, resources) ->
+        client.onComplete(
+            client
+                .send(id, request(resources), DescribeConfigsResponseData.class)
+                .thenApply(response -> read(id, response)),
+            traffic -> {
+              answers.add(traffic);
+              onDone.accept(id);
+            },
+            failure -> {
+              LOG.info(
+                  "broker {} did not report its partitions' traffic: {}",
+                  id,
+                  NoResponseException.reason(failure));
+              onDone.accept(id);
+            }));
+  }
 
-    Round(MetadataImage image, int questions, Consumer<List<Map<String, TopicTraffic>>> onEnd) {
-      this.connections =
-          new BrokerConnections(peers, loop, "hot-partitions", () -> image).withListenerFallback();
-      this.open = questions;
-      this.onEnd = onEnd;
-    }
+  private static DescribeConfigsRequestData request(List<String> resources) {
+    return new DescribeConfigsRequestData()
+        .setResources(
+            resources.stream()
+                .map(name ->
+                    new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(name)
+                        .setConfigurationKeys(null))
+                .toList());
+  }
 
-    void ask(int id, List<String> resources) {
-      connections.send(
-          id,
-          PeerRequest.of(
-              new DescribeConfigsRequestData()
-                  .setResources(resources.stream().map(Round::resource).toList())),
-          TIMEOUT_MS,
-          ResponseHandler.parsed(
-              ApiKeys.DESCRIBE_CONFIGS,
-              answer -> onAnswer(id, (DescribeConfigsResponseData) answer),
-              failure -> onFailure(id, failure.toString())));
-    }
-
-    private static DescribeConfigsResource resource(String name) {
-      return new DescribeConfigsResource()
-          .setResourceType(ConfigResource.Type.TOPIC.id())
-          .setResourceName(name)
-          .setConfigurationKeys(null);
-    }
-
-    private void onAnswer(int id, DescribeConfigsResponseData answer) {
-      Map<String, String> entries = new LinkedHashMap<>();
-      for (DescribeConfigsResponseData.DescribeConfigsResult result : answer.results()) {
-        if (result.errorCode() != Errors.NONE.code()) {
-          LOG.debug("broker {} on {}: {}", id, result.resourceName(), result.errorMessage());
-        }
-        result.configs().forEach(config -> entries.put(config.name(), config.value()));
+  private static Map<String, TopicTraffic> read(int id, DescribeConfigsResponseData response) {
+    Map<String, String> entries = new LinkedHashMap<>();
+    for (DescribeConfigsResponseData.DescribeConfigsResult result : response.results()) {
+      if (result.errorCode() != Errors.NONE.code()) {
+        LOG.debug("broker {} on {}: {}", id, result.resourceName(), result.errorMessage());
       }
-      try {
-        answers.add(TopicTraffic.read(entries));
-        countResponse();
-      } catch (IllegalArgumentException e) {
-        onFailure(id, e.toString());
-      }
+      result.configs().forEach(config -> entries.put(config.name(), config.value()));
     }
-
-    private void onFailure(int id, String why) {
-      LOG.info("broker {} did not report its partitions' traffic: {}", id, why);
-      countResponse();
-    }
-
-    private void countResponse() {
-      if (--open == 0) {
-        loop.execute(connections::close);
-        onEnd.accept(answers);
-      }
-    }
+    return TopicTraffic.read(entries);
   }
 }

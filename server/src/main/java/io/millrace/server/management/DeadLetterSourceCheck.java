@@ -1,6 +1,7 @@
 package io.millrace.server.management;
 
 import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -10,7 +11,6 @@ import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -26,9 +26,7 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses to set up dead letters for a group that has consumed a topic which the caller may not
@@ -79,8 +77,9 @@ public record DeadLetterSourceCheck(
   }
 
   private Map<Integer, List<String>> groupsByCoordinator(Caller caller, ApiMessage body) {
-    TopicImage offsets = image.get().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
-    if (offsets == null || authorization.plugin().isEmpty()) {
+    MetadataImage current = image.get();
+    if (current.topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME) == null
+        || authorization.plugin().isEmpty()) {
       return Map.of();
     }
     return groups(body)
@@ -93,12 +92,7 @@ public record DeadLetterSourceCheck(
                 Authorization.Refusal.QUIET))
         .collect(
             Collectors.groupingBy(
-                group -> coordinator(offsets, group), TreeMap::new, Collectors.toList()));
-  }
-
-  private static int coordinator(TopicImage offsets, String group) {
-    int shard = Utils.abs(group.hashCode()) % offsets.partitions().size();
-    return Objects.requireNonNull(offsets.partitions().get(shard)).leader;
+                group -> Leaders.coordinator(current, group), TreeMap::new, Collectors.toList()));
   }
 
   private static Stream<String> groups(ApiMessage body) {

@@ -9,6 +9,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.topic.LogRange;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationDispatcher;
@@ -31,7 +32,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -147,8 +147,6 @@ public record LagHandler(
   }
 
   private boolean coversAllCoordinators(Set<Integer> brokers) {
-    TopicImage offsets = image.get().topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME);
-    return offsets == null
-        || offsets.partitions().values().stream().allMatch(it -> brokers.contains(it.leader));
+    return brokers.containsAll(Leaders.coordinators(image.get()).values());
   }
 }

@@ -11,6 +11,7 @@ import io.millrace.admin.change.Change.RemoveBroker;
 import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.change.ClientConsent;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.network.management.KafkaResponses;
 import io.millrace.security.Caller;
@@ -24,7 +25,6 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -32,7 +32,6 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -100,11 +99,9 @@ public record ChangeSender(
 
   /// FindCoordinator finds no address for an HTTP caller, but it creates a missing offsets topic.
   private CompletableFuture<Integer> coordinator(Caller caller, String group, MetadataImage image) {
-    if (image.topics().getTopic(Topic.GROUP_METADATA_TOPIC_NAME) instanceof TopicImage offsets
-        && offsets.partitions().get(Utils.abs(group.hashCode()) % offsets.partitions().size())
-            instanceof PartitionRegistration shard
-        && shard.hasLeader()) {
-      return CompletableFuture.completedFuture(shard.leader);
+    int coordinator = Leaders.coordinator(image, group);
+    if (coordinator != Leaders.NONE) {
+      return CompletableFuture.completedFuture(coordinator);
     }
     return asCaller(caller, new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)))
         .thenCompose(

@@ -6,16 +6,13 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.codec.BatchLimits;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.QueueSettings;
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.replication.partition.AppendAnswer;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Faults;
-import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Timer;
 import io.millrace.sharing.ShareContext;
 import io.millrace.sharing.window.DeliveryRange;
@@ -27,18 +24,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -67,7 +60,7 @@ public final class DeadLetterSender {
 
   private final ShareContext context;
   private final EventLoop loop;
-  private final BrokerConnections brokers;
+  private final BrokerClient brokers;
   private final ArrayDeque<Runnable> queued = new ArrayDeque<>();
   private int inFlight;
 
@@ -75,8 +68,12 @@ public final class DeadLetterSender {
     this.context = context;
     this.loop = loop;
     this.brokers =
-        new BrokerConnections(
-            context.peers(), loop, "dead-letters-" + context.nodeId(), context.image());
+        new BrokerClient(
+            context.peers(),
+            "dead-letters-" + context.nodeId(),
+            context.image(),
+            loop,
+            2 * TIMEOUT_MS);
   }
 
   /// Makes one attempt, and calls one of the callbacks in a later step of the loop.
@@ -202,36 +199,14 @@ public final class DeadLetterSender {
     if (local != null) {
       return append(local, records);
     }
-    ProduceRequestData request =
-        new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
-    var partition = new PartitionProduceData().setIndex(index).setRecords(records);
-    request
-        .topicData()
-        .add(
-            new TopicProduceData()
-                .setName(topic.name())
-                .setTopicId(topic.id())
-                .setPartitionData(List.of(partition)));
-    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-    brokers.send(
-        Invariant.present(topic.partitions().get(index), "partition").leader,
-        PeerRequest.of(request),
-        2 * TIMEOUT_MS,
-        ResponseHandler.parsed(
-            ApiKeys.PRODUCE,
-            response::complete,
-            _ ->
-                response.completeExceptionally(
-                    new ApiException("the leader of partition " + index + " is unreachable"))));
-    return response.thenApply(it ->
-        Errors.forCode(
-            ((ProduceResponseData) it)
-                .responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .getFirst()
-                .errorCode()));
+    return brokers
+        .produce(new TopicIdPartition(topic.id(), index, topic.name()), records, TIMEOUT_MS)
+        .handle((response, failure) -> {
+          if (failure != null) {
+            throw new ApiException("the leader of partition " + index + " is unreachable", failure);
+          }
+          return Errors.forCode(response.errorCode());
+        });
   }
 
   private CompletableFuture<Errors> append(Partition partition, MemoryRecords records) {

@@ -2,17 +2,16 @@ package io.millrace.tiering.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.network.management.BrokerFanOut;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -38,14 +37,12 @@ public record BackupHost(
   /// With one more request, it stays below the time-out of an operation.
   private static final int RETRY_PERIOD_MS = 15_000;
 
-  private static final long RETRY_NANOS = 200_000_000L;
-
   <R> CompletableFuture<R> send(ApiMessage request, Class<R> response) {
     return apis.apply(request).thenApplyAsync(response::cast, loop);
   }
 
-  <R> CompletableFuture<R> send(int broker, ApiMessage request, Class<R> response) {
-    return brokers.send(broker, request).thenApplyAsync(response::cast, loop);
+  BrokerClient client() {
+    return brokers.client();
   }
 
   /// Null if the partition does not exist.
@@ -57,23 +54,7 @@ public record BackupHost(
 
   /// Repeats idempotent work while leaders move or coordinators load.
   <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> work) {
-    return retry(work, world.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(RETRY_PERIOD_MS));
-  }
-
-  private <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> work, long deadlineNanos) {
-    return CompletableFuture.supplyAsync(work, loop)
-        .thenCompose(started -> started)
-        .exceptionallyComposeAsync(
-            failure -> {
-              if (!(Errors.maybeUnwrapException(failure) instanceof RetriableException)
-                  || world.clock().nanos() >= deadlineNanos) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              CompletableFuture<Void> pause = new CompletableFuture<>();
-              loop.schedule(RETRY_NANOS, () -> pause.complete(null));
-              return pause.thenCompose(_ -> retry(work, deadlineNanos));
-            },
-            loop);
+    return client().retry(RETRY_PERIOD_MS, work);
   }
 
   /// Runs the calls one after another, and stops at the first failure.

@@ -99,7 +99,8 @@ record OffsetReader(BackupHost host) {
     if (broker < 0) {
       throw Errors.COORDINATOR_NOT_AVAILABLE.exception("Some groups have no coordinator.");
     }
-    return host.send(broker, new ListGroupsRequestData(), ListGroupsResponseData.class)
+    return host.client()
+        .send(broker, new ListGroupsRequestData(), ListGroupsResponseData.class)
         .thenAccept(response -> {
           check("the groups of broker " + broker, response.errorCode(), null);
           response
@@ -117,7 +118,8 @@ record OffsetReader(BackupHost host) {
                 ids.stream()
                     .map(id -> new OffsetFetchRequestGroup().setGroupId(id).setTopics(null))
                     .toList());
-    return host.send(broker, request, OffsetFetchResponseData.class)
+    return host.client()
+        .send(broker, request, OffsetFetchResponseData.class)
         .thenAccept(response -> {
           for (var group : response.groups()) {
             checkGroup(group.errorCode());
@@ -150,7 +152,8 @@ record OffsetReader(BackupHost host) {
                     .map(id ->
                         new DescribeShareGroupOffsetsRequestGroup().setGroupId(id).setTopics(null))
                     .toList());
-    return host.send(broker, request, DescribeShareGroupOffsetsResponseData.class)
+    return host.client()
+        .send(broker, request, DescribeShareGroupOffsetsResponseData.class)
         .thenAccept(response -> {
           for (var group : response.groups()) {
             checkGroup(group.errorCode());

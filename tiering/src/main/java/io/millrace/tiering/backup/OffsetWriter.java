@@ -75,7 +75,8 @@ record OffsetWriter(BackupHost host) {
                         new OffsetForLeaderPartition()
                             .setPartition(saved.partition().partition())
                             .setLeaderEpoch(saved.leaderEpoch()))));
-    return host.send(leader, request, OffsetForLeaderEpochResponseData.class)
+    return host.client()
+        .send(leader, request, OffsetForLeaderEpochResponseData.class)
         .thenApply(response -> {
           var result = response.topics().iterator().next().partitions().getFirst();
           check(saved.describe(), result.errorCode(), null);
@@ -96,7 +97,8 @@ record OffsetWriter(BackupHost host) {
                     new ListOffsetsTopic()
                         .setName(saved.partition().topic())
                         .setPartitions(List.of(partition))));
-    return host.send(leader, request, ListOffsetsResponseData.class)
+    return host.client()
+        .send(leader, request, ListOffsetsResponseData.class)
         .thenApply(response -> {
           var result = response.topics().getFirst().partitions().getFirst();
           check(saved.describe(), result.errorCode(), null);
@@ -131,7 +133,8 @@ record OffsetWriter(BackupHost host) {
                         .setName(saved.partition().topic())
                         .setTopicId(topicId)
                         .setPartitions(List.of(partition))));
-    return host.send(broker, request, OffsetCommitResponseData.class)
+    return host.client()
+        .send(broker, request, OffsetCommitResponseData.class)
         .thenAccept(response ->
             checkWritten(saved, response.topics().getFirst().partitions().getFirst().errorCode()));
   }
@@ -148,7 +151,8 @@ record OffsetWriter(BackupHost host) {
                         new AlterShareGroupOffsetsRequestPartition()
                             .setPartitionIndex(saved.partition().partition())
                             .setStartOffset(offset))));
-    return host.send(broker, request, AlterShareGroupOffsetsResponseData.class)
+    return host.client()
+        .send(broker, request, AlterShareGroupOffsetsResponseData.class)
         .thenAccept(response -> {
           checkWritten(saved, response.errorCode());
           checkWritten(

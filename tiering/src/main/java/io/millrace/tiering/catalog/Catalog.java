@@ -218,7 +218,6 @@ public final class Catalog {
     MemoryRecords batch =
         format.encode(new SegmentRecords.Writer(readBelow, leaderEpoch, image.offset()), changes);
     wire.append(
-        reader.leaderOf(shard),
         reader.topicId(),
         shard.index,
         batch,

@@ -1,25 +1,25 @@
 package io.millrace.tiering.catalog;
 
-import io.millrace.metadata.peer.BrokerConnections;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.ListedOffset;
+import io.millrace.metadata.peer.NoResponseException;
+import io.millrace.metadata.peer.PartitionRequests;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.tiering.store.Completion;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -37,19 +37,16 @@ final class CatalogWire {
   /// A start reads 200 MB for a million segments. An answer of 2 MiB would cause full collections.
   private static final int FETCH_BYTES = 1_750_000;
 
-  /// From this version on Fetch and Produce name topics by their ids.
+  /// From this version on, Fetch names topics by their ids.
   private static final short BY_ID = 13;
 
-  private final EventLoop loop;
-
   // Apart, since a write must not wait behind a parked fetch.
-  private final BrokerConnections reads;
-  private final BrokerConnections writes;
+  private final BrokerClient reads;
+  private final BrokerClient writes;
 
   CatalogWire(Peers peers, EventLoop loop, int brokerId, Supplier<MetadataImage> image) {
-    this.loop = loop;
-    this.reads = new BrokerConnections(peers, loop, "tier-reader-" + brokerId, image);
-    this.writes = new BrokerConnections(peers, loop, "tier-writer-" + brokerId, image);
+    this.reads = new BrokerClient(peers, "tier-reader-" + brokerId, image, loop, TIMEOUT_MS);
+    this.writes = new BrokerClient(peers, "tier-writer-" + brokerId, image, loop, TIMEOUT_MS);
   }
 
   void fetch(
@@ -75,52 +72,32 @@ final class CatalogWire {
             .setMaxBytes(FETCH_BYTES)
             .setSessionEpoch(-1)
             .setTopics(List.of(topic));
-    send(
-        reads,
-        broker,
-        request,
-        then,
-        response ->
-            then.onDone(
+    short latest = ApiKeys.FETCH.latestVersion(false);
+    report(
+        reads
+            .send(broker, new PeerRequest(ApiKeys.FETCH, BY_ID, latest, _ -> request))
+            .thenApply(response ->
                 ((FetchResponseData) response)
-                    .responses().stream().flatMap(one -> one.partitions().stream()).toList()));
+                    .responses().stream().flatMap(one -> one.partitions().stream()).toList()),
+        then);
   }
 
   /// Appends a batch, once: whoever gets no answer decides anew.
   ///
   /// @param then gets the batch's offset
-  void append(int broker, Uuid topicId, int shard, MemoryRecords batch, Completion<Long> then) {
-    ProduceRequestData request =
-        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(topicId)
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(shard)
-                            .setRecords(batch))));
-    send(
-        writes,
-        broker,
-        request,
-        then,
-        response -> {
-          var answer =
-              ((ProduceResponseData) response)
-                  .responses()
-                  .iterator()
-                  .next()
-                  .partitionResponses()
-                  .getFirst();
-          finish(
-              new TopicPartition(Catalog.TOPIC, shard),
-              answer.errorCode(),
-              answer.baseOffset(),
-              then);
-        });
+  void append(Uuid topicId, int shard, MemoryRecords batch, Completion<Long> then) {
+    var partition = new TopicIdPartition(topicId, shard, Catalog.TOPIC);
+    report(
+        writes
+            .produce(partition, batch, TIMEOUT_MS)
+            .thenApply(response -> {
+              Errors error = Errors.forCode(response.errorCode());
+              if (error != Errors.NONE) {
+                throw error.exception(partition.topicPartition() + " answers " + error);
+              }
+              return response.baseOffset();
+            }),
+        then);
   }
 
   /// @param then gets the shard's log start
@@ -135,61 +112,31 @@ final class CatalogWire {
 
   void listOffset(
       int broker, int replicaId, TopicPartition partition, long timestamp, Completion<Long> then) {
-    var wanted =
-        new ListOffsetsRequestData.ListOffsetsPartition()
-            .setPartitionIndex(partition.partition())
-            .setTimestamp(timestamp);
-    ListOffsetsRequestData request =
-        new ListOffsetsRequestData()
-            .setReplicaId(replicaId)
-            .setTopics(
-                List.of(
-                    new ListOffsetsRequestData.ListOffsetsTopic()
-                        .setName(partition.topic())
-                        .setPartitions(List.of(wanted))));
-    send(
-        writes,
-        broker,
-        request,
-        then,
-        response -> {
-          var answer =
-              ((ListOffsetsResponseData) response).topics().getFirst().partitions().getFirst();
-          finish(partition, answer.errorCode(), answer.offset(), then);
-        });
+    var request =
+        PartitionRequests.listOffsets(
+            Map.of(partition, timestamp), IsolationLevel.READ_UNCOMMITTED);
+    report(
+        writes
+            .send(broker, request.setReplicaId(replicaId))
+            .thenApply(
+                response -> ListedOffset.parse(response).values().iterator().next().orThrow()),
+        then);
   }
 
-  private static void finish(
-      TopicPartition partition, short error, long offset, Completion<Long> then) {
-    if (error == Errors.NONE.code()) {
-      then.onDone(offset);
-    } else {
-      then.onFailed(new IOException(partition + " answers " + Errors.forCode(error)));
-    }
-  }
-
-  private void send(
-      BrokerConnections links,
-      int broker,
-      ApiMessage body,
-      Completion<?> then,
-      Consumer<ApiMessage> onAnswer) {
-    ApiKeys api = ApiKeys.forId(body.apiKey());
-    short latest = api.latestVersion(false);
-    PeerRequest request = new PeerRequest(api, (short) Math.min(BY_ID, latest), latest, _ -> body);
-    ResponseHandler handler =
-        ResponseHandler.parsed(
-            api,
-            onAnswer,
-            failure ->
-                then.onFailed(new IOException(Catalog.TOPIC + " is unreachable: " + failure)));
-    loop.execute(() -> links.send(broker, request, TIMEOUT_MS, handler));
+  private <T> void report(CompletableFuture<T> result, Completion<T> then) {
+    writes.onComplete(
+        result,
+        then::onDone,
+        failure ->
+            then.onFailed(
+                new IOException(
+                    failure instanceof NoResponseException it
+                        ? Catalog.TOPIC + " is unreachable: " + it.failure()
+                        : failure.getMessage())));
   }
 
   void close() {
-    loop.execute(() -> {
-      reads.close();
-      writes.close();
-    });
+    reads.close();
+    writes.close();
   }
 }

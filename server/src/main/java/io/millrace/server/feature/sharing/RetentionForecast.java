@@ -1,6 +1,8 @@
 package io.millrace.server.feature.sharing;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.peer.ListedOffset;
+import io.millrace.metadata.peer.PartitionRequests;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.server.feature.BrokerContext;
@@ -9,13 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 
 /// The part of a log that retention deletes next, as reported by its leader.
 ///
@@ -27,35 +25,27 @@ public record RetentionForecast(TopicPartition id, long logStart, long end, long
   static CompletableFuture<List<RetentionForecast>> read(
       BrokerContext broker, List<String> topics) {
     Map<TopicPartition, RetentionForecast> forecasts = new LinkedHashMap<>();
-    var byTime = new ListOffsetsRequestData().setReplicaId(-1);
+    Map<TopicPartition, Long> byTime = new LinkedHashMap<>();
     for (String name : topics) {
       HostedTopic topic = broker.partitions().table().topic(name);
       LogConfig config = config(broker, name);
       long oldMs = broker.world().clock().wallMs() - (long) (config.retentionMs() * THRESHOLD);
-      var search = new ListOffsetsTopic().setName(name);
       for (int i = 0; topic != null && i < topic.bound(); i++) {
         if (topic.partition(i) instanceof Partition partition && partition.isLeader()) {
           forecasts.put(partition.topicPartition(), bySize(partition, config));
           if (config.delete() && config.retentionMs() >= 0 && oldMs > 0) {
-            search
-                .partitions()
-                .add(new ListOffsetsPartition().setPartitionIndex(i).setTimestamp(oldMs));
+            byTime.put(partition.topicPartition(), oldMs);
           }
         }
       }
-      byTime.topics().add(search);
     }
     return broker
         .localApis()
-        .apply(byTime)
+        .apply(PartitionRequests.listOffsets(byTime, IsolationLevel.READ_UNCOMMITTED))
         .thenApply(response -> {
-          for (var topic : ((ListOffsetsResponseData) response).topics()) {
-            for (var found : topic.partitions()) {
-              Errors.forCode(found.errorCode()).maybeThrow();
-              var id = new TopicPartition(topic.name(), found.partitionIndex());
-              forecasts.computeIfPresent(id, (_, it) -> it.withFirstRecent(found.offset()));
-            }
-          }
+          ListedOffset.parse(response)
+              .forEach((id, found) ->
+                  forecasts.computeIfPresent(id, (_, it) -> it.withFirstRecent(found.orThrow())));
           return List.copyOf(forecasts.values());
         });
   }

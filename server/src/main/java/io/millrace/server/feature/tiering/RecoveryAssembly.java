@@ -54,12 +54,7 @@ final class RecoveryAssembly implements FeatureInstance {
         quorum::image,
         broker.localApis(),
         new BrokerFanOut(
-            broker.nodeId(),
-            quorum::image,
-            broker.brokers(),
-            world.loops().getLast(),
-            loop,
-            BackupHost.TIMEOUT_MS),
+            broker.nodeId(), quorum::image, broker.brokers(), loop, BackupHost.TIMEOUT_MS),
         new BackupSecrets(settings.cipher()),
         !broker
             .properties()

@@ -55,7 +55,6 @@ final class TrashCalls {
             broker.nodeId(),
             broker.quorum()::image,
             broker.brokers(),
-            broker.world().loops().getLast(),
             broker.dutyLoop(),
             TIMEOUT_MS);
   }

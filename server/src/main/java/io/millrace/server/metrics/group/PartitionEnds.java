@@ -1,46 +1,42 @@
 package io.millrace.server.metrics.group;
 
 import io.millrace.admin.topic.LogRange;
-import io.millrace.metadata.peer.BrokerConnections;
+import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.metadata.peer.PartitionRequests;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
-import org.jspecify.annotations.Nullable;
 
 /// The ends of partitions, wherever they are led: of those that this broker has in sync from here,
 /// of the others from their leaders. Any thread.
 public final class PartitionEnds {
+  public static final int TIMEOUT_MS = 1_000;
 
   private final Supplier<TopicTable> hosted;
   private final Supplier<MetadataImage> image;
-  private final LeaderEnds leaders;
+  private final BrokerClient leaders;
 
-  /// @param loop that the links belong to
   public PartitionEnds(
-      Supplier<TopicTable> hosted,
-      Supplier<MetadataImage> image,
-      EventLoop loop,
-      BrokerConnections links) {
+      Supplier<TopicTable> hosted, Supplier<MetadataImage> image, BrokerClient leaders) {
     this.hosted = hosted;
     this.image = image;
-    this.leaders = new LeaderEnds(loop, links);
+    this.leaders = leaders;
   }
 
   boolean exists(TopicPartition partition) {
-    return registration(partition) != null;
+    return image.get().topics().getTopic(partition.topic()) instanceof TopicImage topic
+        && topic.partitions().containsKey(partition.partition());
   }
 
   /// @param then receives the ranges that are known, on any thread
@@ -77,11 +73,8 @@ public final class PartitionEnds {
       then.accept(Map.of());
       return;
     }
-    Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
-    partitions.forEach(partition -> addToItsLeader(partition, byLeader));
-    leaders.ask(
-        byLeader,
-        _ -> timestamp,
+    findSince(
+        PartitionRequests.at(partitions, timestamp),
         found -> {
           Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
           found.forEach((partition, place) -> offsets.put(partition, place.offset()));
@@ -92,23 +85,17 @@ public final class PartitionEnds {
   /// Finds each partition's first record of a time or later. This broker asks itself like any other
   /// leader, since the answer may need the disk or the remote store.
   ///
-  /// @param then gets those that were told, on the links' loop
+  /// @param then gets those that were told, on the client's loop
   void findSince(Map<TopicPartition, Long> timesMs, Consumer<Map<TopicPartition, Place>> then) {
-    Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
-    timesMs.keySet().forEach(partition -> addToItsLeader(partition, byLeader));
-    leaders.ask(byLeader, partition -> timesMs.getOrDefault(partition, 0L), then);
-  }
-
-  private void addToItsLeader(
-      TopicPartition partition, Map<Integer, List<TopicPartition>> byLeader) {
-    PartitionRegistration registration = registration(partition);
-    if (registration != null && registration.leader >= 0) {
-      byLeader.computeIfAbsent(registration.leader, _ -> new ArrayList<>()).add(partition);
-    }
-  }
-
-  private @Nullable PartitionRegistration registration(TopicPartition partition) {
-    TopicImage topic = image.get().topics().getTopic(partition.topic());
-    return topic == null ? null : topic.partitions().get(partition.partition());
+    leaders.onComplete(
+        leaders.listOffsets(timesMs, IsolationLevel.READ_UNCOMMITTED),
+        listed -> {
+          Map<TopicPartition, Place> places = new LinkedHashMap<>();
+          listed.values().stream()
+              .filter(it -> it.failure() == null)
+              .forEach(it -> places.put(it.partition(), new Place(it.offset(), it.timestampMs())));
+          then.accept(places);
+        },
+        _ -> then.accept(Map.of()));
   }
 }
