@@ -30,10 +30,12 @@ import io.millrace.linking.sync.TopicSync;
 import io.millrace.network.request.ErrorResponses;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -45,8 +47,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -246,6 +246,7 @@ record Preflight(LinkHost host, LinkSpec spec) {
 
   private CompletableFuture<?> checkGroups(
       SourceGroups groups, LinkAccess access, List<String> warnings) {
+    Set<String> matched = new HashSet<>();
     return Requests.forAll(
             groups.source().brokers().values(),
             broker ->
@@ -258,20 +259,17 @@ record Preflight(LinkHost host, LinkSpec spec) {
                                   spec.groupsInclude().stream().filter(name -> !name.contains("*")))
                               .distinct()
                               .toList();
-                      return names.isEmpty()
-                          ? completedFuture(List.<OffsetFetchResponseGroup>of())
-                          : groups.offsets(broker, names, false);
+                      matched.addAll(names);
+                      return groups.denied(broker, names);
                     }))
-        .thenAccept(responses -> {
+        .thenAccept(denied -> {
           requirePermissions(
-              responses.stream()
+              denied.stream()
                   .flatMap(List::stream)
-                  .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
-                  .map(group ->
-                      "DESCRIBE on group " + access.name(ResourceType.GROUP, group.groupId()))
+                  .map(group -> "DESCRIBE on group " + access.name(ResourceType.GROUP, group))
                   .distinct()
                   .toList());
-          if (responses.stream().allMatch(List::isEmpty)) {
+          if (matched.isEmpty()) {
             warnings.add("No group matches yet, or the link may not describe any.");
           }
         })

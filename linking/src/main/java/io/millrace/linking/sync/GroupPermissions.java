@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Finds the group filters that the link's ACLs do not cover. Without DESCRIBE on the cluster,
 /// ListGroups omits unauthorized groups, so the link cannot name them.
@@ -26,15 +25,13 @@ public final class GroupPermissions {
     if (ids.isEmpty() || brokers.isEmpty()) {
       return completedFuture(List.of());
     }
-    // Any broker authorizes the request before it looks for the coordinator.
     return groups
-        .offsets(brokers.iterator().next(), ids, false)
-        .thenApply(responses ->
-            responses.stream()
-                .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
+        .denied(brokers.iterator().next(), ids)
+        .thenApply(denied ->
+            denied.stream()
                 .map(group ->
                     "Groups that match '"
-                        + group.groupId()
+                        + group
                         + "' may be missing: the link lacks DESCRIBE on that pattern at the source.")
                 .toList());
   }

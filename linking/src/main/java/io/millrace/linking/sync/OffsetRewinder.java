@@ -12,6 +12,7 @@ import io.millrace.linking.state.BrokerOperations.OffsetRewind;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.peer.GroupOffsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -52,7 +52,8 @@ public final class OffsetRewinder {
             .groups()
             .shareOffsets()
             .thenComposeAsync(
-                groups -> Requests.forAll(groups, this::rewindShareGroup), host.loop())
+                groups -> Requests.forAll(groups, it -> rewindShareGroup(GroupOffsets.of(it))),
+                host.loop())
         : Requests.forAll(request.shards(), this::rewindShard);
   }
 
@@ -115,21 +116,19 @@ public final class OffsetRewinder {
     }
   }
 
-  private CompletableFuture<Void> rewindShareGroup(DescribeShareGroupOffsetsResponseGroup group) {
-    String action = "rewind the share group " + group.groupId();
-    Requests.check(group.errorCode(), action);
+  private CompletableFuture<Void> rewindShareGroup(GroupOffsets group) {
+    String action = "rewind the share group " + group.group();
+    Requests.check(group.error().code(), action);
     Map<TopicPartition, Long> starts = new LinkedHashMap<>();
-    for (var topic : group.topics()) {
-      for (var partition : topic.partitions()) {
-        var id = new TopicPartition(topic.topicName(), partition.partitionIndex());
-        if (limits.get(id) instanceof Long limit) {
-          Requests.check(partition.errorCode(), action);
-          // A group that starts below the limit may have finished records above it, which the reset
-          // discards. A failover removes only records that share groups have not received.
-          long start = partition.startOffset();
-          if (start > limit || (start >= 0 && !isFailingOver(id))) {
-            starts.put(id, Math.min(start, limit));
-          }
+    for (GroupOffsets.Entry entry : group.entries()) {
+      TopicPartition id = entry.partition().topicPartition();
+      if (limits.get(id) instanceof Long limit) {
+        Requests.check(entry.error().code(), action);
+        // A group that starts below the limit may have finished records above it, which the reset
+        // discards. A failover removes only records that share groups have not received.
+        long start = entry.offset();
+        if (start > limit || (start >= 0 && !isFailingOver(id))) {
+          starts.put(id, Math.min(start, limit));
         }
       }
     }
@@ -139,7 +138,7 @@ public final class OffsetRewinder {
     requireCurrent(host.image());
     return host.brokers()
         .client()
-        .send(host.broker().nodeId(), ShareGroupSync.alter(group.groupId(), starts))
+        .send(host.broker().nodeId(), GroupOffsets.resetShareGroup(group.group(), starts))
         .thenAccept(message -> {
           var response = (AlterShareGroupOffsetsResponseData) message;
           if (response.errorCode() != Errors.NON_EMPTY_GROUP.code()) {

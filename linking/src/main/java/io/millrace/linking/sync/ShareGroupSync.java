@@ -10,6 +10,7 @@ import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.peer.GroupOffsets;
 import io.millrace.metadata.peer.ListedOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,12 +24,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -216,7 +217,7 @@ final class ShareGroupSync {
     String action = "copy the share group " + group;
     return host.brokers()
         .client()
-        .send(coordinator, alter(group, changes))
+        .send(coordinator, GroupOffsets.resetShareGroup(group, changes))
         .thenAccept(message -> {
           var response = (AlterShareGroupOffsetsResponseData) message;
           if (response.errorCode() == Errors.NON_EMPTY_GROUP.code()
@@ -230,33 +231,7 @@ final class ShareGroupSync {
         });
   }
 
-  static void check(AlterShareGroupOffsetsResponseData response, String action) {
-    Requests.check(response.errorCode(), action);
-    response
-        .responses()
-        .forEach(topic ->
-            topic.partitions().forEach(partition -> Requests.check(partition.errorCode(), action)));
-  }
-
-  static AlterShareGroupOffsetsRequestData alter(String group, Map<TopicPartition, Long> starts) {
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
-    starts.forEach((id, start) -> {
-      if (request.topics().find(id.topic()) == null) {
-        request
-            .topics()
-            .add(
-                new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
-                    .setTopicName(id.topic()));
-      }
-      request
-          .topics()
-          .find(id.topic())
-          .partitions()
-          .add(
-              new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
-                  .setPartitionIndex(id.partition())
-                  .setStartOffset(start));
-    });
-    return request;
+  static void check(ApiMessage response, String action) {
+    GroupOffsets.resetErrors(response).forEach(error -> Requests.check(error.code(), action));
   }
 }

@@ -6,35 +6,31 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.peer.GroupOffsets;
+import io.millrace.metadata.peer.GroupOffsets.Kind;
 import io.millrace.metadata.peer.PeerRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads the committed offsets of a link's topics at the source.
 public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
-  private static final int GROUPS_PER_REQUEST = 500;
 
   /// The version of OffsetFetch that has several groups, and topics by name.
   private static final short BATCHED = 8;
@@ -42,82 +38,46 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   /// @param stable whether to fail while a transaction has pending offsets
   /// @param denied gets the groups that the link may not describe
   CompletableFuture<List<GroupOffset>> fetch(boolean stable, Set<String> denied) {
+    return committed(broker -> list(broker, false), stable ? Kind.STABLE : Kind.COMMITTED, denied);
+  }
+
+  private CompletableFuture<List<GroupOffset>> committed(
+      Function<Node, CompletableFuture<List<String>>> list, Kind kind, Set<String> denied) {
     Map<String, String> localNames = localNames();
     List<GroupOffset> offsets = new ArrayList<>();
-    return Requests.forAll(
-            source.brokers().values(),
-            broker ->
-                list(broker, false)
-                    .thenCompose(groups ->
-                        Requests.inChunks(
-                                groups,
-                                GROUPS_PER_REQUEST,
-                                chunk ->
-                                    offsets(broker, chunk, stable)
-                                        .thenAccept(response ->
-                                            response.forEach(group ->
-                                                collect(group, localNames, offsets, denied))))
-                            .thenApply(_ -> broker)))
+    return readAll(
+            list,
+            kind,
+            group -> {
+              if (group.error() != Errors.GROUP_ID_NOT_FOUND) {
+                offsets.addAll(mirrored(group, "group", localNames, denied));
+              }
+            })
         .thenApply(_ -> offsets);
   }
 
   /// The start offsets of the selected share groups.
   CompletableFuture<Map<String, Map<TopicPartition, Long>>> shareStartOffsets(Set<String> denied) {
-    Map<String, Map<TopicPartition, Long>> starts = new TreeMap<>();
-    return Requests.forAll(
-            source.brokers().values(),
-            broker ->
-                list(broker, true)
-                    .thenCompose(groups ->
-                        Requests.inChunks(
-                                groups,
-                                GROUPS_PER_REQUEST,
-                                chunk -> describeShares(broker, chunk, starts, denied))
-                            .thenApply(_ -> broker)))
-        .thenApply(_ -> starts);
+    Map<String, String> localNames = localNames();
+    Map<String, Map<TopicPartition, Long>> all = new TreeMap<>();
+    return readAll(
+            broker -> list(broker, true),
+            Kind.SHARE,
+            group -> {
+              var starts = all.computeIfAbsent(group.group(), _ -> new LinkedHashMap<>());
+              mirrored(group, "share group", localNames, denied)
+                  .forEach(it -> starts.put(it.partition(), it.offset()));
+            })
+        .thenApply(_ -> all);
   }
 
-  private CompletableFuture<?> describeShares(
-      Node broker,
-      List<String> groups,
-      Map<String, Map<TopicPartition, Long>> into,
-      Set<String> denied) {
-    Map<String, String> localNames = localNames();
-    var request =
-        new DescribeShareGroupOffsetsRequestData()
-            .setGroups(
-                groups.stream()
-                    .map(id ->
-                        new DescribeShareGroupOffsetsRequestData
-                                .DescribeShareGroupOffsetsRequestGroup()
-                            .setGroupId(id)
-                            .setTopics(null))
-                    .toList());
-    return host.remote(link)
-        .send(broker, request)
-        .thenAccept(response -> {
-          for (var group : ((DescribeShareGroupOffsetsResponseData) response).groups()) {
-            String action = "read the offsets of share group " + group.groupId();
-            if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
-              denied.add(group.groupId());
-            } else {
-              Requests.check(group.errorCode(), action);
-            }
-            Map<TopicPartition, Long> starts =
-                into.computeIfAbsent(group.groupId(), _ -> new LinkedHashMap<>());
-            for (var topic : group.topics()) {
-              if (localNames.get(topic.topicName()) instanceof String name) {
-                for (var partition : topic.partitions()) {
-                  Requests.check(partition.errorCode(), action);
-                  starts.put(
-                      new TopicPartition(name, partition.partitionIndex()),
-                      partition.startOffset());
-                }
-              }
-            }
-            starts.values().removeIf(start -> start < 0);
-          }
-        });
+  private CompletableFuture<?> readAll(
+      Function<Node, CompletableFuture<List<String>>> list,
+      Kind kind,
+      Consumer<GroupOffsets> onGroup) {
+    return Requests.forAll(
+        source.brokers().values(),
+        broker -> list.apply(broker).thenCompose(groups -> read(broker, kind, groups, onGroup)));
   }
 
   /// By source name.
@@ -144,24 +104,9 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   /// The groups that the link does not copy: those that it may not describe, and those outside its
   /// filters that have offsets of its topics.
   CompletableFuture<List<Risk>> missing() {
-    Map<String, String> localNames = localNames();
-    List<GroupOffset> offsets = new ArrayList<>();
     Set<String> denied = new TreeSet<>();
-    return Requests.forAll(
-            source.brokers().values(),
-            broker ->
-                list(broker, _ -> true, _ -> true)
-                    .thenCompose(groups ->
-                        Requests.inChunks(
-                                groups,
-                                GROUPS_PER_REQUEST,
-                                chunk ->
-                                    offsets(broker, chunk, false)
-                                        .thenAccept(response ->
-                                            response.forEach(group ->
-                                                collect(group, localNames, offsets, denied))))
-                            .thenApply(_ -> broker)))
-        .thenApply(_ ->
+    return committed(broker -> list(broker, _ -> true, _ -> true), Kind.COMMITTED, denied)
+        .thenApply(offsets ->
             Stream.concat(
                     denied.stream()
                         .filter(link::selectsGroup)
@@ -199,51 +144,58 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
         });
   }
 
-  public CompletableFuture<List<OffsetFetchResponseGroup>> offsets(
-      Node broker, List<String> groups, boolean stable) {
-    var request =
-        new OffsetFetchRequestData()
-            .setRequireStable(stable)
-            .setGroups(
-                groups.stream()
-                    .map(group -> new OffsetFetchRequestGroup().setGroupId(group).setTopics(null))
-                    .toList());
-    return host.remote(link)
-        .send(broker, new PeerRequest(ApiKeys.OFFSET_FETCH, BATCHED, BATCHED, _ -> request))
-        .thenApply(response -> ((OffsetFetchResponseData) response).groups());
+  /// Those of these groups that the link may not describe. Any broker authorizes the request before
+  /// it looks for the coordinator.
+  public CompletableFuture<List<String>> denied(Node broker, List<String> groups) {
+    List<String> denied = new ArrayList<>();
+    return read(
+            broker,
+            Kind.COMMITTED,
+            groups,
+            group -> {
+              if (group.error() == Errors.GROUP_AUTHORIZATION_FAILED) {
+                denied.add(group.group());
+              }
+            })
+        .thenApply(_ -> denied);
   }
 
-  private static void collect(
-      OffsetFetchResponseGroup group,
-      Map<String, String> localNames,
-      List<GroupOffset> into,
-      Set<String> denied) {
+  private CompletableFuture<Void> read(
+      Node broker, Kind kind, List<String> groups, Consumer<GroupOffsets> onGroup) {
+    return GroupOffsets.read(
+        request ->
+            host.remote(link)
+                .send(
+                    broker,
+                    kind == Kind.SHARE
+                        ? PeerRequest.of(request)
+                        : new PeerRequest(ApiKeys.OFFSET_FETCH, BATCHED, BATCHED, _ -> request)),
+        kind,
+        groups,
+        onGroup);
+  }
+
+  /// The group's offsets in the link's topics, under their local names.
+  private static List<GroupOffset> mirrored(
+      GroupOffsets group, String type, Map<String, String> localNames, Set<String> denied) {
     // With DESCRIBE on the cluster, the list also has groups that the link may not describe.
-    if (group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
-      denied.add(group.groupId());
-      return;
+    if (group.error() == Errors.GROUP_AUTHORIZATION_FAILED) {
+      denied.add(group.group());
+      return List.of();
     }
-    if (group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
-      return;
-    }
-    String action = "read the offsets of group " + group.groupId();
-    Requests.check(group.errorCode(), action);
-    for (var topic : group.topics()) {
-      if (localNames.get(topic.name()) instanceof String name) {
-        for (var partition : topic.partitions()) {
-          Requests.check(partition.errorCode(), action);
-          if (partition.committedOffset() >= 0) {
-            into.add(
-                new GroupOffset(
-                    group.groupId(),
-                    new TopicPartition(name, partition.partitionIndex()),
-                    partition.committedOffset(),
-                    partition.committedLeaderEpoch(),
-                    Objects.requireNonNullElse(partition.metadata(), ""),
-                    -1));
-          }
+    String action = "read the offsets of " + type + " " + group.group();
+    Requests.check(group.error().code(), action);
+    List<GroupOffset> offsets = new ArrayList<>();
+    for (GroupOffsets.Entry it : group.entries()) {
+      if (localNames.get(it.partition().topic()) instanceof String name) {
+        Requests.check(it.error().code(), action);
+        if (it.offset() >= 0) {
+          var id = new TopicPartition(name, it.partition().partition());
+          offsets.add(
+              new GroupOffset(group.group(), id, it.offset(), it.leaderEpoch(), it.metadata(), -1));
         }
       }
     }
+    return offsets;
   }
 }

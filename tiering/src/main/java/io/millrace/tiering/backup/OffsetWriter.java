@@ -4,31 +4,16 @@ import static io.millrace.tiering.backup.BackupHost.check;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupItem.Offset;
+import io.millrace.metadata.peer.GroupOffsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
-import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
 
 /// Restores a group offset so that the group skips no record.
 ///
@@ -40,70 +25,35 @@ record OffsetWriter(BackupHost host) {
   CompletableFuture<?> write(Offset saved) {
     return host.retry(() -> {
       TopicImage topic = host.image().get().topics().getTopic(saved.partition().topic());
-      PartitionRegistration partition = host.partition(saved.partition());
-      if (topic == null || partition == null) {
+      if (topic == null || host.partition(saved.partition()) == null) {
         return completedFuture(null);
       }
       CompletableFuture<Long> limit =
-          topic.id().toString().equals(saved.topicId())
-              ? epochEnd(partition.leader, saved)
-              : completedFuture(0L);
+          topic.id().toString().equals(saved.topicId()) ? epochEnd(saved) : completedFuture(0L);
       return limit
           .thenCombine(
-              logStart(partition.leader, saved),
-              (end, start) -> Math.max(start, Math.min(end, saved.offset())))
-          .thenCompose(offset ->
-              coordinator(saved)
-                  .thenCompose(broker ->
-                      saved.share()
-                          ? setStart(broker, saved, offset)
-                          : commit(broker, saved, topic.id(), offset)));
+              logStart(saved), (end, start) -> Math.max(start, Math.min(end, saved.offset())))
+          .thenCompose(offset -> reset(saved, topic.id(), offset));
     });
   }
 
   /// -1 if the log has not reached the epoch.
-  private CompletableFuture<Long> epochEnd(int leader, Offset saved) {
-    var request =
-        new OffsetForLeaderEpochRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
-    request
-        .topics()
-        .add(
-            new OffsetForLeaderTopic()
-                .setTopic(saved.partition().topic())
-                .setPartitions(
-                    List.of(
-                        new OffsetForLeaderPartition()
-                            .setPartition(saved.partition().partition())
-                            .setLeaderEpoch(saved.leaderEpoch()))));
+  private CompletableFuture<Long> epochEnd(Offset saved) {
     return host.client()
-        .send(leader, request, OffsetForLeaderEpochResponseData.class)
-        .thenApply(response -> {
-          var result = response.topics().iterator().next().partitions().getFirst();
-          check(saved.describe(), result.errorCode(), null);
-          return result.endOffset();
+        .endOfEpoch(saved.partition(), saved.leaderEpoch())
+        .thenApply(end -> {
+          check(saved.describe(), end.errorCode(), null);
+          return end.endOffset();
         });
   }
 
-  private CompletableFuture<Long> logStart(int leader, Offset saved) {
-    var partition =
-        new ListOffsetsPartition()
-            .setPartitionIndex(saved.partition().partition())
-            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
-    var request =
-        new ListOffsetsRequestData()
-            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-            .setTopics(
-                List.of(
-                    new ListOffsetsTopic()
-                        .setName(saved.partition().topic())
-                        .setPartitions(List.of(partition))));
+  private CompletableFuture<Long> logStart(Offset saved) {
     return host.client()
-        .send(leader, request, ListOffsetsResponseData.class)
-        .thenApply(response -> {
-          var result = response.topics().getFirst().partitions().getFirst();
-          check(saved.describe(), result.errorCode(), null);
-          return result.offset();
-        });
+        .listOffsets(
+            List.of(saved.partition()),
+            ListOffsetsRequest.EARLIEST_TIMESTAMP,
+            IsolationLevel.READ_UNCOMMITTED)
+        .thenApply(listed -> listed.values().iterator().next().orThrow());
   }
 
   /// The first lookup creates the offsets topic.
@@ -118,52 +68,18 @@ record OffsetWriter(BackupHost host) {
         });
   }
 
-  private CompletableFuture<Void> commit(int broker, Offset saved, Uuid topicId, long offset) {
-    var partition =
-        new OffsetCommitRequestPartition()
-            .setPartitionIndex(saved.partition().partition())
-            .setCommittedOffset(offset)
-            .setCommittedMetadata(offset == saved.offset() ? saved.metadata() : "");
-    var request =
-        new OffsetCommitRequestData()
-            .setGroupId(saved.group())
-            .setTopics(
-                List.of(
-                    new OffsetCommitRequestTopic()
-                        .setName(saved.partition().topic())
-                        .setTopicId(topicId)
-                        .setPartitions(List.of(partition))));
-    return host.client()
-        .send(broker, request, OffsetCommitResponseData.class)
+  private CompletableFuture<Void> reset(Offset saved, Uuid topicId, long offset) {
+    var entry =
+        GroupOffsets.Entry.of(
+            new TopicIdPartition(topicId, saved.partition()),
+            offset,
+            offset == saved.offset() ? saved.metadata() : "");
+    return coordinator(saved)
+        .thenCompose(broker ->
+            host.client()
+                .send(broker, GroupOffsets.reset(saved.group(), saved.share(), List.of(entry))))
         .thenAccept(response ->
-            checkWritten(saved, response.topics().getFirst().partitions().getFirst().errorCode()));
-  }
-
-  private CompletableFuture<Void> setStart(int broker, Offset saved, long offset) {
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(saved.group());
-    request
-        .topics()
-        .add(
-            new AlterShareGroupOffsetsRequestTopic()
-                .setTopicName(saved.partition().topic())
-                .setPartitions(
-                    List.of(
-                        new AlterShareGroupOffsetsRequestPartition()
-                            .setPartitionIndex(saved.partition().partition())
-                            .setStartOffset(offset))));
-    return host.client()
-        .send(broker, request, AlterShareGroupOffsetsResponseData.class)
-        .thenAccept(response -> {
-          checkWritten(saved, response.errorCode());
-          checkWritten(
-              saved, response.responses().iterator().next().partitions().getFirst().errorCode());
-        });
-  }
-
-  private static void checkWritten(Offset saved, short code) {
-    check(
-        saved.describe(),
-        code == Errors.UNKNOWN_MEMBER_ID.code() ? Errors.NON_EMPTY_GROUP.code() : code,
-        null);
+            GroupOffsets.resetErrors(response)
+                .forEach(it -> check(saved.describe(), it.code(), null)));
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.feature.trash;
 
 import io.millrace.admin.change.ClientConsent;
+import io.millrace.metadata.peer.GroupOffsets;
 import io.millrace.network.management.Deadlines;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -228,6 +229,6 @@ final class OffsetRecorder {
   }
 
   private static boolean isRefusedReset(ApiMessage response) {
-    return !OffsetWriter.errors(response).contains(Errors.NONE);
+    return !GroupOffsets.resetErrors(response).contains(Errors.NONE);
   }
 }
