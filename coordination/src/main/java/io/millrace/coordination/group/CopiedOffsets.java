@@ -1,5 +1,6 @@
 package io.millrace.coordination.group;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// are stored atomically. Kafka's shard drops the field; this serde therefore tracks it in all
 /// records that are written or loaded. Thread-safe.
 final class CopiedOffsets extends GroupCoordinatorRecordSerde {
-  static final int TAG = 10_001;
 
   private record Key(String group, String topic, int partition) {}
 
@@ -65,7 +65,7 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
     }
     var value = (OffsetCommitValue) record.value().message();
     List<RawTaggedField> fields = value.unknownTaggedFields();
-    if (!fields.isEmpty() && fields.getLast().tag() == TAG) {
+    if (!fields.isEmpty() && fields.getLast().tag() == WireTags.COPIED_OFFSET) {
       copies.put(key, new Copy(value.offset(), null));
     } else if (copies.get(key) instanceof Copy copy) {
       copies.put(key, new Copy(copy.offset, value.offset()));

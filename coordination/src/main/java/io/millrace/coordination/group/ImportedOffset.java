@@ -1,5 +1,6 @@
 package io.millrace.coordination.group;
 
+import io.millrace.metadata.peer.WireTags;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -27,7 +28,7 @@ public record ImportedOffset(
         .value()
         .message()
         .unknownTaggedFields()
-        .add(new RawTaggedField(CopiedOffsets.TAG, new byte[0]));
+        .add(new RawTaggedField(WireTags.COPIED_OFFSET, new byte[0]));
     return record;
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.coordination.share;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;
@@ -15,13 +16,10 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
   public static final ShareHistory UNKNOWN = new ShareHistory(-1, 0, 0);
 
-  private static final int TAG = 10_000;
-  private static final int TRUNCATION_TAG = 10_001;
-  private static final int STATE_END_TAG = 10_002;
   private static final int SIZE = Integer.BYTES + 2 * Long.BYTES;
 
   public static ShareHistory of(Message message) {
-    return field(message, TAG, SIZE)
+    return field(message, WireTags.SHARE_HISTORY, SIZE)
         .map(it -> new ShareHistory(it.getInt(), it.getLong(), it.getLong()))
         .orElse(UNKNOWN);
   }
@@ -30,18 +28,18 @@ public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
     if (!equals(UNKNOWN)) {
       ByteBuffer bytes =
           ByteBuffer.allocate(SIZE).putInt(logEpoch).putLong(deleted).putLong(deletedAtMs);
-      message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+      message.unknownTaggedFields().add(new RawTaggedField(WireTags.SHARE_HISTORY, bytes.array()));
     }
   }
 
   /// Like [#addTo], for a write that discards the state of all offsets from `offset` on.
   public void addWithTruncation(Message write, long offset) {
-    addWithOffset(write, TRUNCATION_TAG, offset);
+    addWithOffset(write, WireTags.SHARE_TRUNCATION, offset);
   }
 
   /// Like [#addTo], for the summary of a state that has finished no offset from `end` on.
   void addWithStateEnd(Message summary, long end) {
-    addWithOffset(summary, STATE_END_TAG, end);
+    addWithOffset(summary, WireTags.SHARE_STATE_END, end);
   }
 
   private void addWithOffset(Message message, int tag, long offset) {
@@ -53,12 +51,14 @@ public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
 
   /// The offset of [#addWithStateEnd], or -1.
   static long stateEndOf(Message summary) {
-    return field(summary, STATE_END_TAG, Long.BYTES).map(ByteBuffer::getLong).orElse(-1L);
+    return field(summary, WireTags.SHARE_STATE_END, Long.BYTES)
+        .map(ByteBuffer::getLong)
+        .orElse(-1L);
   }
 
   /// The offset of [#addWithTruncation], or -1.
   static long truncationOf(Message write) {
-    return field(write, TRUNCATION_TAG, Long.BYTES).map(ByteBuffer::getLong).orElse(-1L);
+    return field(write, WireTags.SHARE_TRUNCATION, Long.BYTES).map(ByteBuffer::getLong).orElse(-1L);
   }
 
   public ShareHistory withLogEpoch(int epoch) {

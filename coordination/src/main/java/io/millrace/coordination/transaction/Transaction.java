@@ -1,5 +1,6 @@
 package io.millrace.coordination.transaction;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,7 +38,7 @@ final class Transaction {
 
   /// A field of ours in the record, which Kafka passes over: the epoch before the producer's own
   /// last bump, so that a repeated InitProducerId is known again, also by another coordinator.
-  private static final int LAST_EPOCH_TAG = 10_000;
+  private static final int LAST_EPOCH_TAG = WireTags.LAST_PRODUCER_EPOCH;
 
   private final TransactionLogValue value;
   private final Set<TopicPartition> partitions = new LinkedHashSet<>();

@@ -1,5 +1,6 @@
 package io.millrace.metadata.identity;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -20,9 +21,6 @@ public final class ClusterIncarnation {
       new ConfigResource(ConfigResource.Type.BROKER, "-1");
   public static final String KEY = "cluster.incarnation.id";
 
-  private static final int TAG = 10_003;
-  private static final int RESTORES_TAG = 10_004;
-
   private ClusterIncarnation() {}
 
   public static Uuid of(MetadataImage image) {
@@ -33,7 +31,7 @@ public final class ClusterIncarnation {
   /// The id in the response to a [#request].
   public static Uuid of(DescribeClusterResponseData response) {
     for (RawTaggedField field : response.unknownTaggedFields()) {
-      if (field.tag() == TAG && field.size() == 2 * Long.BYTES) {
+      if (field.tag() == WireTags.CLUSTER_INCARNATION && field.size() == 2 * Long.BYTES) {
         return new ByteBufferAccessor(ByteBuffer.wrap(field.data())).readUuid();
       }
     }
@@ -43,7 +41,7 @@ public final class ClusterIncarnation {
   /// The count of [MetadataRestores] in the response to a [#request]; null if it has none.
   public static @Nullable Integer restores(DescribeClusterResponseData response) {
     for (RawTaggedField field : response.unknownTaggedFields()) {
-      if (field.tag() == RESTORES_TAG && field.size() == Integer.BYTES) {
+      if (field.tag() == WireTags.METADATA_RESTORES && field.size() == Integer.BYTES) {
         return ByteBuffer.wrap(field.data()).getInt();
       }
     }
@@ -62,7 +60,9 @@ public final class ClusterIncarnation {
   /// A DescribeCluster request that also asks for the id.
   public static DescribeClusterRequestData request() {
     var request = new DescribeClusterRequestData();
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+    request
+        .unknownTaggedFields()
+        .add(new RawTaggedField(WireTags.CLUSTER_INCARNATION, new byte[0]));
     return request;
   }
 
@@ -71,13 +71,18 @@ public final class ClusterIncarnation {
       DescribeClusterRequestData request,
       DescribeClusterResponseData response,
       MetadataImage image) {
-    if (request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG)) {
+    if (request.unknownTaggedFields().stream()
+        .anyMatch(field -> field.tag() == WireTags.CLUSTER_INCARNATION)) {
       ByteBuffer id = ByteBuffer.allocate(2 * Long.BYTES);
       new ByteBufferAccessor(id).writeUuid(of(image));
-      response.unknownTaggedFields().add(new RawTaggedField(TAG, id.array()));
+      response
+          .unknownTaggedFields()
+          .add(new RawTaggedField(WireTags.CLUSTER_INCARNATION, id.array()));
       ByteBuffer restores =
           ByteBuffer.allocate(Integer.BYTES).putInt(MetadataRestores.count(image));
-      response.unknownTaggedFields().add(new RawTaggedField(RESTORES_TAG, restores.array()));
+      response
+          .unknownTaggedFields()
+          .add(new RawTaggedField(WireTags.METADATA_RESTORES, restores.array()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.identity;
 
+import io.millrace.metadata.peer.WireTags;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -32,7 +33,6 @@ public record PeerState(
     boolean joined,
     boolean behind,
     Refusal refusal) {
-  private static final int TAG = 10_003;
 
   /// @param diverged the two nodes have committed different metadata
   /// @param duplicateOf the address of the running process that the requester is a copy of, or
@@ -70,13 +70,13 @@ public record PeerState(
       throw new UncheckedIOException(e);
     }
     message.unknownTaggedFields().clear();
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.toByteArray()));
+    message.unknownTaggedFields().add(new RawTaggedField(WireTags.PEER_STATE, bytes.toByteArray()));
   }
 
   /// Null if the message has no such field, or a malformed one.
   public static @Nullable PeerState in(ApiMessage message) {
     for (RawTaggedField field : message.unknownTaggedFields()) {
-      if (field.tag() == TAG) {
+      if (field.tag() == WireTags.PEER_STATE) {
         return read(field.data());
       }
     }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.impairment;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// @param recentMs its current latency if that is unusual; otherwise 0
 public record DirectoryCondition(
     Uuid id, boolean unavailable, boolean slow, int sustainedMs, int recentMs) {
-  private static final int TAG = 10_004;
   private static final int BYTES = 26;
 
   public boolean isImpaired() {
@@ -39,14 +39,16 @@ public record DirectoryCondition(
       out.put((byte) (it.unavailable ? 1 : 0)).put((byte) (it.slow ? 1 : 0));
       out.putInt(it.sustainedMs).putInt(it.recentMs);
     }
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+    message
+        .unknownTaggedFields()
+        .add(new RawTaggedField(WireTags.DIRECTORY_CONDITION, out.array()));
   }
 
   public static List<DirectoryCondition> in(ApiMessage message) {
     List<DirectoryCondition> conditions = new ArrayList<>();
     for (RawTaggedField field : message.unknownTaggedFields()) {
       ByteBuffer in = ByteBuffer.wrap(field.data());
-      while (field.tag() == TAG && in.remaining() >= BYTES) {
+      while (field.tag() == WireTags.DIRECTORY_CONDITION && in.remaining() >= BYTES) {
         conditions.add(
             new DirectoryCondition(
                 new Uuid(in.getLong(), in.getLong()),

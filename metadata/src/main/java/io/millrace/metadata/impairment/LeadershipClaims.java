@@ -1,5 +1,6 @@
 package io.millrace.metadata.impairment;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +13,6 @@ import org.apache.kafka.server.common.TopicIdPartition;
 /// The partitions that a broker led before an impairment and wants to lead again, in a tagged field
 /// of BrokerHeartbeat. Kafka and earlier releases ignore it.
 public final class LeadershipClaims {
-  private static final int TAG = 10_009;
   private static final int BYTES = 20;
 
   private LeadershipClaims() {}
@@ -27,14 +27,14 @@ public final class LeadershipClaims {
           .putLong(id.topicId().getLeastSignificantBits())
           .putInt(id.partitionId());
     }
-    message.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+    message.unknownTaggedFields().add(new RawTaggedField(WireTags.LEADERSHIP_CLAIMS, out.array()));
   }
 
   public static Set<TopicIdPartition> in(ApiMessage message) {
     Set<TopicIdPartition> partitions = new LinkedHashSet<>();
     for (RawTaggedField field : message.unknownTaggedFields()) {
       ByteBuffer in = ByteBuffer.wrap(field.data());
-      while (field.tag() == TAG && in.remaining() >= BYTES) {
+      while (field.tag() == WireTags.LEADERSHIP_CLAIMS && in.remaining() >= BYTES) {
         partitions.add(new TopicIdPartition(new Uuid(in.getLong(), in.getLong()), in.getInt()));
       }
     }

@@ -1,6 +1,7 @@
 package io.millrace.metadata.link;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.metadata.peer.WireTags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,6 @@ public record LinkUpdate(
     List<EpochRaise> raises,
     List<SettingsChange> settings,
     long firstProducerId) {
-
-  private static final int TAG = 10_001;
 
   /// A compare-and-set in the [LinkStore]; null stands for no entry. It also succeeds if the entry
   /// already has the new value.
@@ -102,13 +101,15 @@ public record LinkUpdate(
     var request = new IncrementalAlterConfigsRequestData();
     request
         .unknownTaggedFields()
-        .add(new RawTaggedField(TAG, Utils.utf8(Json.MAPPER.valueToTree(this).toString())));
+        .add(
+            new RawTaggedField(
+                WireTags.LINK_UPDATE, Utils.utf8(Json.MAPPER.valueToTree(this).toString())));
     return request;
   }
 
   public static boolean isIn(IncrementalAlterConfigsRequestData request) {
     return request.unknownTaggedFields().size() == 1
-        && request.unknownTaggedFields().getFirst().tag() == TAG;
+        && request.unknownTaggedFields().getFirst().tag() == WireTags.LINK_UPDATE;
   }
 
   /// @throws InvalidRequestException if the field is malformed

@@ -1,5 +1,6 @@
 package org.apache.kafka.controller;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,6 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// The record travels in tagged field 10005 of an otherwise empty AlterUserScramCredentials
 /// request. Other controllers ignore the field and return no result.
 public final class RestoredUsers {
-  private static final int TAG = 10_005;
   private static final short VERSION = 0;
 
   private RestoredUsers() {}
@@ -32,13 +32,13 @@ public final class RestoredUsers {
   /// @param credential from [#encode]
   public static AlterUserScramCredentialsRequestData request(byte[] credential) {
     var request = new AlterUserScramCredentialsRequestData();
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, credential));
+    request.unknownTaggedFields().add(new RawTaggedField(WireTags.RESTORED_USER, credential));
     return request;
   }
 
   public static boolean isIn(AlterUserScramCredentialsRequestData request) {
     return request.unknownTaggedFields().size() == 1
-        && request.unknownTaggedFields().getFirst().tag() == TAG;
+        && request.unknownTaggedFields().getFirst().tag() == WireTags.RESTORED_USER;
   }
 
   /// Applies Kafka's validation to the name, mechanism and iterations. Any thread.

@@ -1,5 +1,7 @@
 package io.millrace.replication.follower;
 
+import io.millrace.metadata.peer.WireTags;
+
 /// The tagged field that lets a follower have several Fetch requests in flight.
 ///
 /// In Kafka's protocol the fetch offset is both the acknowledgement and the position to read from.
@@ -21,7 +23,7 @@ package io.millrace.replication.follower;
 /// - P3: Reading restarts only at a log end that is fully acknowledged, so the leader's divergence
 ///   check covers the follower's whole log.
 public final class Pipelining {
-  public static final int TAG = 10_000;
+  public static final int TAG = WireTags.PIPELINING;
 
   private Pipelining() {}
 }

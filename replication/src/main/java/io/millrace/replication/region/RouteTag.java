@@ -1,5 +1,6 @@
 package io.millrace.replication.region;
 
+import io.millrace.metadata.peer.WireTags;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -11,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// @param senderEpoch the sender's broker epoch
 /// @param sequence increases with each request of the sender
 public record RouteTag(int target, int sender, long senderEpoch, long sequence) {
-  private static final int TAG = 10_000;
   private static final int BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
   /// Null if the request has no valid tag.
   public static @Nullable RouteTag of(ApiMessage request) {
     for (RawTaggedField field : request.unknownTaggedFields()) {
-      if (field.tag() == TAG && field.size() == BYTES) {
+      if (field.tag() == WireTags.ROUTE && field.size() == BYTES) {
         ByteBuffer in = ByteBuffer.wrap(field.data());
         return new RouteTag(in.getInt(), in.getInt(), in.getLong(), in.getLong());
       }
@@ -33,7 +33,7 @@ public record RouteTag(int target, int sender, long senderEpoch, long sequence) 
             .putInt(sender)
             .putLong(senderEpoch)
             .putLong(sequence);
-    request.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+    request.unknownTaggedFields().add(new RawTaggedField(WireTags.ROUTE, out.array()));
     return request;
   }
 

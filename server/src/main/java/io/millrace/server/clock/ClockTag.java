@@ -1,6 +1,7 @@
 package io.millrace.server.clock;
 
 import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 /// A tagged field of ApiVersions with the sender's wall time, in a request and in its response.
 /// Kafka and earlier releases ignore it.
 final class ClockTag {
-  private static final int TAG = 10_002;
   private static final short VERSION = 3;
 
   private ClockTag() {}
@@ -32,7 +32,7 @@ final class ClockTag {
 
   static OptionalLong timeMs(ApiMessage message) {
     return message.unknownTaggedFields().stream()
-        .filter(field -> field.tag() == TAG && field.size() == Long.BYTES)
+        .filter(field -> field.tag() == WireTags.CLOCK && field.size() == Long.BYTES)
         .mapToLong(field -> ByteBuffer.wrap(field.data()).getLong())
         .findFirst();
   }
@@ -51,7 +51,7 @@ final class ClockTag {
   /// The time is uncorrected, or one clock would vote twice.
   private static RawTaggedField field(VerifiedClock clock) {
     return new RawTaggedField(
-        TAG, ByteBuffer.allocate(Long.BYTES).putLong(clock.machineMs()).array());
+        WireTags.CLOCK, ByteBuffer.allocate(Long.BYTES).putLong(clock.machineMs()).array());
   }
 
   private record Tagging(Responder out, VerifiedClock clock) implements Responder {

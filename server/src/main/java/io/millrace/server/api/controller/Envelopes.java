@@ -2,6 +2,7 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.peer.MalformedResponseException;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.limits.HeapShares;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.Request;
@@ -29,12 +30,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 /// What is inside Kafka's Envelope, both ways: requests and answers with their headers, as they
 /// would stand on the client's own connection.
 ///
-/// An answer bears one field more than Kafka's: tag [#COMMITTED_OFFSET_TAG], 8 bytes, the last
+/// An answer bears one field more than Kafka's: tag [WireTags#COMMITTED_OFFSET], 8 bytes, the last
 /// committed offset of the metadata log. Kafka's brokers skip it; ours answer their client when
 /// their own image holds it.
 final class Envelopes {
-
-  static final int COMMITTED_OFFSET_TAG = 10_000;
 
   /// For the loops of all connections: envelopes are rare.
   private static final RequestMeter METER = new RequestMeter(HeapShares.requestBytes());
@@ -136,7 +135,7 @@ final class Envelopes {
                     response,
                     header.apiVersion()));
     byte[] offset = ByteBuffer.allocate(Long.BYTES).putLong(committedOffset).array();
-    envelope.unknownTaggedFields().add(new RawTaggedField(COMMITTED_OFFSET_TAG, offset));
+    envelope.unknownTaggedFields().add(new RawTaggedField(WireTags.COMMITTED_OFFSET, offset));
     return envelope;
   }
 
@@ -168,7 +167,7 @@ final class Envelopes {
   /// −1 when it does not say.
   static long committedOffset(EnvelopeResponseData envelope) {
     for (RawTaggedField field : envelope.unknownTaggedFields()) {
-      if (field.tag() == COMMITTED_OFFSET_TAG && field.size() == Long.BYTES) {
+      if (field.tag() == WireTags.COMMITTED_OFFSET && field.size() == Long.BYTES) {
         return ByteBuffer.wrap(field.data()).getLong();
       }
     }
