@@ -1,7 +1,7 @@
 package io.millrace.runtime.real.file;
 
-import io.millrace.runtime.CacheLines;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.ThreadBuffer;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.real.kernel.LibC;
 import io.millrace.runtime.real.stall.MonitoredFile;
@@ -23,8 +23,7 @@ public final class ColdReads {
   private static final Path NOWHERE = Path.of("/dev/null");
 
   private final Workers workers;
-  private final ThreadLocal<ByteBuffer> scratch =
-      ThreadLocal.withInitial(() -> CacheLines.allocate(STEP_BYTES));
+  private final ThreadBuffer scratch = ThreadBuffer.direct(STEP_BYTES);
 
   public ColdReads(Workers workers) {
     this.workers = workers;
@@ -67,7 +66,7 @@ public final class ColdReads {
   }
 
   private void read(DiskFile file, long position, int length) throws IOException {
-    ByteBuffer buffer = scratch.get();
+    ByteBuffer buffer = scratch.take();
     int done = 0;
     while (done < length) {
       buffer.clear().limit(Math.min(STEP_BYTES, length - done));

@@ -1,8 +1,8 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.runtime.ThreadBuffer;
 import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.StoreSettings;
-import io.millrace.tiering.store.transfer.ThreadBuffer;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.millrace.tiering.store.real;
 
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ObjectStore;
+import io.millrace.runtime.ThreadBuffer;
 import io.millrace.tiering.store.transfer.AlignedWrites;
-import io.millrace.tiering.store.transfer.ThreadBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

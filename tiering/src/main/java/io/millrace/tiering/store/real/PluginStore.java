@@ -2,6 +2,7 @@ package io.millrace.tiering.store.real;
 
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.ThreadBuffer;
 import io.millrace.runtime.World;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
@@ -11,7 +12,6 @@ import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.transfer.Lane;
 import io.millrace.tiering.store.transfer.Lanes;
 import io.millrace.tiering.store.transfer.LentFile;
-import io.millrace.tiering.store.transfer.ThreadBuffer;
 import io.millrace.tiering.store.transfer.Transfer;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.transfer;
 
+import io.millrace.runtime.ThreadBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,13 +1,12 @@
-package io.millrace.tiering.store.transfer;
+package io.millrace.runtime;
 
-import io.millrace.runtime.CacheLines;
 import java.nio.ByteBuffer;
 
 /// A buffer for each thread that asks. With a new one for each piece, a scan of remote segments
 /// would stop the node for a garbage collection three times a second.
 public final class ThreadBuffer {
 
-  @SuppressWarnings("ThreadLocalUsage") // Its owners are static.
+  @SuppressWarnings("ThreadLocalUsage") // Its owners are static, or live as long as their threads.
   private final ThreadLocal<ByteBuffer> buffers;
 
   private ThreadBuffer(ThreadLocal<ByteBuffer> buffers) {
