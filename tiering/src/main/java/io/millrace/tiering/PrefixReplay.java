@@ -20,7 +20,6 @@ import java.util.List;
 /// are replayed. Waiting for the next upload could take forever, because writes may need this
 /// follower.
 record PrefixReplay(TierHost host, LeaderTier leader, byte[] epochs, Completion<LogPrefix> then) {
-  private static final int BUFFER_BYTES = 1 << 17;
 
   void begin(List<RemoteSegment> live) {
     long end = leader.localStartOffset();
@@ -55,7 +54,7 @@ record PrefixReplay(TierHost host, LeaderTier leader, byte[] epochs, Completion<
 
   private static ProducerTable replay(DiskFile file, Chain.Link link, ProducerTable producers)
       throws IOException {
-    var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, true);
+    var batches = BatchScanner.verifying(file, 0, file.size());
     while (batches.nextIntact()) {
       if (batches.lastOffset() >= link.from() && batches.lastOffset() < link.to()) {
         producers.replay(batches.whole(), batches.at(), batches.size());

@@ -50,6 +50,11 @@ public final class BatchScanner {
   private int size;
   private Stop stop = Stop.NONE;
 
+  /// For a walk with [#nextIntact] that reads every byte of a range once.
+  public static BatchScanner verifying(DiskFile file, long from, long end) {
+    return new BatchScanner(file, from, end, 1 << 17, true);
+  }
+
   /// @param bufferBytes at most; less where less is left
   /// @param verify whether checksums are compared: then every byte is read, else headers only
   public BatchScanner(DiskFile file, long from, long end, int bufferBytes, boolean verify) {

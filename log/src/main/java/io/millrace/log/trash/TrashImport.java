@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Writes batches from remote storage into a [TrashCause#REMOTE_CONFLICT] item, which is not listed
 /// before it is complete. Used by one thread. Methods block.
 public final class TrashImport {
-  private static final int BUFFER_BYTES = 1 << 17;
 
   private final Trash trash;
   private final LogDirectory directory;
@@ -69,7 +68,7 @@ public final class TrashImport {
   /// Appends the file's batches that follow the earlier ones and begin below `endOffset`.
   public void append(DiskFile file, long endOffset) throws IOException {
     PartitionLog target = Invariant.present(log, "an import that has begun");
-    var batches = new BatchScanner(file, 0, file.size(), BUFFER_BYTES, true);
+    var batches = BatchScanner.verifying(file, 0, file.size());
     while (batches.nextIntact()) {
       if (batches.lastOffset() >= target.logEndOffset() && batches.baseOffset() < endOffset) {
         append(target, file.path(), batches);

@@ -15,8 +15,6 @@ import java.util.function.BooleanSupplier;
 /// Visits the batches of a range of remote offsets, a piece in each step on the lane of files.
 final class ChainWalk {
 
-  private static final int BUFFER_BYTES = 1 << 17;
-
   /// What is done with each batch.
   @FunctionalInterface
   interface Visitor {
@@ -79,12 +77,7 @@ final class ChainWalk {
     FileSlice slice = read.slice();
     try {
       BatchScanner batches =
-          new BatchScanner(
-              slice.file(),
-              slice.position(),
-              slice.position() + slice.length(),
-              BUFFER_BYTES,
-              true);
+          BatchScanner.verifying(slice.file(), slice.position(), slice.position() + slice.length());
       while (batches.nextIntact()) {
         if (!visitor.visit(batches)) {
           then.onDone(Done.DONE);
