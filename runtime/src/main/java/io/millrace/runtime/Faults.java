@@ -31,6 +31,15 @@ public final class Faults {
     }
   }
 
+  /// The innermost cause, or `thrown` if it has none.
+  public static Throwable rootCause(Throwable thrown) {
+    Throwable root = thrown;
+    for (int i = 0; i < MOST_CAUSES && root.getCause() instanceof Throwable cause; i++) {
+      root = cause;
+    }
+    return root;
+  }
+
   private static Invariant.@Nullable Violation violation(Throwable thrown) {
     Throwable cause = thrown;
     for (int i = 0; i < MOST_CAUSES && cause != null; i++) {

@@ -3,6 +3,7 @@ package io.millrace.security;
 import io.millrace.metadata.peer.PeerCredentials;
 import io.millrace.metadata.peer.SaslTokens;
 import io.millrace.runtime.Entropy;
+import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -154,10 +155,7 @@ public final class LoginCredentials implements PeerCredentials, AutoCloseable {
   }
 
   private static String reason(Throwable failure) {
-    Throwable root = failure;
-    for (Throwable cause = root; cause != null; cause = cause.getCause()) {
-      root = cause;
-    }
+    Throwable root = Faults.rootCause(failure);
     return OAuthTokens.withoutToken(String.valueOf(root.getMessage()).strip());
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.cli.node;
 
+import io.millrace.runtime.Faults;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -68,10 +69,7 @@ final class CodecCheck {
   }
 
   private static String rootOf(Throwable thrown) {
-    Throwable root = thrown;
-    for (Throwable cause = root; cause != null; cause = cause.getCause()) {
-      root = cause;
-    }
+    Throwable root = Faults.rootCause(thrown);
     return String.valueOf(root.getMessage()).lines().findFirst().orElse(root.toString());
   }
 }
