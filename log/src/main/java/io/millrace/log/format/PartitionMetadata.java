@@ -28,7 +28,7 @@ public final class PartitionMetadata {
       return Uuid.ZERO_UUID;
     }
     Uuid id = Uuid.ZERO_UUID;
-    for (String line : CheckpointLines.lines(new String(disk.read(file), StandardCharsets.UTF_8))) {
+    for (String line : new String(disk.read(file), StandardCharsets.UTF_8).lines().toList()) {
       if (line.startsWith(VERSION) && !line.substring(VERSION.length()).trim().equals("0")) {
         throw new MalformedFileException(file, "unknown " + line);
       }
