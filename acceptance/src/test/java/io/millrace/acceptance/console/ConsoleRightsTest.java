@@ -3,18 +3,13 @@ package io.millrace.acceptance.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.ConsoleSession;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,28 +24,7 @@ class ConsoleRightsTest {
   private static final List<Integer> PORTS = FreePorts.choose(3);
   private static final String BOOTSTRAP = "127.0.0.1:" + PORTS.getFirst();
 
-  private final HttpClient browser = HttpClient.newHttpClient();
-  private String cookie = "";
-
-  private HttpRequest.Builder call(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORTS.get(2) + "/api/" + path))
-        .header("X-Millrace", "1")
-        .header("Cookie", cookie);
-  }
-
-  private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-    return browser.send(call(path).build(), BodyHandlers.ofString());
-  }
-
-  private HttpResponse<String> post(String path, String json)
-      throws IOException, InterruptedException {
-    return browser.send(
-        call(path)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json))
-            .build(),
-        BodyHandlers.ofString());
-  }
+  private final ConsoleSession console = new ConsoleSession("127.0.0.1:" + PORTS.get(2));
 
   @Test
   void aUserSeesAndChangesWhatTheAclsAllow() throws IOException, InterruptedException {
@@ -81,27 +55,26 @@ class ConsoleRightsTest {
       command("topic", "create", "open", "hidden");
       command("acl", "allow", "alice", "read", "topic", "open");
 
-      assertThat(get("session").body()).contains("\"signIn\":\"password\"");
-      assertThat(post("session", "{\"user\":\"alice\",\"password\":\"wrong\"}").statusCode())
-          .isEqualTo(403);
-      HttpResponse<String> signedIn =
-          post("session", "{\"user\":\"alice\",\"password\":\"secret\"}");
-      cookie = signedIn.headers().firstValue("Set-Cookie").orElse("").split(";", 2)[0];
+      assertThat(console.get("session").body()).contains("\"signIn\":\"password\"");
+      assertThat(console.signIn("alice", "wrong").statusCode()).isEqualTo(403);
+      console.signIn("alice", "secret");
 
-      assertThat(get("session").body()).contains("\"user\":\"alice\"");
-      assertThat(get("topics").body()).contains("\"open\"").doesNotContain("hidden");
-      assertThat(get("find?q=hid").body()).doesNotContain("\"topic\"");
-      assertThat(get("topic?name=open").statusCode()).isEqualTo(200);
-      assertThat(get("topic?name=hidden").body()).isEqualTo(get("topic?name=none").body());
-      assertThat(get("topic/settings?name=open").statusCode()).isEqualTo(403);
-      assertThat(get("changes").statusCode()).isEqualTo(403);
-      assertThat(post("plan", "{\"kind\":\"delete-topic\",\"name\":\"open\"}").statusCode())
+      assertThat(console.get("session").body()).contains("\"user\":\"alice\"");
+      assertThat(console.get("topics").body()).contains("\"open\"").doesNotContain("hidden");
+      assertThat(console.get("find?q=hid").body()).doesNotContain("\"topic\"");
+      assertThat(console.get("topic?name=open").statusCode()).isEqualTo(200);
+      assertThat(console.get("topic?name=hidden").body())
+          .isEqualTo(console.get("topic?name=none").body());
+      assertThat(console.get("topic/settings?name=open").statusCode()).isEqualTo(403);
+      assertThat(console.get("changes").statusCode()).isEqualTo(403);
+      assertThat(console.post("plan", "{\"kind\":\"delete-topic\",\"name\":\"open\"}").statusCode())
           .isEqualTo(403);
-      assertThat(post("plan", "{\"kind\":\"delete-topic\",\"name\":\"hidden\"}").statusCode())
+      assertThat(
+              console.post("plan", "{\"kind\":\"delete-topic\",\"name\":\"hidden\"}").statusCode())
           .isEqualTo(404);
 
-      post("session/end", "{}");
-      assertThat(get("topics").statusCode()).isEqualTo(401);
+      console.post("session/end", "{}");
+      assertThat(console.get("topics").statusCode()).isEqualTo(401);
       node.terminate().awaitEnd(Duration.ofSeconds(60));
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.ConsoleSession;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.KerberosKdc;
 import io.millrace.acceptance.harness.Millrace;
@@ -12,11 +13,6 @@ import io.millrace.acceptance.harness.OpenIdServer;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,28 +188,9 @@ class NodesSignInTest {
   }
 
   private String newestInConsole() throws IOException, InterruptedException {
-    URI calls =
-        URI.create("http://" + address("CONSOLE", 1).replace("localhost", "127.0.0.1") + "/api/");
-    try (HttpClient browser = HttpClient.newHttpClient()) {
-      HttpRequest signIn =
-          HttpRequest.newBuilder(calls.resolve("session"))
-              .header("X-Millrace", "1")
-              .header("Content-Type", "application/json")
-              .POST(BodyPublishers.ofString("{\"user\":\"kafka\",\"password\":\"pencil\"}"))
-              .build();
-      String cookie =
-          browser
-              .send(signIn, BodyHandlers.discarding())
-              .headers()
-              .firstValue("Set-Cookie")
-              .orElseThrow();
-      HttpRequest read =
-          HttpRequest.newBuilder(calls.resolve("messages?topic=letters"))
-              .header("X-Millrace", "1")
-              .header("Cookie", cookie.split(";", 2)[0])
-              .build();
-      return browser.send(read, BodyHandlers.ofString()).body();
-    }
+    var console = new ConsoleSession(address("CONSOLE", 1).replace("localhost", "127.0.0.1"));
+    console.signIn("kafka", "pencil");
+    return console.get("messages?topic=letters").body();
   }
 
   private static String said(Program.Running node) {
