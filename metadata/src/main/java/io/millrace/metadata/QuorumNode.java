@@ -187,7 +187,7 @@ public final class QuorumNode {
             raft.client()::kraftVersion,
             RegionSettings.supportedConfigs(),
             onFault);
-    locator = new KnownVoters(raft, settings.controllerListenerName(), images::image);
+    locator = new KnownVoters(raft, peers.controllers().listener(), images::image);
     channel =
         new ActiveController(
             world,

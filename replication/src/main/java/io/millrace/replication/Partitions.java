@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.fetcher.ReplicaFetchers;
@@ -194,9 +195,7 @@ public final class Partitions implements ImageListener {
 
   /// Whether the metadata names this broker as the partition's leader. Any thread.
   public boolean isElected(TopicPartition id) {
-    TopicImage topic = lastImage.topics().getTopic(id.topic());
-    PartitionRegistration known = topic == null ? null : topic.partitions().get(id.partition());
-    return !stopped && known != null && known.leader == brokerId;
+    return !stopped && Leaders.of(lastImage, id) == brokerId;
   }
 
   /// How many fetches of this broker's followers another broker has answered. Any thread.

@@ -50,11 +50,6 @@ public record QuorumSettings(AbstractConfig config) {
         : config.getString(ReplicationConfigs.INTER_BROKER_SECURITY_PROTOCOL_CONFIG);
   }
 
-  /// The listener on which the active controller is asked: the first that is configured.
-  public String controllerListenerName() {
-    return config.getList(KRaftConfigs.CONTROLLER_LISTENER_NAMES_CONFIG).getFirst();
-  }
-
   /// `controller.quorum.voters` by id; empty where the voters are in the metadata log.
   public Map<Integer, InetSocketAddress> staticVoters() {
     return Collections.unmodifiableMap(

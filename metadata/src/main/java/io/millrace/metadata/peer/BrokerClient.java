@@ -149,7 +149,7 @@ public final class BrokerClient implements AutoCloseable {
   public CompletableFuture<EpochEndOffset> endOfEpoch(TopicPartition partition, int epoch) {
     return send(
             Leaders.of(image.get(), partition),
-            PartitionRequests.endOfEpoch(partition, epoch),
+            PartitionRequests.endOfEpoch(partition, epoch, -1),
             OffsetForLeaderEpochResponseData.class)
         .thenApply(response -> response.topics().iterator().next().partitions().getFirst());
   }

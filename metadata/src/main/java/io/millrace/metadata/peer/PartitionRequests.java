@@ -51,9 +51,14 @@ public final class PartitionRequests {
         .setTopics(List.copyOf(topics.values()));
   }
 
-  static OffsetForLeaderEpochRequestData endOfEpoch(TopicPartition partition, int epoch) {
+  /// @param currentEpoch the leader's epoch, which it checks unless this is -1
+  public static OffsetForLeaderEpochRequestData endOfEpoch(
+      TopicPartition partition, int epoch, int currentEpoch) {
     var wanted =
-        new OffsetForLeaderPartition().setPartition(partition.partition()).setLeaderEpoch(epoch);
+        new OffsetForLeaderPartition()
+            .setPartition(partition.partition())
+            .setLeaderEpoch(epoch)
+            .setCurrentLeaderEpoch(currentEpoch);
     var request =
         new OffsetForLeaderEpochRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
     request

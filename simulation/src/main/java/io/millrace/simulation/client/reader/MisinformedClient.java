@@ -1,5 +1,6 @@
 package io.millrace.simulation.client.reader;
 
+import io.millrace.metadata.peer.PartitionRequests;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EpochEndsAgree;
@@ -14,9 +15,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -80,10 +78,7 @@ public final class MisinformedClient extends RestlessClient {
     if (epoch < 0) {
       return;
     }
-    var asked = new OffsetForLeaderPartition().setPartition(partition.partition());
-    asked.setCurrentLeaderEpoch(leads).setLeaderEpoch(epoch);
-    var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
-    request.topics().add(new OffsetForLeaderTopic().setTopic(topic).setPartitions(List.of(asked)));
+    var request = PartitionRequests.endOfEpoch(partition, epoch, leads);
     countRequest();
     cluster
         .broker(leader)
