@@ -1,5 +1,5 @@
 // Times the pages of a cluster that ConsoleAtScale has filled, from the address bar until all is drawn.
-// No build runs it; docs/use/console.md has the commands.
+// No build runs it; the console's README.md has the commands.
 import { PAGES } from './large-pages.js';
 import { User } from './user.js';
 

@@ -29,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Measures the console of a running cluster with 10,000 topics and 1,000 groups. A build only
-/// fills a node with it; `docs/use/console.md` has the commands.
+/// fills a node with it; the console's `README.md` has the commands.
 ///
 /// | arguments | does |
 /// |---|---|

@@ -13,10 +13,7 @@ final class ApiReference {
           new Section("Cluster links", "links/", "operate/links.md#commands"),
           new Section("Trash", "trash/", "operate/trash.md"),
           new Section("Backups", "backup", "operate/backup.md"),
-          new Section(
-              "Tiered storage",
-              "tier",
-              "operate/tiered-storage.md#verify-and-restore-tiered-storage"),
+          new Section("Tiered storage", "tier", "operate/tiered-storage.md#verify-and-restore"),
           new Section("Queues", "share-", "use/queues.md"),
           new Section("Cluster, topics and groups", "", "reference/management-api.md"));
 

@@ -28,9 +28,11 @@ final class MetricsReference extends MetricSink {
           new Section(
               "Tiered storage",
               "millrace_tier|.*topicmetrics_(build)?remote",
-              "operate/tiered-storage.md#metrics"),
+              "operate/tiered-storage.md#failures"),
           new Section(
-              "Consumer groups", ".*_consumer|kafka_coordinator", "use/console.md#consumer-lag"),
+              "Consumer groups",
+              ".*_consumer|kafka_coordinator",
+              "operate/monitoring.md#consumer-lag"),
           new Section(
               "Transactions",
               "kafka_server_transaction",
@@ -39,7 +41,7 @@ final class MetricsReference extends MetricSink {
           new Section(
               "Disks and background work",
               "millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
-              "operate/resources.md#background-work-and-budgets"),
+              "operate/resources.md#background-work"),
           new Section(
               "Replication",
               "kafka_(server_replica|cluster)|millrace_(follower|broker|unreachable)",
@@ -51,7 +53,7 @@ final class MetricsReference extends MetricSink {
           new Section(
               "Controller and metadata",
               "kafka_(controller|server_raft|server_broker_)|millrace_(quorum|cluster)",
-              "operate/troubleshooting.md#several-nodes"),
+              "operate/configuration.md#several-nodes"),
           new Section("Quotas", "kafka_server_quota", "secure/quotas.md"),
           new Section("Audit log", "millrace_audit", "secure/audit.md"),
           new Section("Export", "millrace_(export|client_telemetry)", "operate/export.md"),

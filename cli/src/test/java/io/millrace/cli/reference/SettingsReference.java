@@ -22,17 +22,12 @@ final class SettingsReference {
           new Section("Recovery", "coordinator|metadata", "operate/recovery.md"),
           new Section("Logging and export", "log.file|log.format|export", "operate/export.md"),
           new Section("Journal", "log.journal", "internals/log-format.md#the-journal"),
-          new Section(
-              "Storage", "log|producer", "operate/resources.md#background-work-and-budgets"),
-          new Section(
-              "Tiered storage", "tier", "operate/tiered-storage.md#stores-for-tiered-storage"),
+          new Section("Storage", "log|producer", "operate/resources.md#background-work"),
+          new Section("Tiered storage", "tier", "operate/tiered-storage.md#stores"),
           new Section(
               "Replication and regions", "min.insync|preferred|replica", "operate/regions.md"),
           new Section("Cluster links", "link", "operate/links.md"),
-          new Section(
-              "Moving clients",
-              "rebootstrap",
-              "operate/links.md#moving-clients-between-linked-clusters"),
+          new Section("Moving clients", "rebootstrap", "operate/links.md#moving-clients"),
           new Section("Balancer", "balancer", "operate/balance.md"),
           new Section("Queues", "share|errors", "use/queues.md#group-settings"),
           new Section("Metrics", "metrics", "operate/monitoring.md"),
@@ -42,7 +37,7 @@ final class SettingsReference {
           new Section(
               "Records in the console",
               "console.(masks|schema|read.bytes)",
-              "use/console.md#records-in-the-web-console"),
+              "use/console.md#formats"),
           new Section("Console", "console", "use/console.md"));
 
   private SettingsReference() {}

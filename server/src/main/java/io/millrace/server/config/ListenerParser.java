@@ -173,7 +173,7 @@ final class ListenerParser {
             LISTENERS,
             name.value(),
             "this node could not authenticate to other nodes: " + e.getMessage(),
-            "docs/secure/cluster.md has an example");
+            "docs/secure/cluster.md#secure-a-running-cluster has an example");
       }
     }
   }

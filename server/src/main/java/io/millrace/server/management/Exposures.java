@@ -86,7 +86,7 @@ public final class Exposures {
           || !ConsoleSettings.text(settings, "ssl.client.auth").equalsIgnoreCase("required")) {
         add(
             name + " accepts other hosts without authentication",
-            "use SASL_SSL, or SSL with ssl.client.auth=required: see docs/secure/cluster.md");
+            "use SASL_SSL, or SSL with ssl.client.auth=required: see docs/secure/cluster.md#secure-a-running-cluster");
       }
       return;
     }
@@ -101,7 +101,7 @@ public final class Exposures {
     if (protocol == SecurityProtocol.SASL_PLAINTEXT && (bearer || mechanism.equals("PLAIN"))) {
       add(
           listener + " receives " + mechanism + " credentials without TLS",
-          "use SASL_SSL, then change the credentials: see docs/secure/cluster.md");
+          "use SASL_SSL, then change the credentials: see docs/secure/cluster.md#secure-a-running-cluster");
     }
     if (mechanism.startsWith("SCRAM") && ofMechanism(settings, mechanism, REAUTH).equals("0")) {
       add("removed users stay connected to " + listener, "set " + REAUTH + "=3600000 and restart");
