@@ -28,6 +28,7 @@ import io.millrace.metadata.controller.LeaderConnection;
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.controller.MetadataBypass;
 import io.millrace.metadata.controller.RegionSupportWarning;
+import io.millrace.metadata.controller.ThrottleExpiry;
 import io.millrace.metadata.evidence.BrokerEvidence;
 import io.millrace.metadata.evidence.ClusterStop;
 import io.millrace.metadata.evidence.InheritedSilence;
@@ -89,6 +90,7 @@ public final class QuorumNode {
       LeaderEvidence leader,
       InheritedSilence silence,
       BlockedElections elections,
+      ThrottleExpiry throttles,
       LeaderRegions leaderRegions,
       RegionSupportWarning regionSupport,
       FormerVoterFence fence,
@@ -103,6 +105,7 @@ public final class QuorumNode {
                   leader,
                   silence,
                   elections,
+                  throttles,
                   leaderRegions,
                   regionSupport,
                   fence));
@@ -116,6 +119,7 @@ public final class QuorumNode {
       registrar.stop();
       brokers.stop();
       leader.stop();
+      throttles.stop();
       leaderRegions.stop();
       fence.stop();
       if (balancer != null) {
@@ -242,6 +246,7 @@ public final class QuorumNode {
                 new LeaderEvidence(world, controlLoop, identity.nodeId(), raft, locator),
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
+                new ThrottleExpiry(identity.nodeId(), metadataLoop, world.clock(), host),
                 leaderRegions(settings.config(), identity, host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
                 new FormerVoterFence(controlLoop, raft, peers.controllers()),

@@ -12,7 +12,9 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -77,6 +79,10 @@ class BalanceTest {
     nothingIsLost();
     justEnoughLeavesAFullDisk(first.getFirst());
     nothingMovesWithout(last);
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, SteadyCluster.TOPIC);
+    assertThat(
+            Objects.requireNonNull(cluster.image()).configs().configMapForResource(topic).keySet())
+        .noneMatch(key -> key.contains("throttled"));
   }
 
   /// Nobody writes any more, so that the disk is as full as it is made: 90 %. It is emptied to 80

@@ -10,6 +10,7 @@ import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
+import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
@@ -24,6 +25,11 @@ class ClusterScenesTest {
   Stream<DynamicTest> coordinators() {
     return SharedLoader.scenes(
         ClockScenes.class, CompletionScenes.class, FullDiskScenes.class, UnreadableScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> throttles() {
+    return SharedLoader.scenes(ThrottleScenes.class);
   }
 
   @TestFactory

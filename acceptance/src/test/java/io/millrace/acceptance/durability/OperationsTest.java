@@ -180,29 +180,43 @@ class OperationsTest {
   }
 
   @Test
-  void aThrottledReassignmentIsCancelled() throws IOException {
-    String topic = topic("throttled", 1, 1);
+  void aThrottleLastsAsLongAsItsReassignment() throws IOException {
+    String slow = topic("throttled", 1, 1);
+    String quick = topic("quick", 1, 1);
     try (Producer<String, String> producer = clients.producer()) {
       for (int i = 0; i < 150; i++) {
-        producer.send(new ProducerRecord<>(topic, "x".repeat(100_000)));
+        producer.send(new ProducerRecord<>(slow, "x".repeat(100_000)));
       }
     }
-    int leader = CLUSTER.partition(topic).path("leader").asInt();
-    CLUSTER.millrace(
-        "partition",
-        "reassign",
-        topic,
-        "--replicas",
-        "" + (leader % 3 + 1),
-        "--execute",
-        "--throttle",
-        "1",
-        "--no-wait");
-    assertThat(CLUSTER.millrace("partition", "status")).contains(topic + "-0").contains("adding");
+    int leader = CLUSTER.partition(slow).path("leader").asInt();
+    String target = "" + (leader % 3 + 1);
+    String operatorRate = "leader.replication.throttled.rate";
+    CLUSTER.millrace("config", "set", "broker", target, operatorRate + "=777");
+    reassign(slow, target, "--throttle", "2", "--no-wait");
+    reassign(slow, target, "--throttle", "1", "--no-wait");
 
-    CLUSTER.millrace("partition", "cancel", topic);
-    assertThat(CLUSTER.partition(topic).path("replicas").toString()).isEqualTo("[" + leader + "]");
-    assertThat(CLUSTER.millrace("config", "describe", "topic", topic)).doesNotContain("throttled");
+    reassign(quick, "1,2,3", "--throttle", "100000000");
+    CLUSTER.millrace("partition", "cancel", quick);
+
+    assertThat(CLUSTER.millrace("partition", "status")).contains(slow + "-0").contains("adding");
+    assertThat(settings("topic", slow)).contains("0:" + target + ":1");
+    assertThat(settings("topic", quick)).doesNotContain("throttled");
+
+    CLUSTER.millrace("partition", "cancel", slow);
+    assertThat(CLUSTER.partition(slow).path("replicas").toString()).isEqualTo("[" + leader + "]");
+    Await.until(
+        "the throttle ends", () -> settings("topic", slow), it -> !it.contains("throttled"));
+    assertThat(settings("broker", target)).containsPattern(operatorRate + ".*777");
+    CLUSTER.millrace("config", "unset", "broker", target, operatorRate);
+  }
+
+  private static void reassign(String topic, String replicas, String... options) {
+    var words = Stream.of("partition", "reassign", topic, "--replicas", replicas, "--execute");
+    CLUSTER.millrace(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+  }
+
+  private static String settings(String type, String name) {
+    return CLUSTER.millrace("config", "describe", type, name);
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.reassign.ObservedCluster;
 import io.millrace.toolkit.reassign.Reassignment;
-import io.millrace.toolkit.reassign.Throttle;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace partition cancel`.
 @Command(
     name = "cancel",
-    description = "Cancel reassignments: restore the previous replicas and remove throttles.")
+    description = "Cancel reassignments: restore the previous replicas and remove their throttles.")
 public final class PartitionCancel extends AdminCommand {
   @Parameters(
       arity = "0..*",
@@ -36,10 +35,6 @@ public final class PartitionCancel extends AdminCommand {
     Collection<String> words = partitions.isEmpty() ? cluster.topics().keySet() : partitions;
     Collection<TopicPartition> chosen = cluster.partitions(words);
     Set<TopicPartition> cancelled = Reassignment.cancel(admin, chosen);
-    Throttle.clear(
-        admin,
-        cluster.brokers().keySet(),
-        chosen.stream().map(TopicPartition::topic).distinct().toList());
     for (TopicPartition partition : cancelled) {
       if (json.wanted()) {
         console.json(Json.object("topic", partition.topic(), "partition", partition.partition()));

@@ -78,7 +78,8 @@ public final class PartitionReassign extends PlannedCommand {
       cluster.partitions(partitions).forEach(partition -> target.put(partition, replicas));
     }
     target.values().forEach(ids -> ids.forEach(cluster::broker));
-    return finish(admin, ManualPlan.of(cluster, target));
+    // Repeating the command changes the throttle of its running reassignments.
+    return finish(admin, ManualPlan.of(cluster, target, execution.throttle >= 0));
   }
 
   private Map<TopicPartition, List<Integer>> raise(ObservedCluster cluster, int wanted) {

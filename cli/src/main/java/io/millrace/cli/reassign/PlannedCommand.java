@@ -48,7 +48,7 @@ public abstract class PlannedCommand extends ReviewedCommand {
         current.put(change.partition(), change.from());
         target.put(change.partition(), change.to());
       }
-      Reassignment reassignment = new Reassignment(admin, line -> progress = line);
+      Reassignment reassignment = new Reassignment(admin, line -> progress = line, console::note);
       reassignment.electPreferred(Set.copyOf(strayed));
       outcome =
           reassignment.run(

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/// The topic settings that Kafka lacks. Each is also a broker setting of the same name, static or
-/// cluster-wide, which gives the default for all topics.
+/// The topic settings that Kafka lacks. Each of [#KEYS] is also a broker setting of the same name,
+/// static or cluster-wide, which gives the default for all topics.
 public final class AddedTopicSettings {
   public static final String CONSENT_REQUIRED = "change.consent.required";
   public static final String TRASH_ENABLE = "trash.enable";
@@ -15,6 +15,10 @@ public final class AddedTopicSettings {
   /// set: tools that copy a topic's settings to Kafka then meet no unknown name.
   public static final Map<String, ConfigDef.ConfigKey> KEYS =
       Collections.unmodifiableMap(definitions().configKeys());
+
+  /// [#KEYS], and the settings that only a topic has.
+  public static final Map<String, ConfigDef.ConfigKey> TOPIC_KEYS =
+      Collections.unmodifiableMap(ReassignmentThrottles.define(definitions()).configKeys());
 
   private AddedTopicSettings() {}
 
@@ -46,7 +50,7 @@ public final class AddedTopicSettings {
 
   /// @throws ConfigException if one of these settings has an invalid value
   public static void validate(Map<?, ?> properties) {
-    KEYS.forEach((name, key) -> {
+    TOPIC_KEYS.forEach((name, key) -> {
       if (properties.get(name) instanceof Object value) {
         Object parsed = ConfigDef.parseType(name, value, key.type);
         if (key.validator != null) {

@@ -25,7 +25,8 @@ public enum Capability {
   REGIONS("A region setting"),
   LINKS("A cluster link"),
   CONSENT("change.consent.required"),
-  TIER_STORE("Tiering to tier.store", false);
+  TIER_STORE("Tiering to tier.store", false),
+  REASSIGNMENT_THROTTLES(ReassignmentThrottles.KEY);
 
   private static final String PREFIX = "millrace.";
 

@@ -72,7 +72,7 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
   public static SupportedConfigChecker supportedConfigs() {
     SupportedConfigChecker kafka = new DefaultSupportedConfigChecker();
     return (type, name) ->
-        AddedTopicSettings.KEYS.containsKey(name)
+        AddedTopicSettings.TOPIC_KEYS.containsKey(name)
             || LinkStore.isStoredName(name)
             || kafka.isSupported(type, name)
             || (type == ConfigResource.Type.GROUP

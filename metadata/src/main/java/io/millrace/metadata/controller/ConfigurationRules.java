@@ -3,12 +3,15 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.QueueSettings;
+import io.millrace.metadata.config.ReassignmentThrottles;
+import io.millrace.metadata.config.ReassignmentThrottles.NewReplica;
 import io.millrace.metadata.config.RegionSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -93,7 +96,7 @@ final class ConfigurationRules implements ConfigurationValidator {
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
         AddedTopicSettings.validate(judged);
         checkCapabilities(newConfigs, existingConfigs);
-        judged.keySet().removeAll(AddedTopicSettings.KEYS.keySet());
+        judged.keySet().removeAll(AddedTopicSettings.TOPIC_KEYS.keySet());
         if (remoteStorage) {
           TierRules.apply(resource.name(), judged, topicDefaults);
         }
@@ -150,9 +153,16 @@ final class ConfigurationRules implements ConfigurationValidator {
         && !AddedTopicSettings.requiresConsent(existing)) {
       require(Capability.CONSENT);
     }
+    if (!throttledReplicas(existing).containsAll(throttledReplicas(proposed))) {
+      require(Capability.REASSIGNMENT_THROTTLES);
+    }
     if (hasTierStore && isTiered(proposed) && !isTiered(existing)) {
       require(Capability.TIER_STORE);
     }
+  }
+
+  private static Set<NewReplica> throttledReplicas(Map<String, String> configs) {
+    return ReassignmentThrottles.parse(configs.get(ReassignmentThrottles.KEY)).rates().keySet();
   }
 
   private static boolean isTiered(Map<String, String> configs) {

@@ -270,8 +270,9 @@ public final class ControllerHost implements AutoCloseable {
   public static KafkaConfigSchema configSchema() {
     Map<ConfigResource.Type, ConfigDef> definitions = new LinkedHashMap<>();
     definitions.put(ConfigResource.Type.BROKER, AbstractKafkaConfig.CONFIG_DEF);
-    definitions.put(
-        ConfigResource.Type.TOPIC, AddedTopicSettings.define(LogConfig.configDefCopy()));
+    ConfigDef topic = LogConfig.configDefCopy();
+    AddedTopicSettings.TOPIC_KEYS.values().forEach(topic::define);
+    definitions.put(ConfigResource.Type.TOPIC, topic);
     return new KafkaConfigSchema(definitions, ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
   }
 

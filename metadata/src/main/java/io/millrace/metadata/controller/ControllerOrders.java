@@ -2,12 +2,15 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.balance.BalanceOrders;
 import io.millrace.metadata.balance.Plan;
+import io.millrace.metadata.config.ReassignmentThrottles;
+import io.millrace.metadata.config.ReassignmentThrottles.NewReplica;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,8 +22,10 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.image.ConfigurationImage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.slf4j.Logger;
@@ -29,10 +34,9 @@ import org.slf4j.LoggerFactory;
 /// Carries out what the balancer decides, as an administrator would: by a reassignment, and by
 /// election of preferred leaders. Any thread; answers come on the controller's.
 ///
-/// What is copied is limited where the operator limits copying: the replicas that will be copied
-/// are named in their topic's `*.replication.throttled.replicas` first, so that
-/// `leader.replication.throttled.rate` and `follower.replication.throttled.rate` of the brokers are
-/// in force for them. They stay named, since the names mean nothing to a replica that is in sync.
+/// The new replicas get [ReassignmentThrottles] first, so that the brokers'
+/// `leader.replication.throttled.rate` and `follower.replication.throttled.rate` apply to them. If
+/// a broker has such a rate and the throttles are refused, as during an upgrade, nothing moves.
 public final class ControllerOrders implements BalanceOrders {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControllerOrders.class);
@@ -52,13 +56,18 @@ public final class ControllerOrders implements BalanceOrders {
 
   @Override
   public void move(List<Plan.Change> changes, MetadataImage image) {
-    Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> limits = limits(changes, image);
-    CompletableFuture<?> limited =
-        limits.isEmpty()
-            ? CompletableFuture.completedFuture(null)
-            : controller.incrementalAlterConfigs(CONTEXT, limits, false, false);
-    limited
-        .thenCompose(_ -> reassignments.alter(CONTEXT, request(changes)))
+    controller
+        .incrementalAlterConfigs(CONTEXT, throttles(changes), false, false)
+        .thenCompose(results -> {
+          if (hasThrottledRate(image)) {
+            for (ApiError error : results.values()) {
+              if (error.isFailure()) {
+                throw error.exception();
+              }
+            }
+          }
+          return reassignments.alter(CONTEXT, request(changes));
+        })
         .whenComplete((answer, failure) -> {
           if (failure != null) {
             LOG.info("Balancer: the controller rejected the change: {}", failure.toString());
@@ -97,50 +106,36 @@ public final class ControllerOrders implements BalanceOrders {
         .setTopics(List.copyOf(topics.values()));
   }
 
-  private static Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> limits(
-      List<Plan.Change> changes, MetadataImage image) {
-    Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> limits = new LinkedHashMap<>();
+  private static Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> throttles(
+      List<Plan.Change> changes) {
+    Map<String, List<NewReplica>> added = new TreeMap<>();
     for (Plan.Change change : changes) {
-      if (change.copies() > 0) {
-        List<Integer> comers =
-            change.to().stream().filter(id -> !change.from().contains(id)).toList();
-        name(
-            limits,
-            image,
-            change,
-            QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG,
-            change.from());
-        name(
-            limits,
-            image,
-            change,
-            QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG,
-            comers);
+      for (int broker : change.to()) {
+        if (!change.from().contains(broker)) {
+          added
+              .computeIfAbsent(change.partition().topic(), _ -> new ArrayList<>())
+              .add(new NewReplica(change.partition().partition(), broker));
+        }
       }
     }
-    return limits;
+    Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> settings = new LinkedHashMap<>();
+    added.forEach((topic, replicas) -> {
+      var throttles = ReassignmentThrottles.of(replicas, ReassignmentThrottles.BROKER_RATES);
+      settings.put(
+          new ConfigResource(ConfigResource.Type.TOPIC, topic),
+          Map.of(
+              ReassignmentThrottles.KEY,
+              Map.entry(OpType.APPEND, Objects.requireNonNull(throttles.value()))));
+    });
+    return settings;
   }
 
-  private static void name(
-      Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> limits,
-      MetadataImage image,
-      Plan.Change change,
-      String key,
-      List<Integer> brokers) {
-    ConfigResource topic =
-        new ConfigResource(ConfigResource.Type.TOPIC, change.partition().topic());
-    String before = image.configs().configProperties(topic).getProperty(key, "");
-    if (before.contains("*")) {
-      return;
-    }
-    List<String> names =
-        brokers.stream().map(id -> change.partition().partition() + ":" + id).toList();
-    limits
-        .computeIfAbsent(topic, _ -> new LinkedHashMap<>())
-        .merge(
-            key,
-            Map.entry(OpType.APPEND, String.join(",", names)),
-            (a, b) -> Map.entry(OpType.APPEND, a.getValue() + "," + b.getValue()));
+  private static boolean hasThrottledRate(MetadataImage image) {
+    return image.configs().resourceData().values().stream()
+        .map(ConfigurationImage::data)
+        .anyMatch(settings ->
+            settings.containsKey(QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG)
+                || settings.containsKey(QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
   }
 
   @Override

@@ -23,7 +23,8 @@ public final class OutdatedSettings {
   public static Map<String, String> of(Map<String, String> stored) {
     Map<String, String> outdated = new TreeMap<>();
     stored.forEach((name, value) -> {
-      if (!isValid(TOPIC.getOrDefault(name, AddedTopicSettings.KEYS.get(name)), name, value)) {
+      if (!isValid(
+          TOPIC.getOrDefault(name, AddedTopicSettings.TOPIC_KEYS.get(name)), name, value)) {
         outdated.put(name, value);
       }
     });
@@ -32,7 +33,7 @@ public final class OutdatedSettings {
 
   /// Whether topics have a setting of this name today.
   public static boolean isKnown(String name) {
-    return TOPIC.containsKey(name) || AddedTopicSettings.KEYS.containsKey(name);
+    return TOPIC.containsKey(name) || AddedTopicSettings.TOPIC_KEYS.containsKey(name);
   }
 
   private static boolean isValid(

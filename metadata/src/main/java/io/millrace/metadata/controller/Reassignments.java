@@ -123,10 +123,14 @@ public final class Reassignments {
   private <T> CompletableFuture<T> inTurn(
       Supplier<CompletableFuture<ListPartitionReassignmentsResponseData>> look,
       Function<ListPartitionReassignmentsResponseData, CompletableFuture<T>> act) {
+    return betweenRequests(() -> look.get().thenCompose(act));
+  }
+
+  /// Runs an action that must not see a reassignment between its cancellation and its successor.
+  <T> CompletableFuture<T> betweenRequests(Supplier<CompletableFuture<T>> action) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     return last.getAndSet(done)
-        .thenCompose(_ -> look.get())
-        .thenCompose(act)
+        .thenCompose(_ -> action.get())
         .whenComplete((_, _) -> done.complete(null));
   }
 

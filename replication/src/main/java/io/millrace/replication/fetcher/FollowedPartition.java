@@ -1,5 +1,6 @@
 package io.millrace.replication.fetcher;
 
+import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.partition.Partition;
 import org.apache.kafka.common.Uuid;
 
@@ -46,9 +47,8 @@ final class FollowedPartition {
   /// Whether the metadata had it in the ISR, when it was last named.
   boolean inSync;
 
-  /// Whether what it fetches counts against
-  /// [io.millrace.replication.limits.ReplicationQuotas#follower].
-  boolean throttled;
+  /// The quotas that its records count against.
+  ReplicationThrottle throttle = ReplicationThrottle.NONE;
 
   /// Attempts in a row that came to nothing.
   int failures;

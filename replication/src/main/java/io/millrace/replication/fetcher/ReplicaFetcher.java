@@ -261,9 +261,9 @@ final class ReplicaFetcher {
 
   /// Holds a replica that catches up while this broker has fetched as much as it may (KIP-73).
   private boolean mustWait(FollowedPartition one) {
-    one.throttled = position.throttled;
+    one.throttle = position.throttle;
     one.inSync = position.inSync;
-    long delay = one.throttled && one.isCatchingUp() ? host.quotas().follower().delayNanos() : 0;
+    long delay = one.isCatchingUp() ? one.throttle.delayNanos() : 0;
     if (delay > 0) {
       holdFor(List.of(one), Math.min(delay, MAX_THROTTLE_NANOS));
     }
@@ -496,9 +496,7 @@ final class ReplicaFetcher {
     one.failures = 0;
     one.disagreements = 0;
     one.caughtUp = end >= fetched.highWatermark;
-    if (one.throttled) {
-      host.quotas().follower().record(fetched.recordsLength);
-    }
+    one.throttle.record(fetched.recordsLength);
     if (fetched.recordsLength > 0 || fetched.logStartOffset > one.sentLogStart) {
       // A sync that is under way does not cover this response: the next watch requests another.
       unwatch(one);
@@ -511,7 +509,7 @@ final class ReplicaFetcher {
       one.continued = true;
       if (end != fetched.nextOffset) {
         restart(one);
-      } else if (!(one.throttled && one.isCatchingUp())) {
+      } else if (!(one.throttle.applies() && one.isCatchingUp())) {
         window.onRecords(nanos());
       }
     }

@@ -1,5 +1,7 @@
 package io.millrace.replication.follower;
 
+import io.millrace.replication.limits.ReplicationThrottle;
+
 /// Where a follower goes on fetching. Filled by
 /// [io.millrace.replication.partition.Partition#position], used again.
 public final class FollowerPosition {
@@ -25,9 +27,8 @@ public final class FollowerPosition {
   /// Whether the replica is known to be in sync with its leader.
   public boolean inSync;
 
-  /// Whether it may fetch only as much as
-  /// [io.millrace.replication.limits.ReplicationQuotas#follower] has left.
-  public boolean throttled;
+  /// The quotas that limit its fetches.
+  public ReplicationThrottle throttle = ReplicationThrottle.NONE;
 
   /// For [io.millrace.replication.partition.Partition#watch].
   public long progress;

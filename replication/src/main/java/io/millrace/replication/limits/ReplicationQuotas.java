@@ -1,10 +1,14 @@
 package io.millrace.replication.limits;
 
+import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.runtime.Clock;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.config.QuotaConfig;
+import org.jspecify.annotations.Nullable;
 
 /// What this broker may spend on copying replicas: as a leader that sends, as a follower that
 /// fetches, and between its own directories. Any thread.
@@ -12,26 +16,74 @@ import org.apache.kafka.server.config.QuotaConfig;
 /// Rates come from the broker's dynamic settings, its own before those of all brokers. Only the
 /// replicas that a topic names as throttled are counted and held back, and of those only what is
 /// not in sync: a follower in sync is never slowed down.
+///
+/// Reassignments have rates of their own ([ReassignmentThrottles]). Those with the same rate share
+/// one quota, so that the rate holds for all partitions of a command together.
 public final class ReplicationQuotas {
 
-  private final ReplicationQuota leader;
-  private final ReplicationQuota follower;
   private final ReplicationQuota directories;
+  private final Direction sending;
+  private final Direction fetching;
+
+  /// The quotas for sending, or for fetching.
+  private static final class Direction {
+    private final Clock clock;
+    private final int windowSeconds;
+    private final ReplicationQuota broker;
+    private final ReplicationThrottle brokerOnly;
+    private final Map<Long, ReplicationQuota> byRate = new ConcurrentHashMap<>();
+
+    Direction(Clock clock, int windowSeconds) {
+      this.clock = clock;
+      this.windowSeconds = windowSeconds;
+      broker = new ReplicationQuota(clock, windowSeconds);
+      brokerOnly = new ReplicationThrottle(broker, null);
+    }
+
+    ReplicationThrottle throttle(boolean named, @Nullable Long rate) {
+      if (rate == null) {
+        return named ? brokerOnly : ReplicationThrottle.NONE;
+      }
+      return rate == ReassignmentThrottles.BROKER_RATES
+          ? brokerOnly
+          : new ReplicationThrottle(
+              named ? broker : null, byRate.computeIfAbsent(rate, this::quota));
+    }
+
+    private ReplicationQuota quota(long rate) {
+      var quota = new ReplicationQuota(clock, windowSeconds);
+      quota.limit(rate);
+      return quota;
+    }
+  }
 
   public ReplicationQuotas(Clock clock, ReplicationSettings settings) {
-    leader = new ReplicationQuota(clock, settings.quotaWindowSeconds());
-    follower = new ReplicationQuota(clock, settings.quotaWindowSeconds());
+    sending = new Direction(clock, settings.quotaWindowSeconds());
+    fetching = new Direction(clock, settings.quotaWindowSeconds());
     directories = new ReplicationQuota(clock, settings.directoryQuotaWindowSeconds());
   }
 
   /// Bytes that this broker's leaders send to throttled followers.
   public ReplicationQuota leader() {
-    return leader;
+    return sending.broker;
   }
 
   /// Bytes that this broker's throttled followers fetch.
   public ReplicationQuota follower() {
-    return follower;
+    return fetching.broker;
+  }
+
+  /// What limits a leader's responses to one follower.
+  ///
+  /// @param named whether `leader.replication.throttled.replicas` names the leader
+  /// @param reassignmentRate null unless a throttled reassignment is adding the follower
+  public ReplicationThrottle leaderThrottle(boolean named, @Nullable Long reassignmentRate) {
+    return sending.throttle(named, reassignmentRate);
+  }
+
+  /// The same for a follower's fetches.
+  public ReplicationThrottle followerThrottle(boolean named, @Nullable Long reassignmentRate) {
+    return fetching.throttle(named, reassignmentRate);
   }
 
   /// Bytes copied from one log directory to another (`replica.alter.log.dirs.io.max.bytes…`).
@@ -43,8 +95,8 @@ public final class ReplicationQuotas {
   public void follow(MetadataImage image, int brokerId) {
     Properties all = image.configs().configProperties(broker(""));
     Properties own = image.configs().configProperties(broker(Integer.toString(brokerId)));
-    leader.limit(rate(own, all, QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG));
-    follower.limit(rate(own, all, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
+    leader().limit(rate(own, all, QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG));
+    follower().limit(rate(own, all, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
     directories.limit(
         rate(own, all, QuotaConfig.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND_CONFIG));
   }

@@ -65,7 +65,12 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
             ? replica.log.epochs().epochForOffset(into.fetchOffset - 1)
             : fetchEpoch();
     into.inSync = replica.state.isInSync(replica.brokerId);
-    into.throttled = replica.throttledAsFollower;
+    into.throttle =
+        replica
+            .host
+            .quotas()
+            .followerThrottle(
+                replica.throttledAsFollower, replica.reassignmentRate(replica.brokerId));
     return !replica.isLogStartDurable() || acknowledged < end
         ? FollowerPosition.Readiness.SYNCING
         : FollowerPosition.Readiness.READY;

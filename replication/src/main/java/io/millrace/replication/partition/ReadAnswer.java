@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.runtime.FileSlice;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,7 +20,7 @@ public final class ReadAnswer {
   long logStartOffset;
   @Nullable EpochEnd diverging;
   @Nullable List<AbortedTransaction> aborted;
-  boolean throttled;
+  ReplicationThrottle throttle = ReplicationThrottle.NONE;
   boolean atEnd;
   boolean more;
   int remoteWaitMs;
@@ -37,7 +38,7 @@ public final class ReadAnswer {
     logStartOffset = -1;
     diverging = null;
     aborted = null;
-    throttled = false;
+    throttle = ReplicationThrottle.NONE;
     atEnd = false;
     more = false;
     remoteWaitMs = 0;
@@ -109,10 +110,9 @@ public final class ReadAnswer {
     return aborted;
   }
 
-  /// Whether what a follower gets here counts against
-  /// [io.millrace.replication.limits.ReplicationQuotas#leader].
-  public boolean throttled() {
-    return throttled;
+  /// The quotas that the records count against.
+  public ReplicationThrottle throttle() {
+    return throttle;
   }
 
   /// Whether the reader has all that it may see, so that nothing is to be had before the partition

@@ -6,6 +6,7 @@ import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
+import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.ReplicaView;
 import io.millrace.runtime.DiskMonitor;
@@ -58,7 +59,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       answer.lastStableOffset = replica.stableOffset();
       answer.logStartOffset = replica.log.logStartOffset();
       replica.traffic.fetchRequests++;
-      answer.throttled = request.replicaId >= 0 && replica.throttledAsLeader;
+      answer.throttle = throttle(request.replicaId);
       if (request.sentOffset >= 0) {
         answer.readOffset = request.readOffset();
         answer.nextOffset = answer.readOffset;
@@ -175,9 +176,19 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         && !replica.underMinInSync()) {
       return true;
     }
-    return answer.throttled
+    return answer.throttle.applies()
         && !replica.state.isInSync(request.replicaId)
-        && replica.host.quotas().leader().isExceeded();
+        && answer.throttle.delayNanos() > 0;
+  }
+
+  /// @param follower negative for a consumer
+  private ReplicationThrottle throttle(int follower) {
+    return follower < 0
+        ? ReplicationThrottle.NONE
+        : replica
+            .host
+            .quotas()
+            .leaderThrottle(replica.throttledAsLeader, replica.reassignmentRate(follower));
   }
 
   private boolean isAtEnd(ReadRequest request, long limit) {

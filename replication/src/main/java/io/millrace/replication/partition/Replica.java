@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /// The monitor of a [Partition]: its guard and all state under it, as the partition's parts
@@ -91,6 +93,8 @@ final class Replica {
 
   /// Whether this replica's catching up is limited.
   boolean throttledAsFollower;
+
+  ReassignmentThrottles reassignmentThrottles = ReassignmentThrottles.NONE;
 
   /// `unclean.leader.election.enable`.
   boolean uncleanElection;
@@ -442,5 +446,12 @@ final class Replica {
   @Override
   public String toString() {
     return id.topicPartition() + "@" + brokerId + " isr " + Arrays.toString(state.isr());
+  }
+
+  /// Null unless a throttled reassignment is adding that broker's replica.
+  @Nullable Long reassignmentRate(int broker) {
+    return Replicas.contains(state.adding(), broker)
+        ? reassignmentThrottles.rate(id.partition(), broker)
+        : null;
   }
 }

@@ -35,6 +35,7 @@ final class RoleTransitions {
     replica.racks.configure(settings.minInSyncRacks());
     replica.throttledAsLeader = settings.throttledLeaders().includes(replica.id.partition());
     replica.throttledAsFollower = settings.throttledFollowers().includes(replica.id.partition());
+    replica.reassignmentThrottles = settings.reassignmentThrottles();
   }
 
   /// As far as it is news: metadata that was kept back may have been overtaken.

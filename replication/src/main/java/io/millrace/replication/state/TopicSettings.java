@@ -1,6 +1,7 @@
 package io.millrace.replication.state;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.limits.ThrottledReplicas;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param throttledLeaders replicas here that send to catching-up followers within a limit
 /// @param throttledFollowers replicas here that catch up within a limit
+/// @param reassignmentThrottles apply in addition, to replicas that are being added
 /// @param linked null unless the topic is part of a cluster link
 public record TopicSettings(
     LogConfig log,
     int minInSyncReplicas,
     ThrottledReplicas throttledLeaders,
     ThrottledReplicas throttledFollowers,
+    ReassignmentThrottles reassignmentThrottles,
     int minInSyncRacks,
     boolean uncleanElection,
     @Nullable LinkedTopic linked,
@@ -36,6 +39,7 @@ public record TopicSettings(
         minInSyncReplicas,
         throttledLeaders,
         throttledFollowers,
+        ReassignmentThrottles.NONE,
         minInSyncRacks,
         false,
         null,
@@ -54,6 +58,7 @@ public record TopicSettings(
         minInSyncReplicas,
         throttledLeaders,
         throttledFollowers,
+        reassignmentThrottles,
         minInSyncRacks,
         enabled,
         linked,
@@ -67,6 +72,7 @@ public record TopicSettings(
         minInSyncReplicas,
         throttledLeaders,
         throttledFollowers,
+        reassignmentThrottles,
         minInSyncRacks,
         uncleanElection,
         topic,
@@ -82,6 +88,7 @@ public record TopicSettings(
         minInSyncReplicas,
         throttledLeaders,
         throttledFollowers,
+        reassignmentThrottles,
         minInSyncRacks,
         uncleanElection,
         linked,

@@ -4,7 +4,9 @@ import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
+import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage;
 import io.millrace.network.request.gate.ConnectionGate;
@@ -125,18 +127,20 @@ public final class ModuleSettings {
     String minIsr = topic.getProperty(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
     int nodeId = config.values().nodeId();
     return new TopicSettings(
-            config.logConfig(topic),
-            minIsr != null
-                ? Integer.parseInt(minIsr)
-                : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
-            throttled(topic, QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
-            throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
-            RegionSettings.of(topic, config.clusterProperties(), config.staticProperties())
-                .minInSyncRacks())
-        .withUncleanElection(
-            unclean != null
-                ? Boolean.parseBoolean(unclean.strip())
-                : config.values().getBoolean(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG));
+        config.logConfig(topic),
+        minIsr != null
+            ? Integer.parseInt(minIsr)
+            : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
+        throttled(topic, QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
+        throttled(topic, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_REPLICAS_CONFIG, nodeId),
+        ReassignmentThrottles.parse(topic.getProperty(ReassignmentThrottles.KEY)),
+        RegionSettings.of(topic, config.clusterProperties(), config.staticProperties())
+            .minInSyncRacks(),
+        unclean != null
+            ? Boolean.parseBoolean(unclean.strip())
+            : config.values().getBoolean(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG),
+        null,
+        LinkConstraints.NONE);
   }
 
   private static ThrottledReplicas throttled(Properties topic, String key, int nodeId) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
 /// A plan that somebody else made, in the form of the balancer's.
@@ -17,6 +18,12 @@ public final class ManualPlan {
 
   /// @param target new replicas; partitions that have them already are left out
   public static Plan of(ObservedCluster cluster, Map<TopicPartition, List<Integer>> target) {
+    return of(cluster, target, false);
+  }
+
+  /// @param repeatRunning whether to include partitions that are already moving to their target
+  public static Plan of(
+      ObservedCluster cluster, Map<TopicPartition, List<Integer>> target, boolean repeatRunning) {
     Layout layout = cluster.layout(Set.of(), List.of(), new TrafficMeter());
     List<Plan.Change> changes = new ArrayList<>();
     Map<Integer, long[]> before = new LinkedHashMap<>();
@@ -31,11 +38,17 @@ public final class ManualPlan {
       List<Integer> wanted = target.getOrDefault(placement.partition(), placement.replicas());
       count(before, placement.replicas(), placement.bytes());
       count(after, wanted, placement.bytes());
-      if (!wanted.equals(placement.replicas())) {
+      List<Integer> from = placement.replicas();
+      if (repeatRunning
+          && from.equals(target.get(placement.partition()))
+          && cluster.moving().get(placement.partition()) instanceof PartitionReassignment move) {
+        from = Throttle.originalReplicas(move);
+      }
+      if (!wanted.equals(from)) {
         changes.add(
             new Plan.Change(
                 placement.partition(),
-                placement.replicas(),
+                from,
                 wanted,
                 placement.bytes(),
                 Plan.Goal.ASKED,

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,9 +30,12 @@ public final class Reassignment {
 
   private final Admin admin;
   private final Consumer<String> progress;
+  private final Consumer<String> warn;
 
   /// @param progress gets a line that says how far it is, now and then
-  public Reassignment(Admin admin, Consumer<String> progress) {
+  /// @param warn gets a line that the user must see
+  public Reassignment(Admin admin, Consumer<String> progress, Consumer<String> warn) {
+    this.warn = warn;
     this.admin = admin;
     this.progress = progress;
   }
@@ -59,45 +61,54 @@ public final class Reassignment {
     if (target.isEmpty()) {
       return new Outcome(0, 0, List.of());
     }
-    if (throttle >= 0) {
-      Throttle.set(admin, throttle, current, target);
-    }
+    Throttle limit =
+        throttle < 0 ? Throttle.NONE : Throttle.set(admin, throttle, current, target, warn);
     Map<TopicPartition, Optional<NewPartitionReassignment>> wanted = new LinkedHashMap<>();
     target.forEach((partition, replicas) ->
         wanted.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
-    List<TopicPartition> outdated = submit(wanted, mayChangeFactor);
+    List<String> refused = new ArrayList<>();
+    List<TopicPartition> outdated = submit(wanted, mayChangeFactor, refused);
+    if (!refused.isEmpty() || !outdated.isEmpty()) {
+      limit.withdraw().run();
+    }
+    failIfAny(refused, wanted.size());
     wanted.keySet().removeAll(outdated);
     if (noWait) {
       return new Outcome(wanted.size(), running(admin, wanted.keySet()).size(), outdated);
     }
     await(wanted.keySet());
-    if (throttle >= 0) {
-      Set<Integer> brokers = new LinkedHashSet<>();
-      current.values().forEach(brokers::addAll);
-      target.values().forEach(brokers::addAll);
-      Throttle.clear(admin, brokers, target.keySet().stream().map(TopicPartition::topic).toList());
-    }
+    limit.finish().run();
     electPreferred(wanted.keySet());
     return new Outcome(wanted.size(), 0, outdated);
   }
 
-  /// Cancels what runs of these partitions.
+  /// Cancels what runs of these partitions, and removes the throttles of those reassignments.
   ///
   /// @return what was cancelled
   public static Set<TopicPartition> cancel(Admin admin, Collection<TopicPartition> partitions) {
-    Set<TopicPartition> running = running(admin, partitions).keySet();
+    Map<TopicPartition, PartitionReassignment> running = running(admin, partitions);
     Map<TopicPartition, Optional<NewPartitionReassignment>> none = new LinkedHashMap<>();
-    running.forEach(partition -> none.put(partition, Optional.empty()));
+    List<Throttle.Copy> copies = new ArrayList<>();
+    running.forEach((partition, move) -> {
+      none.put(partition, Optional.empty());
+      copies.add(
+          new Throttle.Copy(partition, Throttle.originalReplicas(move), move.addingReplicas()));
+    });
     if (!none.isEmpty()) {
-      new Reassignment(admin, _ -> {}).submit(none, true);
+      List<String> refused = new ArrayList<>();
+      new Reassignment(admin, _ -> {}, _ -> {}).submit(none, true, refused);
+      KafkaThrottles.removeCancelled(admin, Throttle.notRunning(admin, copies));
+      failIfAny(refused, none.size());
     }
-    return running;
+    return running.keySet();
   }
 
+  /// @param refused receives the messages of all other refusals
   /// @return what was refused for its replication factor
   private List<TopicPartition> submit(
-      Map<TopicPartition, Optional<NewPartitionReassignment>> wanted, boolean mayChangeFactor) {
-    List<String> refused = new ArrayList<>();
+      Map<TopicPartition, Optional<NewPartitionReassignment>> wanted,
+      boolean mayChangeFactor,
+      List<String> refused) {
     List<TopicPartition> outdated = new ArrayList<>();
     var options =
         new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(mayChangeFactor);
@@ -115,14 +126,17 @@ public final class Reassignment {
             }
           }
         });
+    return outdated;
+  }
+
+  private static void failIfAny(List<String> refused, int requested) {
     if (!refused.isEmpty()) {
       throw CommandFailure.failed(
           String.join("\n", refused),
-          refused.size() < wanted.size()
+          refused.size() < requested
               ? "the other partitions were accepted; see: millrace partition status"
               : "");
     }
-    return outdated;
   }
 
   private void await(Set<TopicPartition> partitions) {

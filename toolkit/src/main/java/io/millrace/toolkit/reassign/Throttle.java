@@ -1,96 +1,112 @@
 package io.millrace.toolkit.reassign;
 
+import io.millrace.metadata.config.ReassignmentThrottles;
+import io.millrace.metadata.config.ReassignmentThrottles.NewReplica;
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
-/// Limits what is copied between brokers, by the same settings as `kafka-reassign-partitions`: a
-/// rate on each broker, and on each topic the replicas that it holds for. Either tool clears what
-/// the other has set.
-public final class Throttle {
-  private static final String LEADER_RATE = "leader.replication.throttled.rate";
-  private static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
-  private static final String LEADER_REPLICAS = "leader.replication.throttled.replicas";
-  private static final String FOLLOWER_REPLICAS = "follower.replication.throttled.replicas";
+/// Limits the rate of one command's reassignments with [ReassignmentThrottles], which the cluster
+/// ends by itself. A cluster that refuses them gets [KafkaThrottles].
+///
+/// @param withdraw removes the throttles of reassignments that were refused
+/// @param finish runs when all reassignments have ended
+record Throttle(Runnable withdraw, Runnable finish) {
 
-  private Throttle() {}
+  /// The brokers that have a partition, and those that must copy it.
+  record Copy(TopicPartition partition, List<Integer> sources, List<Integer> destinations) {}
 
-  /// Replicas that are there already are limited in sending, those to come in receiving.
-  static void set(
+  static final Throttle NONE = new Throttle(() -> {}, () -> {});
+
+  /// Throttles the new replicas of `target`, also those that are being added already.
+  ///
+  /// @param warn told if the cluster cannot end the throttle by itself
+  static Throttle set(
       Admin admin,
       long bytesPerSecond,
       Map<TopicPartition, List<Integer>> current,
-      Map<TopicPartition, List<Integer>> target) {
-    Map<ConfigResource, Collection<AlterConfigOp>> changes = new LinkedHashMap<>();
-    Set<Integer> brokers = new LinkedHashSet<>();
-    Map<String, List<String>> senders = new TreeMap<>();
-    Map<String, List<String>> receivers = new TreeMap<>();
+      Map<TopicPartition, List<Integer>> target,
+      Consumer<String> warn) {
+    List<Copy> copies = copies(current, target, Reassignment.running(admin));
+    try {
+      alter(admin, OpType.APPEND, copies, bytesPerSecond);
+      return new Throttle(
+          () -> alter(admin, OpType.SUBTRACT, notRunning(admin, copies), bytesPerSecond), () -> {});
+    } catch (CommandFailure e) {
+      if (!(e.getCause() instanceof InvalidConfigurationException
+          || e.getCause() instanceof PolicyViolationException)) {
+        throw e;
+      }
+      warn.accept(
+          "This cluster does not end throttles by itself. Unless this command waits until the end,"
+              + " remove the *.replication.throttled.* settings of the topics and brokers afterwards.");
+      var kafka = new KafkaThrottles(admin);
+      kafka.set(copies, bytesPerSecond);
+      Runnable remove = () -> kafka.remove(notRunning(admin, copies));
+      return new Throttle(remove, remove);
+    }
+  }
+
+  private static List<Copy> copies(
+      Map<TopicPartition, List<Integer>> current,
+      Map<TopicPartition, List<Integer>> target,
+      Map<TopicPartition, PartitionReassignment> running) {
+    List<Copy> copies = new ArrayList<>();
     target.forEach((partition, replicas) -> {
-      List<Integer> now = current.getOrDefault(partition, List.of());
-      brokers.addAll(now);
-      brokers.addAll(replicas);
-      add(senders, partition, now);
-      add(receivers, partition, replicas.stream().filter(id -> !now.contains(id)).toList());
+      List<Integer> sources =
+          running.get(partition) instanceof PartitionReassignment move
+              ? originalReplicas(move)
+              : current.getOrDefault(partition, List.of());
+      List<Integer> added = replicas.stream().filter(id -> !sources.contains(id)).toList();
+      if (!added.isEmpty()) {
+        copies.add(new Copy(partition, sources, added));
+      }
     });
-    String rate = Long.toString(bytesPerSecond);
-    brokers.forEach(
-        id -> changes.put(broker(id), List.of(put(LEADER_RATE, rate), put(FOLLOWER_RATE, rate))));
-    senders.forEach((topic, replicas) ->
-        changes.put(
-            topic(topic),
-            List.of(
-                put(LEADER_REPLICAS, String.join(",", replicas)),
-                put(
-                    FOLLOWER_REPLICAS,
-                    String.join(",", receivers.getOrDefault(topic, List.of()))))));
-    Failures.await("throttle", admin.incrementalAlterConfigs(changes).all());
+    return copies;
   }
 
-  private static void add(
-      Map<String, List<String>> words, TopicPartition partition, List<Integer> replicas) {
-    words
-        .computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
-        .addAll(replicas.stream().map(id -> partition.partition() + ":" + id).toList());
+  static List<Integer> originalReplicas(PartitionReassignment move) {
+    return move.replicas().stream().filter(id -> !move.addingReplicas().contains(id)).toList();
   }
 
-  /// Takes away what [#set] has set.
-  public static void clear(Admin admin, Collection<Integer> brokers, Collection<String> topics) {
+  static List<Copy> notRunning(Admin admin, List<Copy> copies) {
+    var running = Reassignment.running(admin);
+    return copies.stream().filter(copy -> !running.containsKey(copy.partition)).toList();
+  }
+
+  private static void alter(Admin admin, OpType operation, List<Copy> copies, long rate) {
+    Map<String, List<NewReplica>> byTopic = new LinkedHashMap<>();
+    for (Copy copy : copies) {
+      for (int broker : copy.destinations) {
+        byTopic
+            .computeIfAbsent(copy.partition.topic(), _ -> new ArrayList<>())
+            .add(new NewReplica(copy.partition.partition(), broker));
+      }
+    }
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new LinkedHashMap<>();
-    brokers.forEach(
-        id -> changes.put(broker(id), List.of(delete(LEADER_RATE), delete(FOLLOWER_RATE))));
-    topics.stream()
-        .collect(Collectors.toCollection(LinkedHashSet::new))
-        .forEach(name ->
-            changes.put(topic(name), List.of(delete(LEADER_REPLICAS), delete(FOLLOWER_REPLICAS))));
-    Failures.await("throttle", admin.incrementalAlterConfigs(changes).all());
-  }
-
-  private static ConfigResource broker(int id) {
-    return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
-  }
-
-  private static ConfigResource topic(String name) {
-    return new ConfigResource(ConfigResource.Type.TOPIC, name);
-  }
-
-  private static AlterConfigOp put(String key, String value) {
-    return new AlterConfigOp(new ConfigEntry(key, value), OpType.SET);
-  }
-
-  private static AlterConfigOp delete(String key) {
-    return new AlterConfigOp(new ConfigEntry(key, null), OpType.DELETE);
+    byTopic.forEach((topic, replicas) -> {
+      String entries = ReassignmentThrottles.of(replicas, rate).value();
+      changes.put(
+          new ConfigResource(ConfigResource.Type.TOPIC, topic),
+          List.of(
+              new AlterConfigOp(new ConfigEntry(ReassignmentThrottles.KEY, entries), operation)));
+    });
+    if (!changes.isEmpty()) {
+      Failures.await("throttle", admin.incrementalAlterConfigs(changes).all());
+    }
   }
 }

@@ -44,7 +44,7 @@ final class ConfigEntries {
 
   DescribeConfigsResourceResult topic(
       LogConfig effective, Properties stored, String name, @Nullable Object value) {
-    ConfigDef.@Nullable ConfigKey own = AddedTopicSettings.KEYS.get(name);
+    ConfigDef.@Nullable ConfigKey own = AddedTopicSettings.TOPIC_KEYS.get(name);
     ConfigDef.@Nullable Type type =
         own != null ? own.type : LogConfig.configType(name).orElse(null);
     String brokerName =

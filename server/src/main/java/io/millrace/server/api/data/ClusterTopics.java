@@ -40,11 +40,6 @@ public final class ClusterTopics {
     return partitions.table();
   }
 
-  /// Throttled followers have been sent so much.
-  void countThrottled(long bytes) {
-    partitions.quotas().leader().record(bytes);
-  }
-
   RegionLinks regionLinks() {
     return partitions.regionLinks();
   }

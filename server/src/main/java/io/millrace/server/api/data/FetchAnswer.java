@@ -460,7 +460,6 @@ final class FetchAnswer extends Answer {
   @Override
   protected void encode(Connection out, int throttleMs) {
     boolean[] named = new boolean[results.length];
-    long throttledBytes = 0;
     FetchSession fetching = context.session();
     for (int i = 0; i < results.length; i++) {
       Errors error = error(results[i]);
@@ -468,7 +467,7 @@ final class FetchAnswer extends Answer {
       if (named[i]) {
         partitions.get(i).told(results[i], error);
         count(results[i]);
-        throttledBytes += results[i].throttled() ? results[i].bytes() : 0;
+        results[i].throttle().record(results[i].bytes());
         if (fetching != null && results[i].bytes() > 0) {
           fetching.rotate(partitions.get(i));
         }
@@ -476,7 +475,6 @@ final class FetchAnswer extends Answer {
         results[i].release();
       }
     }
-    topics.countThrottled(throttledBytes);
     LeaderHints hints =
         new LeaderHints(topics.image(), topics.hosted(), connection.listener().name());
     new FetchEncoder(request, partitions, results, named, hints)
