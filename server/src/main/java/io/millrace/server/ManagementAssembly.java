@@ -47,6 +47,7 @@ import io.millrace.server.management.HotKeyOperations;
 import io.millrace.server.management.LagHandler;
 import io.millrace.server.management.LegacyAliases;
 import io.millrace.server.management.LocalApis;
+import io.millrace.server.management.ObserverProbe;
 import io.millrace.server.management.OverriddenFormat;
 import io.millrace.server.management.PartitionReports;
 import io.millrace.server.management.QuorumProbe;
@@ -126,10 +127,21 @@ final class ManagementAssembly {
     var voters =
         new VoterRackProbe(
             peers.controllers(), quorum.controllers(), image, world.loops().getLast());
+    var observers =
+        new ObserverProbe(
+            image,
+            configs.node().listeners().controllerNames().getFirst().value(),
+            fanOut(DirectoryProbe.TIMEOUT_MS)::send);
     health =
         new HealthService(
             dispatcher,
-            new QuorumProbe(apis, quorum.raft()::hasLostLeader, voters::racks, world.clock(), loop),
+            new QuorumProbe(
+                apis,
+                quorum.raft()::hasLostLeader,
+                voters::racks,
+                observers::controllers,
+                world.clock(),
+                loop),
             disks,
             configs,
             image);
@@ -183,7 +195,8 @@ final class ManagementAssembly {
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
     var declared = new OverriddenFormat(format.users(), format.features(), format.releaseVersion());
-    new SettingReports(configs, declared, image, audit::lostEvents).register(registry);
+    new SettingReports(configs, declared, image, audit::lostEvents)
+        .register(registry);
     health.register(registry);
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);

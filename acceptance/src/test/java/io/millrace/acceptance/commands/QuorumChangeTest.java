@@ -34,11 +34,17 @@ class QuorumChangeTest {
 
       onNode("kill", id);
       Suite.delete(Path.of(node.path("dir").asText()));
-      CLUSTER.millrace("quorum", "remove", "" + id);
-      assertThat(voter(clients, id)).isEmpty();
       onNode("restart", id);
       String endpoint = "127.0.0.1:" + node.path("controller_port").asInt();
+      String add = "millrace quorum add " + id + " --endpoint " + endpoint;
+      awaitStrictFailure("millrace quorum remove " + id + " && " + add);
+
+      CLUSTER.millrace("quorum", "remove", "" + id);
+      assertThat(voter(clients, id)).isEmpty();
+      awaitStrictFailure("make it a voter: " + add);
+
       CLUSTER.millrace("quorum", "add", "" + id, "--endpoint", endpoint);
+      CLUSTER.millrace("health", "--strict", "--wait", "100");
 
       Uuid added = voter(clients, id).orElseThrow();
       assertThat(added).isNotEqualTo(lost);
@@ -60,6 +66,15 @@ class QuorumChangeTest {
           () -> voter(clients, id),
           directory -> directory.equals(Optional.of(added)));
     }
+  }
+
+  private static void awaitStrictFailure(String remedy) {
+    String report =
+        Await.until(
+            "health names the remedy",
+            () -> Millrace.command("health", "--strict", "-b", CLUSTER.bootstrap()).run().out(),
+            out -> out.contains(remedy));
+    assertThat(report).contains("NOT healthy");
   }
 
   private static String kafkasTool(String... words) {

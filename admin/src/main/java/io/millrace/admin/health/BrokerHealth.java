@@ -4,16 +4,12 @@ import io.millrace.admin.text.Durations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
 /// What is wrong with brokers and controllers: who is away, who is silent, whose clock is off.
 final class BrokerHealth {
-  /// A voter fetches about twice a second.
-  private static final long SILENT_VOTER_MS = 6_000;
-
   private static final long CLOCK_TOLERANCE_MS = 1_000;
 
   private final ClusterFacts cluster;
@@ -50,7 +46,7 @@ final class BrokerHealth {
         findings.skip("quorum", reason);
       }
     }
-    new BrokerHealth(snapshot).problems().forEach(findings::add);
+    new BrokerHealth(snapshot).problems(snapshot.quorum()).forEach(findings::add);
   }
 
   boolean hasQuorum() {
@@ -81,7 +77,7 @@ final class BrokerHealth {
         : broker + " (" + node.host() + ":" + node.port() + ")";
   }
 
-  private List<Problem> problems() {
+  private List<Problem> problems(QuorumStatus status) {
     List<Problem> found = new ArrayList<>();
     for (Node node : cluster.brokers().values()) {
       if (node.isFenced()) {
@@ -101,9 +97,9 @@ final class BrokerHealth {
                 .at(List.of(node.id())));
       }
     }
-    if (quorum != null) {
-      addVoters(found, quorum);
-      addClock(found, quorum);
+    if (status instanceof QuorumStatus.Active active) {
+      new QuorumHealth(active).addTo(found);
+      addClock(found, active.view());
     }
     return found;
   }
@@ -112,7 +108,7 @@ final class BrokerHealth {
     if (quorum == null) {
       return "start it";
     }
-    return quorum.silentMs(broker) > SILENT_VOTER_MS
+    return quorum.silentMs(broker) > QuorumHealth.SILENT_MS
         ? "the controller gets no heartbeats from it either: check its process and its network"
         : "the controller gets its heartbeats: check that clients can reach its"
             + " advertised.listeners";
@@ -122,37 +118,6 @@ final class BrokerHealth {
   private String since(int broker) {
     long silentMs = quorum == null ? -1 : quorum.silentMs(broker);
     return silentMs < 0 ? "" : " for " + Durations.rounded(silentMs);
-  }
-
-  private static void addVoters(List<Problem> found, QuorumView quorum) {
-    var silent = new TreeSet<Integer>();
-    for (QuorumView.Member voter : quorum.voters()) {
-      long silentMs = quorum.silentMs(voter.id());
-      if (voter.id() != quorum.leader() && (silentMs < 0 || silentMs > SILENT_VOTER_MS)) {
-        silent.add(voter.id());
-      }
-    }
-    if (silent.isEmpty()) {
-      return;
-    }
-    int voters = quorum.voters().size();
-    int spare = voters - silent.size() - (voters / 2 + 1);
-    String names =
-        silent.stream()
-            .map(id -> {
-              long silentMs = quorum.silentMs(id);
-              return id + (silentMs < 0 ? "" : " for " + Durations.rounded(silentMs));
-            })
-            .collect(Collectors.joining(", "));
-    found.add(
-        Problem.of(
-                ProblemKind.VOTER_SILENT,
-                "the quorum has no contact with "
-                    + (silent.size() == 1 ? "voter " : "voters ")
-                    + names
-                    + (spare > 0 ? "" : "; if one more fails, there is no active controller"),
-                "start it; if its disk is lost: millrace quorum remove ID, then add it again")
-            .at(silent));
   }
 
   private static void addClock(List<Problem> found, QuorumView quorum) {

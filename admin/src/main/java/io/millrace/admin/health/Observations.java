@@ -82,7 +82,26 @@ public final class Observations {
         new ManagementClient(admin, TIMEOUT_MS).read(VoterRacks.OPERATION, new NoParameters());
     return new QuorumStatus.Active(
         view,
-        racks.toCompletionStage().toCompletableFuture().exceptionally(_ -> VoterRacks.NONE).join());
+        racks.toCompletionStage().toCompletableFuture().exceptionally(_ -> VoterRacks.NONE).join(),
+        quorum.observers());
+  }
+
+  /// Adds the controllers among the observers. Kafka and earlier releases report none. Blocks.
+  public static QuorumStatus withObserverControllers(Admin admin, QuorumStatus quorum) {
+    QuorumView view = quorum.active().orElse(null);
+    if (view == null || !view.isDynamic() || view.observers().isEmpty()) {
+      return quorum;
+    }
+    return new ManagementClient(admin, TIMEOUT_MS)
+        .read(ObserverControllers.OPERATION, new NoParameters())
+        .toCompletionStage()
+        .<QuorumStatus>thenApply(found -> new QuorumStatus.Active(view, quorum.racks(), found))
+        .exceptionally(failure ->
+            failure.getCause() instanceof TimeoutException
+                ? new QuorumStatus.Unknown("the request for the observers' roles timed out")
+                : quorum)
+        .toCompletableFuture()
+        .join();
   }
 
   private static String reason(Throwable failure) {

@@ -5,9 +5,10 @@ import java.util.Optional;
 /// The state of the controller quorum. A failed request alone is no evidence of a missing leader.
 public sealed interface QuorumStatus {
 
-  record Active(QuorumView view, VoterRacks racks) implements QuorumStatus {
+  record Active(QuorumView view, VoterRacks racks, ObserverControllers observers)
+      implements QuorumStatus {
     public Active(QuorumView view) {
-      this(view, VoterRacks.NONE);
+      this(view, VoterRacks.NONE, ObserverControllers.NONE);
     }
   }
 
@@ -26,5 +27,9 @@ public sealed interface QuorumStatus {
 
   default VoterRacks racks() {
     return VoterRacks.NONE;
+  }
+
+  default ObserverControllers observers() {
+    return ObserverControllers.NONE;
   }
 }

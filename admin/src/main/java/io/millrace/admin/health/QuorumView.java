@@ -3,6 +3,7 @@ package io.millrace.admin.health;
 import java.util.List;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 
 /// The controllers' quorum as its leader describes it.
@@ -24,7 +25,9 @@ public record QuorumView(
   /// @param lag metadata records that it lacks, -1 while the leader has not heard of it
   /// @param lastFetchMs when it fetched last, by the leader's clock; -1 while the leader has not
   ///   heard of it
-  public record Member(int id, long lag, long lastFetchMs) {}
+  /// @param lastCaughtUpMs when it last had all records, by the same clock; -1 if not in this epoch
+  /// @param directory the id of its metadata directory; zero for the voters of a static quorum
+  public record Member(int id, long lag, long lastFetchMs, long lastCaughtUpMs, Uuid directory) {}
 
   /// @param askedMs this machine's clock when the leader was asked
   /// @param answeredMs the same when it had answered
@@ -64,7 +67,9 @@ public record QuorumView(
   private static DescribeQuorumResponseData.ReplicaState state(ReplicaState replica) {
     return new DescribeQuorumResponseData.ReplicaState()
         .setReplicaId(replica.replicaId())
+        .setReplicaDirectoryId(replica.replicaDirectoryId())
         .setLogEndOffset(replica.logEndOffset())
+        .setLastCaughtUpTimestamp(replica.lastCaughtUpTimestamp().orElse(-1))
         .setLastFetchTimestamp(replica.lastFetchTimestamp().orElse(-1));
   }
 
@@ -75,13 +80,34 @@ public record QuorumView(
             new Member(
                 it.replicaId(),
                 it.logEndOffset() < 0 ? -1 : end - it.logEndOffset(),
-                it.lastFetchTimestamp()))
+                it.lastFetchTimestamp(),
+                it.lastCaughtUpTimestamp(),
+                it.replicaDirectoryId()))
         .toList();
   }
 
   /// Records that it lacks; -1 while the leader has not heard of it.
   public static long lag(ReplicaState replica, long end) {
     return replica.logEndOffset() < 0 ? -1 : end - replica.logEndOffset();
+  }
+
+  /// Whether voters can be added and removed.
+  public boolean isDynamic() {
+    return voters.stream().noneMatch(voter -> voter.directory.equals(Uuid.ZERO_UUID));
+  }
+
+  /// Whether the node now fetches with another directory than the one that makes it a voter.
+  boolean hasLostDirectory(int voter) {
+    return voters.stream()
+        .filter(member -> member.id == voter && voter != leader)
+        .anyMatch(member ->
+            observers.stream()
+                .anyMatch(it -> it.id == voter && it.lastFetchMs > member.lastFetchMs));
+  }
+
+  /// The time since a moment on the leader's clock, -1 if either is unknown.
+  long ageMs(long timeMs) {
+    return timeMs < 0 || leaderTimeMs < 0 ? -1 : Math.max(0, leaderTimeMs - timeMs);
   }
 
   /// For how long the leader has not heard of a node, -1 where it cannot tell.
@@ -92,6 +118,6 @@ public record QuorumView(
         last = member.id == node ? Math.max(last, member.lastFetchMs) : last;
       }
     }
-    return last < 0 || leaderTimeMs < 0 ? -1 : Math.max(0, leaderTimeMs - last);
+    return ageMs(last);
   }
 }

@@ -124,6 +124,9 @@ final class RegionHealth {
   }
 
   private boolean isRunning(QuorumView quorum, int voter) {
+    if (quorum.hasLostDirectory(voter)) {
+      return false;
+    }
     long silentMs = quorum.silentMs(voter);
     return cluster.brokers().containsKey(voter)
         ? brokers.answers(voter)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record StopCheck(List<String> blockers, List<String> unavoidable) {
 
   /// A voter that is this close to the leader catches up with its next fetch.
-  private static final int MAX_VOTER_LAG = 100;
+  static final int MAX_VOTER_LAG = 100;
 
   private static final int MAX_NAMED_PARTITIONS = 5;
 

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -227,9 +228,9 @@ class DiagnosisTest {
             NOW_MS,
             clockOffsetMs,
             List.of(
-                new QuorumView.Member(1, 0, NOW_MS),
-                new QuorumView.Member(2, 0, NOW_MS - 100),
-                new QuorumView.Member(3, 0, voterLastFetchMs)),
+                new QuorumView.Member(1, 0, NOW_MS, NOW_MS, Uuid.ONE_UUID),
+                new QuorumView.Member(2, 0, NOW_MS - 100, NOW_MS - 100, Uuid.ONE_UUID),
+                new QuorumView.Member(3, 0, voterLastFetchMs, voterLastFetchMs, Uuid.ONE_UUID)),
             List.of());
     return judge(new QuorumStatus.Active(quorum));
   }

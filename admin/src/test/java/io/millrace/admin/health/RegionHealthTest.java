@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,12 +120,13 @@ class RegionHealthTest {
     cluster.topics().put("orders", new TopicDescription("orders", false, List.of(partition)));
     var members =
         nodes(voters).stream()
-            .map(it -> new QuorumView.Member(it.id(), 0, it.id() == 0 ? -1 : 1))
+            .map(it -> new QuorumView.Member(it.id(), 0, it.id() == 0 ? -1 : 1, 1, Uuid.ONE_UUID))
             .toList();
     var quorum =
         new QuorumStatus.Active(
             new QuorumView(1, 1, 1, 0, members, List.of()),
-            new VoterRacks(Map.of(0, "eu/a", 7, rackOfVoter7, 8, "ap/a")));
+            new VoterRacks(Map.of(0, "eu/a", 7, rackOfVoter7, 8, "ap/a")),
+            ObserverControllers.NONE);
     return Diagnosis.of(
         new HealthSnapshot(
             cluster,

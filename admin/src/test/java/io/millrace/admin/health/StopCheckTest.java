@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,8 +89,8 @@ class StopCheckTest {
         nodes(voters).stream()
             .map(it ->
                 it.id() == 3
-                    ? new QuorumView.Member(3, lag, lastFetchMs)
-                    : new QuorumView.Member(it.id(), 0, 11))
+                    ? new QuorumView.Member(3, lag, lastFetchMs, -1, Uuid.ONE_UUID)
+                    : new QuorumView.Member(it.id(), 0, 11, 11, Uuid.ONE_UUID))
             .toList();
 
     StopCheck check =

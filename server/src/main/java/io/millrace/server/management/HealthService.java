@@ -8,6 +8,7 @@ import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.health.HealthSnapshot;
 import io.millrace.admin.health.ImageFacts;
 import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.ObserverControllers;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.StoredRecords;
@@ -68,6 +69,9 @@ public record HealthService(
     registry.read(
         VoterRacks.OPERATION,
         (context, _) -> quorum.status(context.caller()).thenApply(QuorumStatus::racks));
+    registry.read(
+        ObserverControllers.OPERATION,
+        (context, _) -> quorum.status(context.caller()).thenApply(QuorumStatus::observers));
     registry.read(
         HealthReport.OPERATION,
         (context, _) ->

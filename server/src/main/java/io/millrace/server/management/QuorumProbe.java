@@ -1,5 +1,6 @@
 package io.millrace.server.management;
 
+import io.millrace.admin.health.ObserverControllers;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
 import io.millrace.admin.health.VoterRacks;
@@ -24,6 +25,7 @@ public record QuorumProbe(
     LocalApis apis,
     BooleanSupplier lostLeader,
     Function<QuorumView, CompletableFuture<VoterRacks>> racks,
+    Function<QuorumView, CompletableFuture<ObserverControllers>> observers,
     Clock clock,
     EventLoop loop) {
 
@@ -51,6 +53,10 @@ public record QuorumProbe(
     var quorum = response.topics().getFirst().partitions().getFirst();
     Errors.forCode(quorum.errorCode()).maybeThrow();
     QuorumView view = QuorumView.of(quorum, sentMs, clock.wallMs());
-    return racks.apply(view).thenApply(found -> new QuorumStatus.Active(view, found));
+    return racks
+        .apply(view)
+        .thenCombine(
+            observers.apply(view),
+            (found, controllers) -> new QuorumStatus.Active(view, found, controllers));
   }
 }

@@ -49,6 +49,7 @@ class QuorumProbeTest {
                 (_, _) -> new CompletableFuture<>(),
                 () -> lostLeader,
                 _ -> new CompletableFuture<>(),
+                _ -> new CompletableFuture<>(),
                 node.clock(),
                 node.loops().getFirst())
             .status(CALLER);

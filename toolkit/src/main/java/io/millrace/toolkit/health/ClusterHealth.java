@@ -202,6 +202,9 @@ public record ClusterHealth(
         cluster.brokers().values().stream()
             .allMatch(it -> it.isFenced() || cluster.directories().containsKey(it.id()));
     String silent = "a broker does not respond";
+    if (allRespond) {
+      quorum = Observations.withObserverControllers(admin, quorum);
+    }
     boolean regions = racksAreRegions || cluster.spansRegions();
     // Without an active controller, the ISRs may be stale.
     var policies =

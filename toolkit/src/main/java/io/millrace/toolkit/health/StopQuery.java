@@ -33,7 +33,7 @@ public final class StopQuery {
 
   public static StopCheck run(Map<String, Object> config, int node) {
     try (Admin admin = DeadlineAdmin.create(ClusterHealth.impatient(config))) {
-      if (!(QuorumQuestion.ask(admin) instanceof QuorumStatus.Active(QuorumView quorum, _))) {
+      if (!(QuorumQuestion.ask(admin) instanceof QuorumStatus.Active(QuorumView quorum, _, _))) {
         return NO_CONTROLLER;
       }
       StopCheck voter = checkVoter(admin, node, quorum);
@@ -69,7 +69,7 @@ public final class StopQuery {
     StopCheck check = StopCheck.ofVoter(node, first, sinceMs);
     for (int poll = 0; poll < MAX_POLLS && !check.blockers().isEmpty(); poll++) {
       Reassignment.pause(POLL_MS, "nothing was changed");
-      if (!(QuorumQuestion.ask(admin) instanceof QuorumStatus.Active(QuorumView quorum, _))) {
+      if (!(QuorumQuestion.ask(admin) instanceof QuorumStatus.Active(QuorumView quorum, _, _))) {
         return NO_CONTROLLER;
       }
       check = StopCheck.ofVoter(node, quorum, sinceMs);
