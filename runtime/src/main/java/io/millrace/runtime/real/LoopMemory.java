@@ -2,7 +2,9 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.CacheLines;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ final class LoopMemory {
   /// continues in place. More hold it only if they are slow.
   private final int kept;
 
+  private final OverflowMemory overflow;
   private final ArrayDeque<Block> spare = new ArrayDeque<>();
   private final ArrayDeque<Block> spareWide = new ArrayDeque<>();
   private final ArrayDeque<Block> spareResponses = new ArrayDeque<>();
@@ -54,7 +57,8 @@ final class LoopMemory {
 
   /// @param directBytes what the process has
   /// @param loops that share it
-  LoopMemory(long directBytes, int loops) {
+  LoopMemory(long directBytes, int loops, OverflowMemory overflow) {
+    this.overflow = overflow;
     long share = directBytes / KEPT_PART / loops / STANDARD_BYTES;
     this.kept = Math.clamp(share, LEAST_KEPT, MOST_KEPT);
     this.responseBudget = Math.min(share * STANDARD_BYTES, MAX_RESPONSE_POOL_BYTES);
@@ -90,6 +94,14 @@ final class LoopMemory {
     block.inResponsePool = true;
     responseBudget -= capacity;
     return lend(block);
+  }
+
+  /// Memory for a response that is too large for the direct memory; null if it is not, or the
+  /// [OverflowMemory] is exhausted.
+  @Nullable Block takeOverflow(int bytes) {
+    return overflow.isFor(bytes) && overflow.reserve(bytes)
+        ? new Block(bytes, Arena.ofShared())
+        : null;
   }
 
   private void releaseSpareResponses() {
@@ -152,6 +164,11 @@ final class LoopMemory {
   }
 
   void giveBack(Block block) {
+    if (block.arena instanceof Arena arena) {
+      overflow.release(block.capacity());
+      arena.close();
+      return;
+    }
     count(block, -1);
     block.clear();
     if (block.inResponsePool) {
@@ -184,12 +201,27 @@ final class LoopMemory {
 
     private boolean inResponsePool;
 
+    /// Owns the memory of an overflow block, which `-XX:MaxDirectMemorySize` does not count.
+    private final @Nullable Arena arena;
+
     Block(int bytes) {
+      this(bytes, null);
+    }
+
+    private Block(int bytes, @Nullable Arena arena) {
       int whole = bytes + CacheLines.SLACK_BYTES;
-      netty = DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, whole);
+      this.arena = arena;
+      netty =
+          arena == null
+              ? DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, whole)
+              : Unpooled.wrappedBuffer(arena.allocate(whole).asByteBuffer());
       view = netty.nioBuffer(0, whole);
       start = CacheLines.first(view);
       clear();
+    }
+
+    boolean isOverflow() {
+      return arena != null;
     }
 
     int capacity() {

@@ -65,11 +65,12 @@ public final class RealWorld implements World, AutoCloseable {
     group = FairLoop.group(options.loops, transport, watchdog);
     memory =
         new MemoryLimits(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
+    var overflow = new OverflowMemory(memory);
     List<NettyLoop> made = new ArrayList<>();
     for (EventExecutor executor : group) {
       String name = "loop-" + made.size();
       executor.terminationFuture().addListener(_ -> onLoopEnded(name));
-      LoopMemory ofLoop = new LoopMemory(memory.directBytes(), options.loops);
+      LoopMemory ofLoop = new LoopMemory(memory.directBytes(), options.loops, overflow);
       made.add(new NettyLoop((FairLoop) executor, name, faults, ofLoop));
     }
     loops = List.copyOf(made);
@@ -78,7 +79,7 @@ public final class RealWorld implements World, AutoCloseable {
             (FairLoop) FairLoop.controlGroup(transport).next(),
             "control",
             faults,
-            new LoopMemory(memory.directBytes(), options.loops + 1));
+            new LoopMemory(memory.directBytes(), options.loops + 1, overflow));
     controlLoop.netty().terminationFuture().addListener(_ -> onLoopEnded("control"));
     workers = new ThreadWorkers("worker", options.workers, TimeSlice::usual, faults);
     coldReaders =

@@ -76,7 +76,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     int unfinished = readableBytes();
     if (unfinished == 0) {
       release();
-    } else if (held != null && memory.isScarce()) {
+    } else if (held != null && (memory.isScarce() || held.isOverflow())) {
       shrink(held, unfinished);
     }
   }
@@ -133,10 +133,11 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing)) {
       return into.netty;
     }
-    if (outgoing
-        && needed > Math.max(LoopMemory.WIDE_BYTES, into.capacity())
-        && !memory.isScarce()) {
-      Block whole = memory.takeForResponse(needed);
+    if (outgoing && needed > Math.max(LoopMemory.WIDE_BYTES, into.capacity())) {
+      Block whole = memory.takeOverflow(needed);
+      if (whole == null && !memory.isScarce()) {
+        whole = memory.takeForResponse(needed);
+      }
       if (whole != null) {
         return moveTo(whole, into, unfinished);
       }

@@ -2,12 +2,14 @@ package io.millrace.runtime.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.runtime.MemoryLimits;
 import io.millrace.runtime.ReceiveBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -25,7 +27,9 @@ class ReceiveMemoryTest {
   private static final int LONG = LoopMemory.STANDARD_BYTES * 3 / 2;
 
   private boolean outgoing;
-  private final LoopMemory memory = new LoopMemory(DIRECT_BYTES, 1);
+  private final LoopMemory memory =
+      new LoopMemory(
+          DIRECT_BYTES, 1, new OverflowMemory(new MemoryLimits(DIRECT_BYTES, 2 * DIRECT_BYTES)));
   private final List<Receiver> receivers = new ArrayList<>();
 
   /// One connection's memory, as Netty and a handler use it.
@@ -199,6 +203,31 @@ class ReceiveMemoryTest {
       follower.receive(bytes(0, 1), length, 0);
     }
     assertThat(used).hasSize(1);
+  }
+
+  @Test
+  void aLargeResponseTakesNoDirectMemory() {
+    outgoing = true;
+    int length = (int) (DIRECT_BYTES / 8) + 1;
+    Receiver follower = new Receiver();
+    follower.receive(bytes(0, 10), 0, length);
+    follower.receive(bytes(10, length - 11), 0, length);
+
+    assertThat(memory.bytesLent()).isZero();
+    assertThat(Arrays.mismatch(follower.unfinished(), bytes(0, length - 1))).isNegative();
+    follower.receive(bytes(0, 1), length, 0);
+    assertThat(follower.held.heldBytes()).isZero();
+  }
+
+  @Test
+  void onlyASingleResponseMayExceedTheDirectMemory() {
+    var overflow = new OverflowMemory(new MemoryLimits(64, 128));
+    assertThat(overflow.reserve(129)).isFalse();
+    assertThat(overflow.reserve(100)).isTrue();
+    assertThat(overflow.reserve(25)).isFalse();
+    overflow.release(100);
+    assertThat(List.of(overflow.reserve(25), overflow.reserve(25), overflow.reserve(25)))
+        .containsExactly(true, true, false);
   }
 
   @Test
