@@ -195,7 +195,7 @@ final class ManagementAssembly {
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
     var declared = new OverriddenFormat(format.users(), format.features(), format.releaseVersion());
-    new SettingReports(configs, declared, image, audit::lostEvents)
+    new SettingReports(configs, declared, image, world.memory(), audit::lostEvents)
         .register(registry);
     health.register(registry);
     access.register(registry);

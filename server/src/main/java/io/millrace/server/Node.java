@@ -21,6 +21,7 @@ import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.http.NodeRoutes;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.management.Exposures;
+import io.millrace.server.management.MessageSizeCheck;
 import io.millrace.server.metrics.NodeMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -89,6 +90,10 @@ public final class Node implements AutoCloseable {
           .forEach(it -> LOG.warn("{}; {}", it.text(), it.remedy()));
     }
     Node node = new Node(config, format, extensions);
+    if (config.roles().broker()) {
+      MessageSizeCheck.of(new ConfigView(config), MetadataImage.EMPTY, node.world.memory())
+          .forEach(it -> LOG.warn("{}; {}", it.text(), it.remedy()));
+    }
     try {
       extensions.forEach(node.assembly::add);
       node.assembly.open(node::onReady);

@@ -8,7 +8,7 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
 
 /// What connections and requests may take, by Kafka's names.
 ///
-/// @param requestMaxBytes a larger request closes its connection (`socket.request.max.bytes`)
+/// @param requestMaxBytes a larger request is refused (`socket.request.max.bytes`)
 /// @param queuedMaxBytes bytes of requests in memory after which nothing more is read; -1 for no
 ///   bound (`queued.max.request.bytes`)
 /// @param backlog connections that the kernel holds until they are accepted

@@ -2,6 +2,7 @@ package io.millrace.server.management;
 
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.network.management.OperationRegistry;
+import io.millrace.runtime.MemoryLimits;
 import io.millrace.server.config.ConfigView;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ public record SettingReports(
     ConfigView configs,
     OverriddenFormat format,
     Supplier<MetadataImage> image,
+    MemoryLimits memory,
     LongSupplier lostAuditEvents) {
 
   public void register(OperationRegistry registry) {
@@ -28,6 +30,7 @@ public record SettingReports(
     var warnings = new ArrayList<>(Exposures.of(configs, image.get()));
     warnings.addAll(OverriddenSettings.of(configs, image.get()));
     warnings.addAll(format.warnings(image.get()));
+    warnings.addAll(MessageSizeCheck.of(configs, image.get(), memory));
     for (String key : configs.unapplied()) {
       warnings.add(
           new SettingWarning(

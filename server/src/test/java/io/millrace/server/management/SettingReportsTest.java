@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.runtime.MemoryLimits;
 import io.millrace.server.config.ConfigView;
 import io.millrace.server.config.DeclaredUser;
 import io.millrace.server.config.NodeConfig;
@@ -121,7 +122,9 @@ class SettingReportsTest {
     MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
     configs.onImage(delta, image, null);
 
-    assertThat(new SettingReports(configs, NO_FORMAT, () -> image, () -> 0).warnings())
+    assertThat(
+            new SettingReports(configs, NO_FORMAT, () -> image, MemoryLimits.USUAL, () -> 0)
+                .warnings())
         .hasSize(command == null ? 0 : 1)
         .allMatch(warning -> warning.remedy().endsWith("millrace config " + command));
   }
@@ -196,6 +199,32 @@ class SettingReportsTest {
             it -> it.remedy().endsWith("set group jobs " + DeadLetterSettings.TOPIC + "=TOPIC"));
   }
 
+  @Test
+  void aMessageSizeThatNoRequestCanCarryIsReportedWithTheLimitToRaise() throws Exception {
+    var small = new MemoryLimits(64 << 20, 128 << 20);
+    var configs = new ConfigView(NodeConfig.parse(Map.of("message.max.bytes", "52428800")));
+    assertThat(MessageSizeCheck.of(configs, MetadataImage.EMPTY, MemoryLimits.USUAL)).isEmpty();
+    assertThat(MessageSizeCheck.of(configs, MetadataImage.EMPTY, small))
+        .containsExactly(
+            new SettingWarning(
+                false,
+                "message.max.bytes allows 52428800 bytes, but requests of more than 26843545 bytes are refused",
+                "lower it, or raise -XX:MaxDirectMemorySize (MILLRACE_OPTS) to 126m"));
+
+    var topic =
+        new ConfigRecord()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName("videos")
+            .setName("max.message.bytes")
+            .setValue("150000000");
+    assertThat(MessageSizeCheck.of(configs, image(topic), MemoryLimits.USUAL))
+        .containsExactly(
+            new SettingWarning(
+                false,
+                "max.message.bytes of 1 topic allows 150000000 bytes, but requests of more than 104857600 bytes are refused",
+                "lower it, or raise socket.request.max.bytes to 150001024"));
+  }
+
   private static UserScramCredentialRecord credential(ScramMechanism mechanism, String password)
       throws Exception {
     var salted = new ScramFormatter(mechanism).generateCredential(password, 4096);
@@ -219,7 +248,12 @@ class SettingReportsTest {
 
   private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
     var reports =
-        new SettingReports(configs, NO_FORMAT, () -> MetadataImage.EMPTY, () -> lostAuditEvents);
+        new SettingReports(
+            configs,
+            NO_FORMAT,
+            () -> MetadataImage.EMPTY,
+            MemoryLimits.USUAL,
+            () -> lostAuditEvents);
     return reports.warnings().stream().map(SettingWarning::text).toList();
   }
 

@@ -6,6 +6,7 @@ import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
+import io.millrace.network.request.memory.RequestSizes;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.wire.ClientIds;
 import io.millrace.network.request.wire.MalformedRequestException;
@@ -66,6 +67,28 @@ final class Dispatcher {
   boolean decodes(short apiId) {
     ApiTable.Row row = apis.get().row(apiId);
     return row != null && row.wire() == null;
+  }
+
+  boolean servesProduce(short version) {
+    return version >= OversizedProduce.FIRST_VERSION
+        && apis.get().row(ApiKeys.PRODUCE.id) instanceof ApiTable.Row row
+        && row.supports(version);
+  }
+
+  /// Responds to a request whose records were discarded.
+  ///
+  /// @throws MalformedRequestException if only a disconnect can tell the client
+  void refuse(OversizedProduce request, RequestSizes sizes) {
+    String problem = sizes.problem(request.size());
+    if (!request.expectsResponse()) {
+      throw new MalformedRequestException(String.valueOf(problem));
+    }
+    connection.context().warn(LOG, "refusing Produce from {}: {}", connection.id(), problem);
+    connection.responses().onRequest(ApiKeys.PRODUCE.id);
+    wireHeader.correlationId = request.correlationId();
+    enqueueUndecoded(
+            Invariant.present(apis.get().row(ApiKeys.PRODUCE.id), "API"), request.version())
+        .respond(request.response(sizes));
   }
 
   /// Handles the request of `size` bytes at `start`.

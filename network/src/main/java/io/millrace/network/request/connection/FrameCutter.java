@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///                                    HANDLED --a handler's Pause--> WAITING
 ///                                    WAITING --the Pause ends--> HANDLED again, from the same bytes
 /// ```
+///
+/// A Produce request beyond the size limit is read as an [OversizedProduce]. Any other closes the
+/// connection.
 final class FrameCutter {
 
   private final WireConnection connection;
@@ -32,6 +35,9 @@ final class FrameCutter {
 
   /// Whether the first request in the buffer was handled before.
   private boolean waiting;
+
+  /// The request that is being discarded.
+  private @Nullable OversizedProduce oversized;
 
   FrameCutter(WireConnection connection, RequestPath path, Dispatcher dispatcher) {
     this.connection = connection;
@@ -49,7 +55,7 @@ final class FrameCutter {
   /// @return the bytes that the next one needs in all, or 0 where nothing is to be read for it
   int cut(ReceiveBuffer in) {
     ByteBuffer bytes = in.bytes();
-    while (!connection.isClosed() && in.readableBytes() >= 4) {
+    while (!connection.isClosed() && discardOversized(in) && in.readableBytes() >= 4) {
       int start = in.readIndex();
       int size = bytes.getInt(start);
       SaslSession sasl = connection.sasl();
@@ -67,6 +73,14 @@ final class FrameCutter {
           sasl != null && size > sasl.mostBytes()
               ? "a request of " + size + " bytes before the client has authenticated"
               : sizes.problem(size);
+      if (problem != null && size > sizes.largest() && mayBeProduce(in)) {
+        if (in.readableBytes() < 8 || !mayStart(ApiKeys.PRODUCE.id)) {
+          return 0;
+        }
+        oversized = new OversizedProduce(size, bytes.getShort(start + 6));
+        in.readIndex(start + 4);
+        continue;
+      }
       if (problem != null) {
         String foreign = ForeignProtocol.describe(bytes, start);
         connection.closeMalformed(foreign != null ? foreign : problem);
@@ -106,6 +120,38 @@ final class FrameCutter {
       in.readIndex(in.writeIndex());
     }
     return 0;
+  }
+
+  /// Whether the frame, as far as it has arrived, is a Produce request that may be answered. A bare
+  /// length beyond `socket.request.max.bytes` is not waited for, as in Kafka.
+  private boolean mayBeProduce(ReceiveBuffer in) {
+    ByteBuffer bytes = in.bytes();
+    int start = in.readIndex();
+    if (connection.sasl() instanceof SaslSession sasl
+        && !sasl.admits(ApiKeys.PRODUCE, path.clock().nanos())) {
+      return false;
+    }
+    return in.readableBytes() < 8
+        ? bytes.getInt(start) <= sizes.configured()
+        : bytes.getShort(start + 4) == ApiKeys.PRODUCE.id
+            && dispatcher.servesProduce(bytes.getShort(start + 6));
+  }
+
+  /// @return whether the next frame may be read
+  private boolean discardOversized(ReceiveBuffer in) {
+    OversizedProduce request = oversized;
+    if (request == null) {
+      return true;
+    }
+    try {
+      if (request.read(in)) {
+        oversized = null;
+        dispatcher.refuse(request, sizes);
+      }
+    } catch (MalformedRequestException e) {
+      connection.closeMalformed(e.getMessage());
+    }
+    return oversized == null && !connection.isClosed();
   }
 
   /// @return false where the connection was closed for it

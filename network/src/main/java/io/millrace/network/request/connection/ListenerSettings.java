@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param authentication says who its clients are
 /// @param sasl how clients sign in; null where they need not
-/// @param maxRequestBytes `socket.request.max.bytes`: longer frames close the connection
+/// @param maxRequestBytes `socket.request.max.bytes`: longer frames are refused
 /// @param maxIdleMs `connections.max.idle.ms`: silence after which a connection is closed; 0 or
 ///   less for never
 public record ListenerSettings(

@@ -33,6 +33,11 @@ public record MemoryShares(long requestBytes, long loopBytes, long heapBytes) {
         memory.heapBytes() / 4);
   }
 
+  /// The direct memory with which [#requestBytes] is at least `requestBytes`.
+  static long directBytesFor(long requestBytes) {
+    return Math.ceilDiv(requestBytes * 5, 4) * 2;
+  }
+
   /// For large requests of clients that have not signed in.
   public long strangerBytes() {
     return requestBytes / STRANGERS;
