@@ -440,7 +440,9 @@ final class ReplicaFetcher {
 
   private void append(FollowedPartition one, FetchedPartition fetched, ByteBuffer response) {
     long offset = fetched.readOffset >= 0 ? fetched.readOffset : one.sentOffset;
-    if (fetched.recordsLength > 0 && one.partition.disk().isSlow()) {
+    if (fetched.recordsLength > 0
+        && one.partition.disk().isSlow()
+        && slowAppends.canCopy(fetched.recordsLength)) {
       appendOnWorker(one, offset, fetched, response);
     } else {
       onOutcome(

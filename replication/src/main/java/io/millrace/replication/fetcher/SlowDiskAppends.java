@@ -11,6 +11,8 @@ final class SlowDiskAppends {
   /// Beyond this many copied bytes, records are dropped and fetched again later.
   static final int MAX_PENDING_BYTES = 4 << 20;
 
+  private static final int HEAP_PART = 4;
+
   /// Runs on the loop, with the copy of the response.
   @FunctionalInterface
   interface Completion {
@@ -24,6 +26,11 @@ final class SlowDiskAppends {
   SlowDiskAppends(FetcherHost host, EventLoop loop) {
     this.host = host;
     this.loop = loop;
+  }
+
+  /// Whether the heap has room for a copy of so many bytes.
+  boolean canCopy(int bytes) {
+    return bytes <= host.world().memory().heapBytes() / HEAP_PART;
   }
 
   /// @param response lent for this call
