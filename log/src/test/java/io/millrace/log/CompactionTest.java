@@ -68,6 +68,27 @@ class CompactionTest {
     assertThat(node.log(large).compactable().compactedBelow()).isZero();
   }
 
+  @Test
+  void aDirtyRatioOfOneIsNeverExceeded() {
+    HostedWorld node = new HostedWorld(1);
+    node.compactor = new CompactorSettings(true, 1_000, 1 << 20, 1e9);
+    node.config =
+        LogConfig.DEFAULTS
+            .with("cleanup.policy", "compact")
+            .with("segment.bytes", 3_000)
+            .with("min.cleanable.dirty.ratio", 1);
+    node.start();
+    TopicPartition accounts = new TopicPartition("accounts", 0);
+    node.create(accounts, HostedWorld.DATA);
+    for (int i = 0; i < 20; i++) {
+      append(node, accounts, 50);
+    }
+
+    node.runFor(300);
+
+    assertThat(node.log(accounts).compactable().compactedBelow()).isZero();
+  }
+
   /// Else what is deleted there would never be looked at, and come back when its tombstone goes.
   @Test
   void aTopicMadeAnewIsNotTakenForCompacted() {

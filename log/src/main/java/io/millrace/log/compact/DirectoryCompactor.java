@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compacts the logs of one directory in rounds. A round takes every log that has reached
+/// Compacts the logs of one directory in rounds. A round takes every log that has exceeded
 /// `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`, the most urgent first. Only a round
 /// without progress is followed by a pause, so a log that cannot be compacted neither blocks the
 /// others nor is retried in a busy loop.
@@ -156,8 +156,7 @@ final class DirectoryCompactor {
           CompactionRange range =
               log.compactable().range(shared.clock.wallMs(), target.owner().highWatermark());
           double ratio = range.dirtyRatio();
-          if (range.overdue()
-              || (ratio > 0 && ratio >= log.config().compaction().minDirtyRatio())) {
+          if (range.overdue() || ratio > log.config().compaction().minDirtyRatio()) {
             due[0] =
                 new Due(
                     target,

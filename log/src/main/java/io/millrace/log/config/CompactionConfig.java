@@ -9,7 +9,7 @@ import org.apache.kafka.common.config.TopicConfig;
 /// @param minLagMs younger records are left alone
 /// @param maxLagMs after which a record is compacted whatever the ratio
 /// @param tombstoneMs how long a record without a value is kept (`delete.retention.ms`)
-/// @param minDirtyRatio share of what was never compacted from which on it is worth reading all
+/// @param minDirtyRatio share of what was never compacted above which it is worth reading all
 public record CompactionConfig(
     long minLagMs, long maxLagMs, long tombstoneMs, double minDirtyRatio) {
 

@@ -37,7 +37,7 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
       overdue |= dirty && ageMs > rules.maxLagMs() - config.rollMs();
       overdue |= segment.compacted() instanceof Compacted before && before.dueMs() < nowMs;
     }
-    boolean due = overdue || (dirtyBytes > 0 && dirtyBytes >= rules.minDirtyRatio() * bytes);
+    boolean due = overdue || dirtyBytes > rules.minDirtyRatio() * bytes;
     return due
         ? new CompactionPlan(
             List.copyOf(links), Math.max(dirtyFrom, links.getFirst().from()), config, nowMs)
