@@ -16,7 +16,7 @@ public enum StartReason {
     return offset <= log.logStartOffset()
         || switch (this) {
           case RETENTION -> log.config().delete() || offset <= log.localStartOffset();
-          case TRIM -> log.config().delete();
+          case TRIM -> log.config().allowsTrim();
           case REPLICATED -> offset <= log.logEndOffset();
           case NOT_STORED -> offset <= log.localStartOffset();
         };

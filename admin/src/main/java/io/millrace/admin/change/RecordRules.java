@@ -37,11 +37,11 @@ final class RecordRules {
     if (Topic.isInternal(change.topic())) {
       return Review.refused("An internal topic cannot be trimmed.");
     }
-    if (!SettingChange.includes(
-        facts.setting(change.resource(), TopicConfig.CLEANUP_POLICY_CONFIG),
-        TopicConfig.CLEANUP_POLICY_DELETE)) {
+    String policy = facts.setting(change.resource(), TopicConfig.CLEANUP_POLICY_CONFIG);
+    if (SettingChange.includes(policy, TopicConfig.CLEANUP_POLICY_COMPACT)
+        && !SettingChange.includes(policy, TopicConfig.CLEANUP_POLICY_DELETE)) {
       return Review.refused(
-          "A topic can be trimmed only if its cleanup.policy includes delete. To add that without expiring records, also set retention.ms=-1 and retention.bytes=-1.");
+          "A compacted topic can be trimmed only if its cleanup.policy includes delete. To add that without expiring records, also set retention.ms=-1 and retention.bytes=-1.");
     }
     if (change.offsets().isEmpty()) {
       return Review.SAFE;

@@ -97,6 +97,7 @@ class ReviewAgreementTest {
           trim                          |                              |                   | 6 unread records
           trim                          | change.consent.required=true | loses-records     | Deletes 10 records
           trim                          | cleanup.policy=compact       | refused           | includes delete
+          trim                          | cleanup.policy=              |                   | 6 unread records
           retention.ms=7                |                              |                   | older than 7 ms
           retention.ms=7                | change.consent.required=true | loses-records     | 6 unread records
           retention.ms=-1               | change.consent.required=true |                   | "risks":[]

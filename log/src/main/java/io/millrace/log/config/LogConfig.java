@@ -74,6 +74,11 @@ public record LogConfig(
     return compact && lagMs > 0 ? Math.min(segmentMs, lagMs) : segmentMs;
   }
 
+  /// Whether DeleteRecords is allowed. An empty `cleanup.policy` allows it.
+  public boolean allowsTrim() {
+    return delete || !compact;
+  }
+
   /// How long segments stay on disk; -1 for no bound.
   public long localRetentionMs() {
     return local(tier.localRetentionMs(), retentionMs);

@@ -24,7 +24,7 @@ final class Deletions {
             (log, result) -> {
               long target =
                   offset == ProduceResponse.INVALID_OFFSET ? result.highWatermark : offset;
-              if (!log.config().delete() || replica.isMirror()) {
+              if (!log.config().allowsTrim() || replica.isMirror()) {
                 result.error = Errors.POLICY_VIOLATION;
               } else if (target < 0 || target > result.highWatermark) {
                 result.error = Errors.OFFSET_OUT_OF_RANGE;
