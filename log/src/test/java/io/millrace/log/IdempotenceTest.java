@@ -102,6 +102,19 @@ class IdempotenceTest {
   }
 
   @Test
+  void restartedSequencesAreNoDuplicatesOfDeletedBatches() throws IOException {
+    for (int i = 0; i < 6; i++) {
+      produces(0, i * 2, 2);
+    }
+    on.log().roll();
+    on.log().incrementLogStartOffset(12);
+    on.log().applyRetention(StagedWorld.START_MS, 12);
+
+    assertThat(on.refused(batch().values(11).by(5, 0, 0).of(2)).error())
+        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  @Test
   void aNewerBatchIsNoRetryOfADeletedOne() throws IOException {
     produces(0, 0, 2);
     on.log().roll();

@@ -38,17 +38,17 @@ public final class RetryCheck {
     long offset = producers.duplicateFirstOffset();
     BatchScanner stored = offset >= 0 ? find(offset, offset + 1) : searchBackwards();
     if (stored == null) {
-      return headers < MAX_HEADERS && predatesProducerState();
+      return isPlausibleRetry();
     }
     if (BatchHeader.checksum(stored.header(), stored.at()) == BatchHeader.checksum(batch, 0)) {
       return true;
     }
     if (!stored.holds()) {
-      return predatesProducerState();
+      return isPlausibleRetry();
     }
     ByteBuffer original = stored.whole().slice(stored.at(), stored.size());
     if (BatchHeader.recordCount(original, 0) <= BatchHeader.lastOffsetDelta(original, 0)) {
-      return predatesProducerState();
+      return isPlausibleRetry();
     }
     // Some clients renew the timestamps of a retry. Kafka accepts that for the last five batches.
     return (offset >= 0
@@ -57,11 +57,14 @@ public final class RetryCheck {
         && hasRecordsOf(original);
   }
 
-  /// The remaining evidence if the stored records are deleted, compacted or unreadable: a retry is
-  /// not newer than its producer's last write.
-  private boolean predatesProducerState() {
+  /// The remaining evidence if the stored records are deleted, compacted or unreadable: the
+  /// producer state has a batch with exactly these sequence numbers, and a retry is not newer than
+  /// the producer's last write. Older sequence numbers may come from a producer that has restarted
+  /// them, so they need the stored records as proof.
+  private boolean isPlausibleRetry() {
     ProducerState state = producers.producer(BatchHeader.producerId(batch, 0));
     return state != null
+        && producers.duplicateFirstOffset() >= 0
         && BatchHeader.baseTimestamp(batch, 0)
             <= Math.max(state.lastTimestampMs, producers.duplicateTimestamp());
   }
@@ -119,7 +122,8 @@ public final class RetryCheck {
       }
       return true;
     } catch (UnreadableBatchException _) {
-      return BatchHeader.baseTimestamp(original, 0) == BatchHeader.baseTimestamp(batch, 0);
+      return producers.duplicateFirstOffset() >= 0
+          && BatchHeader.baseTimestamp(original, 0) == BatchHeader.baseTimestamp(batch, 0);
     }
   }
 }

@@ -31,6 +31,7 @@ final class PartitionQueue {
   private int nextNew;
 
   private int made;
+  private int highestAcknowledged = -1;
 
   PartitionQueue(TopicPartition partition, boolean sequenced) {
     this.partition = partition;
@@ -83,6 +84,16 @@ final class PartitionQueue {
   /// Whether nothing before it was unacknowledged when it was sent: no broker may find a gap then.
   boolean wasDue(ProducerBatch batch) {
     return due.contains(batch.sequence());
+  }
+
+  /// Whether a later batch is acknowledged, which implies that this one was stored.
+  boolean precedesAcknowledged(ProducerBatch batch) {
+    return batch.sequence() < highestAcknowledged;
+  }
+
+  void acknowledged(ProducerBatch batch) {
+    done(batch);
+    highestAcknowledged = Math.max(highestAcknowledged, batch.sequence());
   }
 
   void again(ProducerBatch batch) {

@@ -289,6 +289,12 @@ public final class ProducerClient implements SimulatedClient {
       ProducerBatch batch, ProduceResponseData.PartitionProduceResponse result) {
     Errors error = Errors.forCode(result.errorCode());
     last = batch.partition() + " " + error + " " + result.errorMessage();
+    // The broker cannot recognize an old duplicate whose original was trimmed.
+    if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+        && queue(batch).precedesAcknowledged(batch)
+        && ledger.deletions().asked(batch.partition()) > 0) {
+      error = Errors.DUPLICATE_SEQUENCE_NUMBER;
+    }
     switch (error) {
       case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
         long base = error == Errors.NONE ? result.baseOffset() : -1;
@@ -296,7 +302,7 @@ public final class ProducerClient implements SimulatedClient {
         for (int i = 0; i < records.size(); i++) {
           ledger.acknowledged(batch.partition(), records.get(i), base < 0 ? -1 : base + i);
         }
-        queue(batch).done(batch);
+        queue(batch).acknowledged(batch);
         return true;
       }
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
