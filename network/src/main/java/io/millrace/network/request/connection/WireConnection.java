@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -185,8 +186,26 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
         || !pauses.reasons().stream().allMatch(Pause::outlastsClient)) {
       return false;
     }
-    drainTimeout = loop().schedule(MAX_DRAIN_NANOS, this::close);
+    limitDraining();
     return true;
+  }
+
+  /// Gives up on requests behind a response that takes long, such as that of a long poll. A quota
+  /// or a slow disk only delays them, because records sent with `acks=0` would be lost.
+  private void limitDraining() {
+    long sinceNanos = activity.lastNanos();
+    drainTimeout =
+        loop()
+            .schedule(
+                MAX_DRAIN_NANOS,
+                () -> {
+                  if (activity.lastNanos() == sinceNanos
+                      && pauses.reasons().equals(Set.of(Pause.UNANSWERED_REQUESTS))) {
+                    close();
+                  } else {
+                    limitDraining();
+                  }
+                });
   }
 
   @Override

@@ -70,6 +70,19 @@ class ThrottleTest {
   }
 
   @Test
+  void throttledRequestsAreHandledLongAfterTheirClientHasDisconnected() {
+    quotas.set(null, "test", "producer_byte_rate", 100.0);
+    Client client = stage.connect();
+    client.send(produce(1, 3_000), produce(2, 3_000), produce(3, 3_000));
+    stage.until(() -> apis.produces.size() == 1);
+    client.close();
+
+    stage.pass(120_000);
+
+    assertThat(apis.produces).hasSize(3);
+  }
+
+  @Test
   void clientsWithinTheirQuotaNoticeNothing() {
     quotas.set(null, "test", "producer_byte_rate", 1_000.0);
     Client client = stage.connect();
