@@ -25,6 +25,10 @@ public record QuorumSettings(AbstractConfig config) {
   /// The same for a node that names no other.
   public static final int SESSION_ALONE_MS = 2_000;
 
+  /// `metadata.max.idle.interval.ms` of a node that names no other (Kafka: 500). Each no-op record
+  /// costs a synced append and a new image, which is most of an idle node's work.
+  public static final int MAX_IDLE_ALONE_MS = 5_000;
+
   /// Whether `process.roles` has `controller`.
   public boolean isController() {
     return config.getList(KRaftConfigs.PROCESS_ROLES_CONFIG).contains("controller");

@@ -46,6 +46,7 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
 import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
+import org.apache.kafka.controller.IdleRecords;
 import org.apache.kafka.controller.ImpairedReplicas;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
@@ -92,6 +93,7 @@ public final class ControllerHost implements AutoCloseable {
   private final Reassignments reassignments;
   private final ClusterConditions conditions = new ClusterConditions();
   private final ImpairedReplicas impaired;
+  private final IdleRecords idleRecords;
   private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
   private final EventLoop loop;
@@ -117,12 +119,15 @@ public final class ControllerHost implements AutoCloseable {
       KafkaTime time,
       long sessionTimeoutNanos,
       boolean sessionIsFixed,
+      boolean standalone,
       Supplier<MetadataImage> image,
       MetricsRegistry metrics,
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
     this.impaired = new ImpairedReplicas(controller, conditions, staticProperties);
+    this.idleRecords =
+        new IdleRecords(controller, loop, () -> standalone && !closed && hasOtherBroker(nodeId));
     this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
     this.reassignments =
         new Reassignments(
@@ -226,6 +231,8 @@ public final class ControllerHost implements AutoCloseable {
               time,
               sessionTimeoutMs * 1_000_000L,
               settings.isSessionFixed(),
+              config.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG)
+                  == QuorumSettings.MAX_IDLE_ALONE_MS,
               image,
               registry,
               tokens);
@@ -356,8 +363,14 @@ public final class ControllerHost implements AutoCloseable {
       interruptedStarts.onUnfenceRequest(request.brokerId());
       restarts.onHeartbeat(request.brokerId());
       sessions.onHeartbeat(request.brokerId(), request.brokerEpoch());
+      idleRecords.startIfNeeded();
     }
     return reply.thenApply(accepted -> respond(request, accepted));
+  }
+
+  private boolean hasOtherBroker(int nodeId) {
+    return latestImage.get().cluster().brokers().values().stream()
+        .anyMatch(broker -> broker.id() != nodeId && !broker.fenced());
   }
 
   private BrokerHeartbeatResponseData respond(

@@ -55,11 +55,6 @@ public final class NodeConfig {
           "broker.heartbeat.interval.ms",
           "1000");
 
-  /// How often the active controller of such a node writes a record that says nothing, where
-  /// nothing is said of it (Kafka: 500). Each costs a synced append and a new image, which is most
-  /// of what an idle node does, and tells only those who watch from afar that it is alive.
-  static final String MAX_IDLE_ALONE_MS = "5000";
-
   /// Looks up the node id that an earlier start wrote into `meta.properties`.
   @FunctionalInterface
   public interface StoredNodeId {

@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.metadata.config.Plugins;
+import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.server.feature.builtin.Features;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -165,7 +166,9 @@ final class NodeConfigParser {
       (alone ? NodeConfig.SILENCE_ALONE : NodeConfig.SILENCE).forEach(this::fillIn);
     }
     if (alone) {
-      fillIn(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG, NodeConfig.MAX_IDLE_ALONE_MS);
+      fillIn(
+          MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG,
+          Integer.toString(QuorumSettings.MAX_IDLE_ALONE_MS));
     }
     String roles = properties.get(ROLES);
     if (roles != null && !roles.contains("broker") && !properties.containsKey("listeners")) {
