@@ -75,12 +75,7 @@ final class DirtyLimit {
     return Files.readString(root.resolve(file));
   }
 
-  /// The number behind the first word of a line.
   private static long number(String text, String name) throws IOException {
-    return text.lines()
-        .filter(line -> line.startsWith(name))
-        .map(line -> Long.parseLong(line.substring(name.length()).replace("kB", "").strip()))
-        .findFirst()
-        .orElseThrow(() -> new IOException("no " + name));
+    return ProcFields.number(text, name).orElseThrow(() -> new IOException("no " + name));
   }
 }
