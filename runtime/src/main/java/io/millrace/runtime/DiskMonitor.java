@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   executed in order before any later call. So the loop can undo a failed write. [Disk#exists]
 ///   returns true.
 /// - Other threads never abandon a call. They release their [Guard] while they wait for it.
+/// - A call does not age while it runs on a CPU or waits for one.
 ///
 /// Thread-safe.
 public interface DiskMonitor {
@@ -35,6 +36,12 @@ public interface DiskMonitor {
 
   /// Starts a new period. For one periodic caller.
   Sample sample();
+
+  /// The total time that the calling thread has waited for a CPU; 0 if unknown. Too expensive for
+  /// every call.
+  default long cpuWaitNanos() {
+    return 0;
+  }
 
   default boolean isBlocked() {
     return false;

@@ -3,6 +3,7 @@ package io.millrace.log.health;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -10,7 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Times one call of each kind on a small temporary file. Owned by one loop.
+/// Times one call of each kind on a small temporary file, without the time that it waits for a CPU.
+/// Owned by one loop.
 final class DiskProbe {
   private static final String NAME = ".disk-probe";
   private static final int BYTES = 512;
@@ -19,6 +21,7 @@ final class DiskProbe {
   record Result(long endNanos, long latencyNanos, long syncNanos) {}
 
   private final Disk disk;
+  private final DiskMonitor monitor;
   private final Clock clock;
   private final Workers thread;
   private final Path directory;
@@ -26,8 +29,9 @@ final class DiskProbe {
   private long startNanos;
   private volatile @Nullable Result result;
 
-  DiskProbe(World world, Path directory) {
+  DiskProbe(World world, Path directory, DiskMonitor monitor) {
     this.disk = world.disk();
+    this.monitor = monitor;
     this.clock = world.clock();
     this.thread = world.dedicatedWorkers("disk-probe", 1);
     this.directory = directory;
@@ -63,9 +67,9 @@ final class DiskProbe {
     long slowest = 0;
     long sync = 0;
     try {
-      long before = clock.nanos();
+      Stopwatch opening = start();
       DiskFile file = disk.open(path);
-      slowest = clock.nanos() - before;
+      slowest = elapsed(opening);
       try {
         slowest = Math.max(slowest, time(() -> file.write(ByteBuffer.allocate(BYTES), 0)));
         slowest = Math.max(slowest, time(() -> file.read(ByteBuffer.allocate(BYTES), 0)));
@@ -86,8 +90,19 @@ final class DiskProbe {
   }
 
   private long time(Call call) throws IOException {
-    long before = clock.nanos();
+    Stopwatch watch = start();
     call.run();
-    return clock.nanos() - before;
+    return elapsed(watch);
+  }
+
+  private record Stopwatch(long cpuWaitNanos, long startNanos) {}
+
+  private Stopwatch start() {
+    return new Stopwatch(monitor.cpuWaitNanos(), clock.nanos());
+  }
+
+  private long elapsed(Stopwatch watch) {
+    long nanos = clock.nanos() - watch.startNanos();
+    return Math.max(0, nanos - (monitor.cpuWaitNanos() - watch.cpuWaitNanos()));
   }
 }

@@ -17,6 +17,10 @@ public final class DiskWatch {
   private static final long SLOW_FOR_NANOS = 5_000 * MS;
   private static final long STALL_NANOS = 1_000 * MS;
   private static final long BACKGROUND_STALL_NANOS = 4_000 * MS;
+
+  /// While probes succeed, one long sync is more likely to be large than to hang.
+  private static final long SINGLE_SYNC_STALL_NANOS = 15_000 * MS;
+
   private static final long PROBE_INTERVAL_NANOS = 500 * MS;
   private static final int CONFIRMATIONS = 3;
 
@@ -40,7 +44,7 @@ public final class DiskWatch {
   public DiskWatch(World world, Path directory, DiskMonitor monitor, BooleanSupplier awaitsSyncs) {
     this.clock = world.clock();
     this.monitor = monitor;
-    this.probe = new DiskProbe(world, directory);
+    this.probe = new DiskProbe(world, directory, monitor);
     this.awaitsSyncs = awaitsSyncs;
     this.probedNanos = clock.nanos();
   }
@@ -99,7 +103,7 @@ public final class DiskWatch {
       return false;
     }
     return awaitsSyncs.getAsBoolean()
-        ? probe.pendingNanos() >= STALL_NANOS || syncNanos >= BACKGROUND_STALL_NANOS
+        ? probe.pendingNanos() >= STALL_NANOS || syncNanos >= SINGLE_SYNC_STALL_NANOS
         : probe.pendingNanos() >= BACKGROUND_STALL_NANOS;
   }
 

@@ -14,7 +14,33 @@ final class CallTimes {
   private static final long SLOW_NANOS = 5_000_000;
   private static final int SLOW_WRITES = 3;
 
-  private record Pending(CallKind kind, long startNanos) {}
+  /// Syncs and removals also take long on a healthy disk.
+  private static final List<CallKind> QUICK_KINDS =
+      List.of(CallKind.READ, CallKind.WRITE, CallKind.ENTRY);
+
+  private static final class Pending {
+    private final CallKind kind;
+    private final KernelThread thread = KernelThread.current();
+    private final long startNanos = System.nanoTime();
+
+    // Used by the sampler only.
+    private long sampledNanos = startNanos;
+    private long waitedNanos;
+
+    Pending(CallKind kind) {
+      this.kind = kind;
+    }
+
+    /// The call's age, without the periods at whose end its thread needed only CPU time.
+    long sample() {
+      long now = System.nanoTime();
+      if (!thread.isRunnable()) {
+        waitedNanos += now - sampledNanos;
+      }
+      sampledNanos = now;
+      return waitedNanos;
+    }
+  }
 
   private final Map<Thread, Pending> pending = new ConcurrentHashMap<>();
   private final Map<CallKind, Long> fastest = new EnumMap<>(CallKind.class);
@@ -50,44 +76,47 @@ final class CallTimes {
   }
 
   <T> T measure(CallKind kind, DiskAction<T> action) throws IOException {
-    long startNanos = System.nanoTime();
-    pending.put(Thread.currentThread(), new Pending(kind, startNanos));
+    var call = new Pending(kind);
+    pending.put(Thread.currentThread(), call);
     try {
       return action.run();
     } finally {
       pending.remove(Thread.currentThread());
-      record(kind, System.nanoTime() - startNanos);
+      record(kind, System.nanoTime() - call.startNanos);
     }
   }
 
-  synchronized DiskMonitor.Sample sample(long blockedNanos) {
-    long oldest = Math.max(blockedNanos, oldestPendingNanos());
+  DiskMonitor.Sample sample(long blockedNanos) {
+    long oldest = blockedNanos;
+    long oldestSync = 0;
+    for (Pending call : pending.values()) {
+      if (QUICK_KINDS.contains(call.kind)) {
+        oldest = Math.max(oldest, call.sample());
+      } else if (call.kind != CallKind.BULK) {
+        oldestSync = Math.max(oldestSync, call.sample());
+      }
+    }
+    return endPeriod(oldest, oldestSync);
+  }
+
+  private synchronized DiskMonitor.Sample endPeriod(long pendingNanos, long pendingSyncNanos) {
     long latency = -1;
-    for (CallKind kind : List.of(CallKind.READ, CallKind.WRITE, CallKind.ENTRY)) {
+    for (CallKind kind : QUICK_KINDS) {
       latency = Math.max(latency, fastest.getOrDefault(kind, -1L));
     }
     var sample =
         new DiskMonitor.Sample(
-            oldest,
-            Math.max(pendingNanos(CallKind.SYNC), pendingNanos(CallKind.REMOVAL)),
-            latency,
-            fastest.getOrDefault(CallKind.SYNC, -1L));
+            pendingNanos, pendingSyncNanos, latency, fastest.getOrDefault(CallKind.SYNC, -1L));
     fastest.clear();
     return sample;
   }
 
-  /// Without syncs and removals, which also take long on a healthy disk.
+  /// The age of the oldest unfinished call that should be quick.
   long oldestPendingNanos() {
-    return Math.max(
-        pendingNanos(CallKind.READ),
-        Math.max(pendingNanos(CallKind.WRITE), pendingNanos(CallKind.ENTRY)));
-  }
-
-  private long pendingNanos(CallKind kind) {
     long oldest = 0;
     for (Pending call : pending.values()) {
-      if (call.kind() == kind) {
-        oldest = Math.max(oldest, System.nanoTime() - call.startNanos());
+      if (QUICK_KINDS.contains(call.kind)) {
+        oldest = Math.max(oldest, System.nanoTime() - call.startNanos);
       }
     }
     return oldest;

@@ -158,6 +158,11 @@ final class Device implements DiskMonitor {
   }
 
   @Override
+  public long cpuWaitNanos() {
+    return KernelThread.current().cpuWaitNanos();
+  }
+
+  @Override
   public boolean isBlocked() {
     return blocked;
   }

@@ -22,6 +22,7 @@ final class LoopCall {
   private @Nullable Device device;
   private CallKind kind = CallKind.ENTRY;
   private DiskAction<?> action = transfer;
+  private KernelThread thread = KernelThread.UNKNOWN;
   private boolean mustSucceed;
   private @Nullable Object result;
   private @Nullable Throwable failure;
@@ -82,6 +83,7 @@ final class LoopCall {
   /// @return false if the loop has abandoned the call
   boolean execute(Watchdog watchdog) {
     Device target = Objects.requireNonNull(device);
+    thread = KernelThread.current();
     long running = sequence.incrementAndGet();
     watchdog.wake();
     boolean timed = target.times().isDue(kind, watchdog.coarseNanos());
@@ -106,6 +108,11 @@ final class LoopCall {
 
   long sequence() {
     return sequence.get();
+  }
+
+  /// Whether the current call needs only CPU time to continue.
+  boolean isRunnable() {
+    return thread.isRunnable();
   }
 
   /// Abandons the call with this sequence number, if it is still running.

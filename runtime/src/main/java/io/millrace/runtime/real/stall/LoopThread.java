@@ -28,6 +28,7 @@ final class LoopThread {
   // Used by the watchdog only.
   private long observedSequence;
   private int unchangedTicks;
+  private int waitingTicks;
 
   /// Used by the loop only.
   boolean requiresCachedReads;
@@ -122,7 +123,12 @@ final class LoopThread {
     long sequence = call.sequence();
     unchangedTicks = sequence == observedSequence ? unchangedTicks + 1 : 0;
     observedSequence = sequence;
-    if (unchangedTicks >= Watchdog.TIMEOUT_TICKS && call.abandon(sequence)) {
+    if (!isDelayed()) {
+      waitingTicks = 0;
+    } else if (!call.isRunnable()) {
+      waitingTicks++;
+    }
+    if (waitingTicks >= Watchdog.TIMEOUT_TICKS && call.abandon(sequence)) {
       call = new LoopCall();
       observedSequence = 0;
       if (onCarrier) {

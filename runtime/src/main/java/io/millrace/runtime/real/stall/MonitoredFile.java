@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// A loop reuses its buffers after it has abandoned a call, and the kernel may access them later.
 /// So reads and small writes use the call's own buffer. A large write copies only its first page or
 /// two: if the rest changes, the checksum in that part exposes it after a crash.
+///
+/// Long transfers are split into several calls, so that the time of a call says how fast the disk
+/// is, and not how large a record.
 public final class MonitoredFile implements DiskFile {
+  static final int MAX_CALL_BYTES = 2 << 20;
   private static final int PAGE_BYTES = 4096;
   private static final long IDLE_NANOS = 10_000_000_000L;
 
@@ -72,7 +76,7 @@ public final class MonitoredFile implements DiskFile {
   public int read(ByteBuffer dst, long position) throws IOException {
     LoopThread loop = LoopThread.current();
     if (loop == null) {
-      return device.call(CallKind.READ, path(), () -> file.read(dst, position));
+      return readOnWorker(dst, position);
     }
     if (loop.requiresCachedReads && dst.hasRemaining()) {
       requireCached(position, dst.remaining());
@@ -87,6 +91,22 @@ public final class MonitoredFile implements DiskFile {
       dst.put(part.flip());
     }
     return done;
+  }
+
+  private int readOnWorker(ByteBuffer dst, long position) throws IOException {
+    int done = 0;
+    for (boolean more = true; more && dst.hasRemaining(); ) {
+      ByteBuffer piece = nextPiece(dst);
+      long at = position + done;
+      done += device.call(CallKind.READ, path(), () -> file.read(piece, at));
+      dst.position(dst.position() + piece.position());
+      more = !piece.hasRemaining();
+    }
+    return done;
+  }
+
+  private static ByteBuffer nextPiece(ByteBuffer bytes) {
+    return bytes.slice(bytes.position(), Math.min(bytes.remaining(), MAX_CALL_BYTES));
   }
 
   @Override
@@ -123,6 +143,16 @@ public final class MonitoredFile implements DiskFile {
 
   @Override
   public void write(ByteBuffer src, long position) throws IOException {
+    long at = position;
+    while (src.remaining() > MAX_CALL_BYTES) {
+      writePiece(nextPiece(src), at);
+      src.position(src.position() + MAX_CALL_BYTES);
+      at += MAX_CALL_BYTES;
+    }
+    writePiece(src, at);
+  }
+
+  private void writePiece(ByteBuffer src, long position) throws IOException {
     writtenNanos = device.coarseNanos();
     TailCache cache = tail;
     if (cache != null) {

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /// Starts the threads of connection loops, and frees them from disk calls that hang. It counts its
-/// own ticks instead of elapsed time, so a pause of the process is not taken for a hang.
+/// own ticks instead of elapsed time, so a pause of the process is not taken for a hang. Ticks at
+/// which a call needs only CPU time do not count.
 public final class Watchdog implements AutoCloseable {
   static final long TICK_NANOS = 100_000_000L;
   static final long TIMEOUT_TICKS = DiskMonitor.TIMEOUT_NANOS / TICK_NANOS;

@@ -20,12 +20,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +44,8 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
   private final Object guard = new Object();
   private final List<String> events = new CopyOnWriteArrayList<>();
   private volatile String hangingCall = "";
+  private volatile boolean needsCpu;
+  private final AtomicInteger largestTransfer = new AtomicInteger();
   private MonitoredDisk disk;
   private DiskMonitor monitor;
   private DiskFile file;
@@ -111,6 +117,62 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
           assertThat(file.read(read, 1)).isEqualTo(content.length);
         });
     assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(content));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLargeRecordIsTransferredInBoundedCalls(boolean onLoop) throws Exception {
+    byte[] content = new byte[2 * MonitoredFile.MAX_CALL_BYTES + 5];
+    new Random(1).nextBytes(content);
+    ByteBuffer written = ByteBuffer.allocateDirect(content.length + 3).put(3, content).position(3);
+    ByteBuffer read = ByteBuffer.allocate(2 * content.length);
+    DiskAction.Command transfer =
+        () -> {
+          file.write(written, 1);
+          assertThat(file.read(read, 1)).isEqualTo(content.length);
+        };
+
+    if (onLoop) {
+      onLoop(true, transfer);
+    } else {
+      transfer.execute();
+    }
+
+    assertThat(written.hasRemaining()).isFalse();
+    assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(content));
+    assertThat(largestTransfer).hasValueLessThanOrEqualTo(MonitoredFile.MAX_CALL_BYTES);
+  }
+
+  /// To the scheduler, a thread that spins has the same state as one that is starved.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void callsThatNeedOnlyCpuTimeDoNotHang() throws Exception {
+    hangingCall = "write";
+    needsCpu = true;
+    DiskAction.Command write = () -> file.write(ByteBuffer.allocate(1), 1);
+    var onLoop = new FutureTask<>(write::run);
+    var onWorker = new FutureTask<>(write::run);
+    watchdog.startLoop("loop", true, onLoop);
+    watchdog.helpers().execute(onWorker);
+
+    for (int tick = 0; tick < 2 * Watchdog.TIMEOUT_TICKS; tick++) {
+      LockSupport.parkNanos(Watchdog.TICK_NANOS);
+      assertThat(monitor.sample().pendingNanos()).isLessThan(DiskMonitor.TIMEOUT_NANOS);
+    }
+
+    repaired.countDown();
+    onLoop.get();
+    onWorker.get();
+  }
+
+  @Test
+  void theCallOfAWorkerAgesWhileItWaitsForTheDisk() {
+    hangingCall = "size";
+    watchdog.helpers().execute(new FutureTask<>(file::size));
+    while (monitor.sample().pendingNanos() < Watchdog.TICK_NANOS) {
+      LockSupport.parkNanos(Watchdog.TICK_NANOS);
+    }
+    assertThat(monitor.sample().pendingSyncNanos()).isZero();
   }
 
   @Test
@@ -251,7 +313,13 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, method, arguments) -> {
+              if (arguments != null && arguments[0] instanceof ByteBuffer bytes) {
+                largestTransfer.accumulateAndGet(bytes.remaining(), Math::max);
+              }
               if (method.getName().equals(hangingCall)) {
+                while (needsCpu && repaired.getCount() > 0) {
+                  Thread.yield();
+                }
                 repaired.await();
               }
               Object result =
