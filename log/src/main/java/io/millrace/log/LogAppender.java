@@ -83,7 +83,7 @@ final class LogAppender {
             && log.producers.isNewProducer(leader.bytes(), leader.position())) {
           return new AppendOutcome.Refused(
               Errors.KAFKA_STORAGE_ERROR,
-              "Too many producer ids: the broker has reached "
+              "Too many producer ids: this topic has used its share of "
                   + BudgetSettings.PRODUCER_STATE
                   + ". Reuse producers, or try again later");
         }

@@ -22,7 +22,7 @@ class BudgetsTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
   private static final int VOLUME_BYTES = 16 << 20;
 
-  private final HostedWorld on = new HostedWorld();
+  private HostedWorld on = new HostedWorld();
 
   @BeforeEach
   void start() {
@@ -94,6 +94,10 @@ class BudgetsTest {
 
   /// With an old timestamp, which must not make the producer appear idle.
   private AppendOutcome produce(long producerId, int sequence) {
+    return produce(T0, producerId, sequence);
+  }
+
+  private AppendOutcome produce(TopicPartition partition, long producerId, int sequence) {
     ByteBuffer batch =
         MemoryRecords.withIdempotentRecords(
                 Compression.NONE,
@@ -105,7 +109,7 @@ class BudgetsTest {
     AppendOutcome[] outcome = new AppendOutcome[1];
     on.run(() ->
         outcome[0] =
-            on.log(T0)
+            on.log(partition)
                 .appendAsLeader(
                     batch,
                     0,
@@ -116,9 +120,47 @@ class BudgetsTest {
     return outcome[0];
   }
 
+  /// Creates a partition, and returns the number of new producers that it admits.
+  private int fillWithProducers(String topic, int index) {
+    var partition = new TopicPartition(topic, index);
+    on.create(partition, HostedWorld.DATA);
+    int admitted = 0;
+    while (admitted < 2_000 && produce(partition, admitted, 0) instanceof AppendOutcome.Appended) {
+      admitted++;
+    }
+    return admitted;
+  }
+
+  private void restartWithBudget(int producers) {
+    on = new HostedWorld();
+    on.budgets =
+        new BudgetSettings(BudgetSettings.AUTOMATIC, (long) producers * ProducerBudget.ENTRY_BYTES);
+    on.start();
+  }
+
+  @Test
+  void theLargestTopicIsLimitedFirstAndLeavesSpaceForOthers() {
+    restartWithBudget(1_000);
+
+    assertThat(fillWithProducers("offender", 0)).isEqualTo(750);
+    assertThat(fillWithProducers("offender", 1)).as("only the guaranteed ones").isEqualTo(16);
+    assertThat(fillWithProducers("second", 0)).isEqualTo(188);
+    assertThat(fillWithProducers("third", 0)).isEqualTo(47);
+  }
+
+  @Test
+  void aTopicBeyondTheWholeBudgetDoesNotBlockOthers() {
+    restartWithBudget(1_000);
+    on.create(T0, HostedWorld.DATA);
+    // As on a follower, which refuses nothing.
+    on.run(() -> on.log(T0).usage().setProducers(3_000));
+
+    assertThat(fillWithProducers("other", 0)).isEqualTo(188);
+  }
+
   @Test
   void refusesNewProducersUntilIdleOnesExpireAndKeepsActiveOnes() {
-    for (int id = 0; id < 100; id++) {
+    for (int id = 0; id < 75; id++) {
       assertThat(produce(id, 0)).isInstanceOf(AppendOutcome.Appended.class);
     }
     on.runFor(14 * 60);

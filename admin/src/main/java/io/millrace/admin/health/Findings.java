@@ -24,7 +24,8 @@ final class Findings {
 
   void add(Problem problem) {
     problems.add(problem);
-    if (problem.kind() == ProblemKind.DISK_FULL) {
+    if (problem.kind() == ProblemKind.DISK_FULL
+        || problem.kind() == ProblemKind.PRODUCER_STATE_FULL) {
       unwritable(problem.partitions());
     }
     if (problem.kind() == ProblemKind.LEADER_UNCONFIRMED) {

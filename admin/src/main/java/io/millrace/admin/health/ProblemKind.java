@@ -41,7 +41,7 @@ public enum ProblemKind {
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FILLING(Impact.ADVISORY, Visibility.CLUSTER),
   TRASH_EVICTED(Impact.ADVISORY, Visibility.CLUSTER),
-  PRODUCER_STATE_FULL(Impact.ADVISORY, Visibility.CLUSTER),
+  PRODUCER_STATE_FULL(Impact.CLIENTS_REFUSED, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),
   COORDINATOR_UNREADABLE(Impact.DATA_UNAVAILABLE, Visibility.CLUSTER),
   LINK_BROKEN(Impact.UNPROTECTED, Visibility.CLUSTER),
@@ -70,6 +70,8 @@ public enum ProblemKind {
     OUTAGE,
     /// Some records cannot be read, whichever nodes are running.
     DATA_UNAVAILABLE,
+    /// Some clients cannot write, whichever nodes are running.
+    CLIENTS_REFUSED,
     /// Redundancy is reduced or in doubt: stopping another node could cause an outage.
     DEGRADED,
     /// Clients are served, but new records get no copy in another cluster.
@@ -101,6 +103,7 @@ public enum ProblemKind {
   public boolean isError() {
     return impact == Impact.OUTAGE
         || impact == Impact.DATA_UNAVAILABLE
+        || impact == Impact.CLIENTS_REFUSED
         || impact == Impact.UNPROTECTED;
   }
 

@@ -6,14 +6,18 @@ import io.millrace.admin.api.Operation;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// A broker's free disk space, and its heap for producer state.
 ///
+/// @param refusingProducers the partitions that this broker leads and that refuse new producers;
+///   null from a release that limits all topics together
 /// @param trashEvictions the recent items that left the trash early
 public record CapacityStatus(
     List<Space> directories,
     long producerStateBytes,
     long producerStateMaxBytes,
+    @Nullable List<TopicPartition> refusingProducers,
     int trashEvictions) {
   public static final Operation<Operation.NoParameters, ClusterReport<CapacityStatus>> OPERATION =
       Operation.status(
@@ -51,6 +55,9 @@ public record CapacityStatus(
         directories.stream().map(it -> it.restrictedTo(topics)).toList(),
         producerStateBytes,
         producerStateMaxBytes,
+        refusingProducers == null
+            ? null
+            : refusingProducers.stream().filter(it -> topics.test(it.topic())).toList(),
         trashEvictions);
   }
 }

@@ -70,7 +70,7 @@ public final class DirectoryScenarios {
   public static void aDeletedLogReturnsItsProducerBudget() {
     ProducerBudget budget = BudgetSettings.DEFAULTS.producerBudget(1 << 20);
     var usage = new LogUsage();
-    usage.join(null, budget, false, () -> {});
+    usage.join(null, budget, "orders", () -> {});
     new Threads().run(() -> usage.setProducers(3), usage::leave);
     assertThat(budget.usedBytes()).isZero();
   }

@@ -7,30 +7,29 @@ import org.jspecify.annotations.Nullable;
 /// joined, such as the metadata log, has no limits. Used under the log's guard.
 public final class LogUsage {
   private @Nullable DirectorySpace space;
-  private @Nullable ProducerBudget budget;
+  private ProducerBudget.@Nullable Share share;
   private Runnable onActive = () -> {};
   private boolean internal;
   private boolean active;
   private int producers;
 
-  /// @param internal whether the log belongs to an internal topic
   /// @param onActive runs now, and at the first use after each [#markIdle]
-  public void join(
-      DirectorySpace space, ProducerBudget budget, boolean internal, Runnable onActive) {
+  public void join(DirectorySpace space, ProducerBudget budget, String topic, Runnable onActive) {
     this.space = space;
-    this.budget = budget;
-    this.internal = internal;
+    // Tiered storage needs its internal topic to free disk space.
+    this.internal = topic.startsWith("__");
     this.onActive = onActive;
-    budget.add(producers);
+    share = budget.join(topic);
+    share.add(producers);
     active = false;
     markActive();
   }
 
   /// Returns the log's share of the producer budget. Any thread.
   public synchronized void leave() {
-    if (budget != null) {
-      budget.add(-producers);
-      budget = null;
+    if (share != null) {
+      share.leave(producers);
+      share = null;
     }
   }
 
@@ -69,8 +68,9 @@ public final class LogUsage {
     }
   }
 
+  /// Without the guard, the result may be slightly outdated.
   public boolean admitsNewProducer() {
-    ProducerBudget shared = budget;
+    ProducerBudget.Share shared = share;
     return shared == null || internal || shared.admitsAnother(producers);
   }
 
@@ -81,8 +81,8 @@ public final class LogUsage {
   }
 
   private synchronized void account(int count) {
-    if (budget != null) {
-      budget.add(count - producers);
+    if (share != null) {
+      share.add(count - producers);
     }
     producers = count;
   }

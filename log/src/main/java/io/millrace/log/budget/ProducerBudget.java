@@ -1,6 +1,7 @@
 package io.millrace.log.budget;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.HashMap;
+import java.util.Map;
 
 /// Bounds the heap for producer state over all replicas of a node. Thread-safe.
 ///
@@ -8,9 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// |---|---|
 /// | a quarter | a sweep each minute counts how long producers are idle |
 /// | a half | the sweep expires producers that are idle for [#IDLE_SWEEPS] minutes |
-/// | all | leaders refuse producers that are new to a partition |
 ///
-/// The state of an active producer is never dropped.
+/// Leaders refuse new producers of a topic that holds [#FREE_MULTIPLE] times as much as is still
+/// free (the *dynamic threshold* of Choudhury and Hahne). So the largest topics are limited first,
+/// and always leave space for the others. The state of an active producer is never dropped.
 public final class ProducerBudget {
   public static final long SWEEP_INTERVAL_MS = 60_000;
 
@@ -20,11 +22,21 @@ public final class ProducerBudget {
   /// One producer in one replica, measured with a class histogram.
   public static final int ENTRY_BYTES = 330;
 
-  /// Each partition admits this many, so that one application cannot lock out all others.
+  /// One topic can take three quarters of the budget.
+  private static final int FREE_MULTIPLE = 3;
+
+  /// Each partition admits this many, even if followers have exceeded the budget.
   private static final int GUARANTEED_PRODUCERS = 16;
 
   private final long limitBytes;
-  private final AtomicLong entries = new AtomicLong();
+
+  // Changed under this object's lock.
+  private final Map<String, Share> shares = new HashMap<>();
+  private volatile long usedBytes;
+
+  /// Counts no topic beyond its limit. Followers keep whatever several leaders have accepted, and
+  /// that must not block the other topics.
+  private volatile long chargedBytes;
 
   ProducerBudget(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -35,22 +47,58 @@ public final class ProducerBudget {
   }
 
   public long usedBytes() {
-    return entries.get() * ENTRY_BYTES;
+    return usedBytes;
   }
 
   public boolean needsSweep() {
-    return usedBytes() > limitBytes / 4;
+    return usedBytes > limitBytes / 4;
   }
 
   public boolean needsExpiry() {
-    return usedBytes() > limitBytes / 2;
+    return usedBytes > limitBytes / 2;
   }
 
-  boolean admitsAnother(int producersOfLog) {
-    return producersOfLog < GUARANTEED_PRODUCERS || usedBytes() < limitBytes;
+  /// Adds one log of a topic.
+  synchronized Share join(String topic) {
+    Share share = shares.computeIfAbsent(topic, Share::new);
+    share.logs++;
+    return share;
   }
 
-  void add(int producers) {
-    entries.addAndGet(producers);
+  /// The state of one topic's logs.
+  final class Share {
+    private final String topic;
+    private volatile long bytes;
+    private int logs;
+
+    private Share(String topic) {
+      this.topic = topic;
+    }
+
+    boolean admitsAnother(int producersOfLog) {
+      return producersOfLog < GUARANTEED_PRODUCERS
+          || bytes < FREE_MULTIPLE * (limitBytes - chargedBytes);
+    }
+
+    void add(int producers) {
+      long change = (long) producers * ENTRY_BYTES;
+      long maxBytes = Math.ceilDiv(limitBytes * FREE_MULTIPLE, FREE_MULTIPLE + 1);
+      synchronized (ProducerBudget.this) {
+        long before = bytes;
+        bytes = before + change;
+        usedBytes = usedBytes + change;
+        chargedBytes = chargedBytes + Math.min(bytes, maxBytes) - Math.min(before, maxBytes);
+      }
+    }
+
+    /// Removes one log, with its producers.
+    void leave(int producers) {
+      synchronized (ProducerBudget.this) {
+        add(-producers);
+        if (--logs == 0) {
+          shares.remove(topic);
+        }
+      }
+    }
   }
 }

@@ -303,13 +303,12 @@ public final class LogDirectories {
   private void register(LogEntry entry) {
     table.put(entry);
     DirectoryDuties tasks = duties(entry.hosted.directory());
-    // Tiered storage needs its internal topic to free disk space.
-    boolean internal = entry.hosted.partition().topic().startsWith("__");
+    String topic = entry.hosted.partition().topic();
     entry
         .hosted
         .log()
         .usage()
-        .join(tasks.space(), producerBudget, internal, () -> tasks.active().add(entry));
+        .join(tasks.space(), producerBudget, topic, () -> tasks.active().add(entry));
   }
 
   DirectoryDuties duties(LogDirectory directory) {

@@ -9,6 +9,7 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// Serves `capacity` from cached measurements.
@@ -28,6 +29,7 @@ public record CapacityReports(Partitions partitions) {
             .toList(),
         logs.producerBudget().usedBytes(),
         logs.producerBudget().limitBytes(),
+        led(partition -> !partition.hosted().log().usage().admitsNewProducer()),
         logs.trash().recentEvictions());
   }
 
@@ -39,12 +41,12 @@ public record CapacityReports(Partitions partitions) {
         space.needsHandover(),
         space.isFull(),
         space.secondsUntilFull(),
-        space.isFull() ? ledFrom(directory) : List.of());
+        space.isFull() ? led(it -> it.hosted().directory() == directory) : List.of());
   }
 
-  private List<TopicPartition> ledFrom(LogDirectory directory) {
+  private List<TopicPartition> led(Predicate<Partition> selected) {
     return partitions.table().partitions().stream()
-        .filter(partition -> partition.isLeader() && partition.hosted().directory() == directory)
+        .filter(partition -> partition.isLeader() && selected.test(partition))
         .map(Partition::topicPartition)
         .toList();
   }
