@@ -212,7 +212,7 @@ final class LogAppender {
       noteBatches(segment, bytes, position, length);
       log.pace.onAppend(segment.file(), segment.size(), length);
     } catch (ShortageException e) {
-      return paused(e);
+      return paused(e, priority);
     } catch (IOException e) {
       failure = e;
       return new AppendOutcome.Failed(e);
@@ -250,13 +250,13 @@ final class LogAppender {
 
   /// Nothing of the append is in the log, and nothing else has changed: once others have given back
   /// what is short, the next one succeeds.
-  private AppendOutcome paused(ShortageException cause) {
+  private AppendOutcome paused(ShortageException cause, Priority priority) {
     if (log.shortage == null) {
       log.environment.reports().appendsPaused(log.dir, cause);
     }
     log.shortage = cause;
     if (cause instanceof DiskFullException) {
-      log.usage.onDiskFull();
+      log.usage.onDiskFull(priority);
     }
     return new AppendOutcome.Refused(
         Errors.KAFKA_STORAGE_ERROR, cause.getMessage() + ". Try again later");

@@ -421,6 +421,10 @@ public final class Partitions implements ImageListener {
     }
     if (registration.leader >= 0 && registration.leader != brokerId && !leaves) {
       fetchers.follow(partition, registration.leader, registration.leaderEpoch);
+      if (partition.hosted().directory().isImpaired()) {
+        // Whether it pauses depends on the ISR.
+        fetchers.restart(partition);
+      }
     } else {
       fetchers.unfollow(partition);
     }

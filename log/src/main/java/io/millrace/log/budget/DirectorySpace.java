@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// | twice the handover level | [#isLow]: space is reclaimed without delay |
 /// | twice the floor, plus a second of appends | [#needsHandover]: other replicas take over |
 /// | the floor | producers are refused |
-/// | half of it | followers stop, after they have copied what their leaders accepted |
+/// | half of it, at most 4 MiB | followers stop, even if their ISR needs them: [#isExhausted] |
 /// | a quarter, at most 512 KiB | offsets, markers and internal topics are refused |
 public final class DirectorySpace {
 
@@ -26,6 +26,7 @@ public final class DirectorySpace {
     INTERNAL
   }
 
+  private static final long FOLLOWER_FLOOR_BYTES = 4 << 20;
   private static final long INTERNAL_FLOOR_BYTES = 512 << 10;
   private static final long MIN_SEGMENT_BYTES = 1 << 20;
   private static final long MIN_HANDOVER_NANOS = 10_000_000_000L;
@@ -41,12 +42,15 @@ public final class DirectorySpace {
   private final LongAdder appended = new LongAdder();
   private final SpaceForecast forecast = new SpaceForecast();
   private final AtomicBoolean writeFailed = new AtomicBoolean();
+  private final AtomicBoolean followerFailed = new AtomicBoolean();
   private volatile Runnable requestMeasurement = () -> {};
   private volatile Sample sample = new Sample(0, -1, -1, 0, 0, 0);
   private volatile boolean handover;
   private volatile boolean full;
+  private volatile boolean exhausted;
   private volatile long secondsUntilFull = -1;
   private long lastShortageNanos;
+  private long lastExhaustedNanos;
 
   public DirectorySpace(Path path, BudgetSettings settings) {
     this.path = path;
@@ -76,7 +80,14 @@ public final class DirectorySpace {
             : Math.max(2 * floor + Math.min(perSecond, total / 8), handover ? last.handover : 0);
     sample = new Sample(nanos, free, total, bytes, floor, level);
     full = free < (full ? floor + floor / 8 : floor);
-    if (writeFailed.getAndSet(false) || free < level) {
+    boolean rejected = followerFailed.getAndSet(false);
+    if (rejected) {
+      exhausted = true;
+      lastExhaustedNanos = nanos;
+    } else if (!full && nanos - lastExhaustedNanos >= MIN_HANDOVER_NANOS) {
+      exhausted = false;
+    }
+    if (writeFailed.getAndSet(false) || rejected || free < level) {
       handover = true;
       lastShortageNanos = nanos;
     } else if (free >= level + level / 4 && nanos - lastShortageNanos >= MIN_HANDOVER_NANOS) {
@@ -100,7 +111,7 @@ public final class DirectorySpace {
     boolean refused =
         switch (priority) {
           case PRODUCER -> full || free < last.floor;
-          case FOLLOWER -> free < last.floor / 2;
+          case FOLLOWER -> free < Math.min(last.floor / 2, FOLLOWER_FLOOR_BYTES);
           case INTERNAL -> free <= Math.min(last.floor / 4, INTERNAL_FLOOR_BYTES);
         };
     if (refused) {
@@ -113,9 +124,10 @@ public final class DirectorySpace {
   }
 
   /// Another program may have filled the volume, or it has run out of inodes or quota.
-  void onWriteFailed() {
-    writeFailed.set(true);
-    if (!handover) {
+  void onWriteFailed(Priority priority) {
+    boolean follower = priority == Priority.FOLLOWER;
+    (follower ? followerFailed : writeFailed).set(true);
+    if (!(follower ? exhausted : handover)) {
       requestMeasurement.run();
     }
   }
@@ -151,6 +163,11 @@ public final class DirectorySpace {
 
   public boolean needsHandover() {
     return handover;
+  }
+
+  /// Whether a follower's append has failed for lack of space, and the space has not returned.
+  public boolean isExhausted() {
+    return exhausted;
   }
 
   /// Whether producers are refused.

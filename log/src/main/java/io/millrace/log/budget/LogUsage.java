@@ -62,9 +62,9 @@ public final class LogUsage {
     }
   }
 
-  public void onDiskFull() {
+  public void onDiskFull(DirectorySpace.Priority priority) {
     if (space != null) {
-      space.onWriteFailed();
+      space.onWriteFailed(priority);
     }
   }
 

@@ -180,6 +180,7 @@ final class DirectoryDuties {
     owner.trash().reclaim(directory, space.lowBytes());
     space.measure(world.disk(), world.clock().nanos(), owner.trash().reclaimableBytes(directory));
     directory.setImpaired(Impairment.FULL, space.needsHandover());
+    directory.setImpaired(Impairment.EXHAUSTED, space.isExhausted());
     if (space.isLow() && !wasLow) {
       retention.runSoon();
     }

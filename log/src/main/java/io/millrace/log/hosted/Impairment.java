@@ -6,6 +6,8 @@ public enum Impairment {
   STALLED,
   /// Free space is running out.
   FULL,
+  /// It is full, and has rejected the append of a follower.
+  EXHAUSTED,
   /// The controller has found it much slower than the directories of other brokers.
   SLOW
 }

@@ -3,6 +3,8 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.runtime.Clock;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import org.apache.kafka.image.MetadataImage;
@@ -22,6 +24,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 ///   broker could take its partitions over.
 /// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
 ///   interval is as long as the shortest one.
+/// - A silent broker has the longest session if a partition would otherwise commit records that one
+///   more failure can destroy.
 ///
 /// Any thread.
 final class BrokerSessionLengths {
@@ -83,6 +87,9 @@ final class BrokerSessionLengths {
   /// By broker id, since this controller became active.
   private final Map<Integer, Gaps> heard = new ConcurrentHashMap<>();
 
+  /// By broker id, the start of its current session.
+  private final Map<Integer, Long> contacts = new ConcurrentHashMap<>();
+
   /// @param nodeId of this controller
   /// @param isFixed whether the configuration sets the session
   BrokerSessionLengths(
@@ -106,6 +113,7 @@ final class BrokerSessionLengths {
       return;
     }
     long now = clock.nanos();
+    contacts.put(brokerId, now);
     Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
     long longest = known == null ? MOST_NANOS : known.heard(now);
     if (isAlone() || mayRunKafka.test(brokerId)) {
@@ -116,6 +124,31 @@ final class BrokerSessionLengths {
     }
   }
 
+  /// The brokers whose shortest session is about to end or has ended, and whose longest has not.
+  Set<Integer> silent() {
+    Set<Integer> silent = new TreeSet<>();
+    long now = clock.nanos();
+    contacts.forEach((broker, nanos) -> {
+      if (now - nanos >= sessionNanos * 3 / 5 && now - nanos < MOST_NANOS) {
+        silent.add(broker);
+      }
+    });
+    return silent;
+  }
+
+  /// Gives a silent broker the longest session.
+  void extendToLongest(BrokerRegistration broker) {
+    long now = clock.nanos();
+    long silentNanos = now - contacts.getOrDefault(broker.id(), now);
+    extension.extend(broker.id(), broker.epoch(), MOST_NANOS - sessionNanos - silentNanos);
+  }
+
+  /// Continues a session that began at the former controller.
+  void inherit(BrokerRegistration broker, long silentNanos) {
+    contacts.computeIfPresent(broker.id(), (_, _) -> clock.nanos() - silentNanos);
+    extension.extend(broker.id(), broker.epoch(), -silentNanos);
+  }
+
   /// Whether this controller has heard of no broker but that of its own process.
   boolean isAlone() {
     return heard.size() == 1 && heard.containsKey(nodeId);
@@ -124,6 +157,7 @@ final class BrokerSessionLengths {
   /// This controller is about to become active.
   void onElected() {
     heard.clear();
+    contacts.clear();
   }
 
   /// This controller has become active.
@@ -131,6 +165,9 @@ final class BrokerSessionLengths {
   /// @param image the latest before it
   void begin(ControllerLinks links, MetadataImage image) {
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
+      if (!isFixed && !broker.fenced()) {
+        contacts.putIfAbsent(broker.id(), clock.nanos());
+      }
       long longer = first(mayRunKafka.test(broker.id()) ? -1 : links.usualNanos(broker.id()));
       if (longer > 0 && !broker.fenced() && !heard.containsKey(broker.id())) {
         extension.extend(broker.id(), broker.epoch(), longer);

@@ -48,6 +48,7 @@ import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.controller.IdleRecords;
 import org.apache.kafka.controller.ImpairedReplicas;
+import org.apache.kafka.controller.IsrRequirements;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.RegionReassignments;
@@ -92,6 +93,7 @@ public final class ControllerHost implements AutoCloseable {
   private final QuorumController controller;
   private final Reassignments reassignments;
   private final ClusterConditions conditions = new ClusterConditions();
+  private final IsrRequirements requirements;
   private final ImpairedReplicas impaired;
   private final IdleRecords idleRecords;
   private final Supplier<MetadataImage> latestImage;
@@ -125,7 +127,8 @@ public final class ControllerHost implements AutoCloseable {
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
-    this.impaired = new ImpairedReplicas(controller, conditions, staticProperties);
+    this.requirements = new IsrRequirements(controller, staticProperties);
+    this.impaired = new ImpairedReplicas(controller, conditions, requirements);
     this.idleRecords =
         new IdleRecords(controller, loop, () -> standalone && !closed && hasOtherBroker(nodeId));
     this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
@@ -303,7 +306,14 @@ public final class ControllerHost implements AutoCloseable {
     if (!closed) {
       long again = sessionTimeoutNanos / (sessions.isAlone() ? 2 : 8);
       clock.runs(again);
+      extendNeededSessions();
       loop.schedule(again, this::tellThatItRuns);
+    }
+  }
+
+  private void extendNeededSessions() {
+    if (!sessions.isAlone() && !sessions.silent().isEmpty()) {
+      requirements.findNeeded(sessions::silent, sessions::extendToLongest);
     }
   }
 
@@ -434,7 +444,8 @@ public final class ControllerHost implements AutoCloseable {
         .whenComplete((_, _) -> {
           sessions.begin(links, image);
           if (former != null && inherits) {
-            BrokerSessions.lastHeard(controller, formerId, former.epoch(), time, ago);
+            sessions.inherit(former, ago);
+            extendNeededSessions();
           }
         });
   }

@@ -58,6 +58,15 @@ public final class ClusterConditions {
         || mayAwaitDirectory(broker, directory);
   }
 
+  public synchronized boolean isUnavailable(int broker, Uuid directory) {
+    return matches(broker, directory, DirectoryCondition::unavailable)
+        || mayAwaitDirectory(broker, directory);
+  }
+
+  public synchronized boolean isExhausted(int broker, Uuid directory) {
+    return matches(broker, directory, DirectoryCondition::exhausted);
+  }
+
   public synchronized boolean canTakeOver(int broker, Uuid directory) {
     return brokers.containsKey(broker)
         && !mayAwaitDirectory(broker, directory)

@@ -1,13 +1,10 @@
 package org.apache.kafka.controller;
 
-import io.millrace.metadata.config.Rack;
-import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.impairment.ClusterConditions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,6 +22,8 @@ import org.apache.kafka.server.common.TopicIdPartition;
 /// 1. Nothing changes without another in-sync replica that can take over.
 /// 2. A replica leaves the ISR only if the rest satisfies `min.insync.replicas` and
 ///    `min.insync.racks`. So the eligible leader replicas never change.
+/// 3. The rest must also survive one more failure, unless the replica's disk rejects its appends:
+///    Kafka would remove that replica too.
 public final class ImpairedReplicas {
   private static final int MAX_RECORDS = 5_000;
   private static final Comparator<TopicIdPartition> ORDER =
@@ -32,13 +31,13 @@ public final class ImpairedReplicas {
 
   private final QuorumController controller;
   private final ClusterConditions conditions;
-  private final Map<String, ?> staticProperties;
+  private final IsrRequirements requirements;
 
   public ImpairedReplicas(
-      QuorumController controller, ClusterConditions conditions, Map<String, ?> staticProperties) {
+      QuorumController controller, ClusterConditions conditions, IsrRequirements requirements) {
     this.controller = controller;
     this.conditions = conditions;
-    this.staticProperties = staticProperties;
+    this.requirements = requirements;
   }
 
   /// The next heartbeat repeats a change that fails. Any thread.
@@ -96,7 +95,13 @@ public final class ImpairedReplicas {
     if (now.leader == broker) {
       change.setLeader(successor.getAsInt());
     }
-    if (suffices(rest, now, controller.replicationControl().getTopic(change.topicId()).name())) {
+    int[] available =
+        Arrays.stream(rest)
+            .filter(id -> !conditions.isUnavailable(id, now.directory(id)))
+            .toArray();
+    if ((requirements.survivesFailure(available, now)
+            || conditions.isExhausted(broker, now.directory(broker)))
+        && requirements.allowsWrites(rest, now, change.topicId())) {
       change.setIsr(Replicas.toList(rest));
     }
   }
@@ -107,20 +112,5 @@ public final class ImpairedReplicas {
     return cluster.isActive(broker)
         && cluster.hasOnlineDir(broker, directory)
         && conditions.canTakeOver(broker, directory);
-  }
-
-  private boolean suffices(int[] isr, PartitionRegistration partition, String topic) {
-    ConfigurationControlManager configs = controller.configurationControl();
-    int minRacks =
-        RegionSettings.of(
-                configs.currentTopicConfig(topic), configs.clusterConfig(), staticProperties)
-            .minInSyncRacks();
-    return isr.length >= controller.replicationControl().getTopicEffectiveMinIsr(topic)
-        && (minRacks <= 1 || regions(isr) >= Math.min(minRacks, regions(partition.isr)));
-  }
-
-  private int regions(int[] brokers) {
-    return Rack.countRegions(
-        brokers, id -> Rack.regionOfBroker(controller.clusterControl().registration(id)));
   }
 }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class ClusterConditionsTest {
   @Test
   void aReplicaWithoutADirectoryDoesNotLeadWhileOneHangs() {
-    var hanging = new DirectoryCondition(new Uuid(1, 1), true, false, 0, 0);
-    var healthy = new DirectoryCondition(new Uuid(1, 2), false, false, 0, 0);
+    var hanging = new DirectoryCondition(new Uuid(1, 1), true, false, false, 0, 0);
+    var healthy = new DirectoryCondition(new Uuid(1, 2), false, false, false, 0, 0);
     var conditions = new ClusterConditions();
     conditions.onReport(1, List.of(hanging, healthy), List::of);
 

@@ -1,6 +1,7 @@
 package io.millrace.replication.fetcher;
 
 import io.millrace.replication.follower.FollowerPosition;
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.limits.ReplicationSettings;
 import java.util.ArrayList;
@@ -93,7 +94,8 @@ final class FetcherSession {
             .setFetchOffset(position.fetchOffset)
             .setLastFetchedEpoch(position.lastFetchedEpoch)
             .setLogStartOffset(position.logStartOffset)
-            .setPartitionMaxBytes(settings.fetchMaxBytes());
+            .setPartitionMaxBytes(
+                position.paused ? ImpairedFetch.PAUSED_BYTES : settings.fetchMaxBytes());
     if (continues) {
       entry.unknownTaggedFields().add(PIPELINING);
     }

@@ -30,6 +30,9 @@ public final class FollowerPosition {
   /// The quotas that limit its fetches.
   public ReplicationThrottle throttle = ReplicationThrottle.NONE;
 
+  /// Whether it asks for no records: see [ImpairedFetch].
+  public boolean paused;
+
   /// For [io.millrace.replication.partition.Partition#watch].
   public long progress;
 }

@@ -19,6 +19,9 @@ final class FollowerProgress {
   /// Whether its last fetch came from an impaired directory.
   boolean impaired;
 
+  /// Whether its last fetch asked for no records.
+  boolean paused;
+
   private long logEndOffset = -1;
   private long logStartOffset = -1;
   private long brokerEpoch = UNKNOWN_EPOCH;

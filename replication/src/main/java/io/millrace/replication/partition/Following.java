@@ -6,6 +6,7 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.hosted.Impairment;
+import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.RangeFit;
 import io.millrace.replication.follower.CutPoint;
@@ -82,7 +83,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
         return FollowerPosition.Readiness.GONE;
       }
       FollowerPosition.Readiness readiness = follower.position(into);
+      into.paused = false;
       if (partition.hosted().directory().isImpaired()) {
+        into.paused = mustPause(partition.hosted().directory(), into.inSync);
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
       }
       // The fetcher's other partitions would wait for this sync too.
@@ -91,6 +94,18 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
           ? FollowerPosition.Readiness.LATER
           : readiness;
     }
+  }
+
+  /// A slow replica never pauses. A hanging or nearly full one does if the ISR survives a failure
+  /// without it, and an exhausted one if the other replicas can take writes.
+  private boolean mustPause(LogDirectory directory, boolean inSync) {
+    if (directory.has(Impairment.EXHAUSTED)) {
+      int others = replica.state.isr().length - (inSync ? 1 : 0);
+      return others >= replica.effectiveMinInSyncReplicas() && !replica.underMinInSync();
+    }
+    return (directory.has(Impairment.STALLED) || directory.has(Impairment.FULL))
+        && !inSync
+        && !replica.needsReplicas();
   }
 
   FetchedOutcome onFetched(

@@ -183,6 +183,7 @@ final class LeaderReplica implements ReplicaRole {
         host.nanos(),
         fetch.readOffset());
     follower.impaired = fetch.followerImpaired;
+    follower.paused = fetch.followerPaused;
     maybeExpand(follower);
   }
 
@@ -245,11 +246,11 @@ final class LeaderReplica implements ReplicaRole {
     return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id, broker);
   }
 
-  /// A link or disk that keeps failing would stall writes after each join. Waiting gains nothing
-  /// while they are refused anyway.
+  /// A link or disk that keeps failing would stall writes after each join. That is accepted if
+  /// writes are refused anyway, or if one more failure could destroy them.
   private boolean isStable(FollowerProgress follower) {
     return (!follower.impaired && host.reachability(follower.brokerId()) == Reachability.REACHABLE)
-        || replica.underMinInSync();
+        || (!follower.paused && replica.needsReplicas());
   }
 
   private boolean isUnreachable(FollowerProgress follower) {
@@ -315,7 +316,8 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   /// Time has passed: proposes to go on without followers that have not kept up for
-  /// `replica.lag.time.max.ms`, and without unreachable ones if that lets writes resume.
+  /// `replica.lag.time.max.ms`, and without unreachable ones if the rest can take writes and
+  /// survive one more failure.
   void onTick() {
     maybeRecover();
     maybeRemoveOffline();
@@ -334,8 +336,7 @@ final class LeaderReplica implements ReplicaRole {
         unreachable.add(follower.brokerId());
       }
     }
-    int remaining = replica.state.isr().length - lagging.size() - unreachable.size();
-    if (remaining >= replica.effectiveMinInSyncReplicas()) {
+    if (!unreachable.isEmpty() && canDoWithout(lagging, unreachable)) {
       lagging.addAll(unreachable);
     }
     if (!lagging.isEmpty() && replica.racks.allowsShrink(replica.state, lagging)) {
@@ -343,6 +344,15 @@ final class LeaderReplica implements ReplicaRole {
       replica.laggedInEpoch = replica.state.partitionEpoch();
       propose(isrMembers(NOBODY, lagging));
     }
+  }
+
+  private boolean canDoWithout(List<Integer> lagging, List<Integer> unreachable) {
+    int[] rest =
+        Arrays.stream(replica.state.isr())
+            .filter(broker -> !lagging.contains(broker) && !unreachable.contains(broker))
+            .toArray();
+    return rest.length >= replica.effectiveMinInSyncReplicas()
+        && replica.racks.survivesFailure(replica.state, rest);
   }
 
   private List<IsrProposal.Member> isrMembers(int joining, List<Integer> leaving) {

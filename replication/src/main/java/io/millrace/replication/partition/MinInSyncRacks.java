@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.metadata.config.Rack;
+import io.millrace.metadata.impairment.Redundancy;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import java.util.List;
@@ -40,6 +41,11 @@ final class MinInSyncRacks {
   boolean isMet(LeaderState state) {
     int required = required(state);
     return required <= 1 || inSync(state) >= required;
+  }
+
+  /// Whether this ISR has [Redundancy], whatever the settings require.
+  boolean survivesFailure(LeaderState state, int[] isr) {
+    return Redundancy.survivesFailure(isr, state.replicas(), regionOf);
   }
 
   /// R2.

@@ -60,6 +60,9 @@ public final class ReadRequest {
   /// See [io.millrace.replication.follower.ImpairedFetch].
   public boolean followerImpaired;
 
+  /// Whether the follower is impaired and asks for no records.
+  public boolean followerPaused;
+
   /// Whether a lookup that needs the device returns nothing, and signals the watchers later.
   public boolean cachedOnly;
 }

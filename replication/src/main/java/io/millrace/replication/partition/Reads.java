@@ -169,11 +169,9 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     return request.replicaId < 0 && replica.isMirror();
   }
 
-  /// A follower that catches up waits while its directory is impaired, or the quota is exceeded.
+  /// A follower that catches up waits while it has paused, or the quota is exceeded.
   private boolean mustWait(ReadRequest request, ReadAnswer answer) {
-    if (request.followerImpaired
-        && !replica.state.isInSync(request.replicaId)
-        && !replica.underMinInSync()) {
+    if (request.followerPaused && !replica.state.isInSync(request.replicaId)) {
       return true;
     }
     return answer.throttle.applies()

@@ -280,6 +280,11 @@ final class Replica {
     return state.isr().length < effectiveMinInSyncReplicas() || !racks.isMet(state);
   }
 
+  /// Whether the ISR should take any replica that can catch up, even an impaired one.
+  boolean needsReplicas() {
+    return underMinInSync() || !racks.survivesFailure(state, state.isr());
+  }
+
   /// Whether the topic asks for fsync before any acknowledgement.
   boolean syncsBeforeAck() {
     return log.config().syncsBeforeAck();

@@ -223,6 +223,7 @@ public final class DiskSupervisor implements FeatureInstance {
     return new DirectoryCondition(
         directory.id(),
         directory.has(Impairment.STALLED) || directory.has(Impairment.FULL),
+        directory.has(Impairment.EXHAUSTED),
         directory.has(Impairment.SLOW),
         maxMs(watch.sustainedNanos(), scheduling.sustainedNanos()),
         maxMs(watch.recentNanos(), scheduling.recentNanos()));

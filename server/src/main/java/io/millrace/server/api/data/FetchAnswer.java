@@ -224,6 +224,7 @@ final class FetchAnswer extends Answer {
     ask.sentOffset = pipelined ? asked.sentOffset : -1;
     ask.followerLogStart = ImpairedFetch.logStartOffset(asked.logStartOffset);
     ask.followerImpaired = request.fromFollower() && ImpairedFetch.isMarked(asked.logStartOffset);
+    ask.followerPaused = ask.followerImpaired && asked.maxBytes == ImpairedFetch.PAUSED_BYTES;
     ask.lastFetchedEpoch = asked.lastFetchedEpoch;
     ask.maxBytes = (int) Math.max(0, Math.min(asked.maxBytes, request.maxBytes - bytesSoFar));
     ask.minOneBatch = bytesSoFar == 0;
