@@ -7,6 +7,7 @@ import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +44,11 @@ class IncidentTest {
   @CsvSource({"RESTORE_METADATA, 1", "RESTORE_METADATA, 3", "RESTORE_CLUSTER, 3", "LOST_QUORUM, 3"})
   void aRestoredClusterKeepsEveryRecordThatStillHasACopy(FaultKind kind, int nodes) {
     check(1, kind, "workloads=none nodes=" + nodes);
+  }
+
+  @Test
+  void anImpairedReplicaTakesOverFromTheOnlyOtherOne() {
+    check(1, FaultKind.SECOND_FAILURE, "workloads=none");
   }
 
   @ParameterizedTest

@@ -13,7 +13,6 @@ import io.millrace.simulation.scenario.FaultKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,7 +38,7 @@ final class SurvivingReplica extends TopicIncident {
 
   private void plan() {
     if (fault.kind() == FaultKind.LOST_REPLICAS) {
-      createOnNewBrokers(3);
+      brokers.addAll(createOnNewBrokers(steps, 3));
       produce(steps, "before");
       steps.run(this::loseDisks);
     } else {
@@ -95,7 +94,7 @@ final class SurvivingReplica extends TopicIncident {
   }
 
   private void restoreFiles() {
-    createOnNewBrokers(2);
+    brokers.addAll(createOnNewBrokers(steps, 2));
     // The broker that stops last is usually the only eligible one.
     SimulatedNode restored = random.nextInt(4) == 0 ? brokers.getFirst() : brokers.getLast();
     produce(steps, "first");
@@ -165,17 +164,6 @@ final class SurvivingReplica extends TopicIncident {
         .filter(file -> Copies.isSegment(file) && file.toString().contains("/" + topic + "-0/"))
         .sorted()
         .toList();
-  }
-
-  private void createOnNewBrokers(int count) {
-    while (brokers.size() < count) {
-      SimulatedNode broker = cluster.addBroker();
-      broker.machine().disk().enableCreationTimes();
-      brokers.add(broker);
-    }
-    steps.startAll();
-    createOn(steps, brokers.stream().map(SimulatedNode::id).toList());
-    Collections.shuffle(brokers, random);
   }
 
   private void stopInTurn(List<SimulatedNode> nodes) {

@@ -9,9 +9,11 @@ import io.millrace.simulation.audit.StoredOnceInOrder;
 import io.millrace.simulation.client.producer.ProducerClient;
 import io.millrace.simulation.client.producer.ProducerSettings;
 import io.millrace.simulation.client.reader.ReaderClient;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,6 +40,20 @@ abstract class TopicIncident extends Incident {
     steps.configure(topic, Map.of("min.insync.replicas", "1", "min.insync.racks", "1"));
     steps.reassign(topic, 0, replicas);
     steps.pause(1, 3);
+  }
+
+  /// @return the brokers, in random order
+  final List<SimulatedNode> createOnNewBrokers(Procedure steps, int count) {
+    List<SimulatedNode> brokers = new ArrayList<>();
+    while (brokers.size() < count) {
+      SimulatedNode broker = cluster.addBroker();
+      broker.machine().disk().enableCreationTimes();
+      brokers.add(broker);
+    }
+    steps.startAll();
+    createOn(steps, brokers.stream().map(SimulatedNode::id).toList());
+    Collections.shuffle(brokers, random);
+    return brokers;
   }
 
   final void produce(Procedure steps, String phase) {

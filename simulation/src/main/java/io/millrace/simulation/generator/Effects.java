@@ -110,7 +110,7 @@ public record Effects(Set<String> names) {
   /// Until a cluster has recovered from the fault.
   static int usualSeconds(FaultKind kind) {
     return switch (kind) {
-      case LOST_REPLICAS, RESTORE_FILES, RESTORE_METADATA, LOST_QUORUM -> 30;
+      case LOST_REPLICAS, RESTORE_FILES, RESTORE_METADATA, LOST_QUORUM, SECOND_FAILURE -> 30;
       case STALL, HANGING_DISK, WRONG_CLOCK, FULL_TRANSACTION_LOG, CLONE -> 6;
       default -> isSerial(kind) ? 13 : 1;
     };
@@ -150,7 +150,9 @@ public record Effects(Set<String> names) {
 
   /// A cluster has at most one such fault, and no `lost-quorum` after it.
   static boolean addsBrokers(FaultKind kind) {
-    return kind == FaultKind.LOST_REPLICAS || kind == FaultKind.RESTORE_FILES;
+    return kind == FaultKind.LOST_REPLICAS
+        || kind == FaultKind.RESTORE_FILES
+        || kind == FaultKind.SECOND_FAILURE;
   }
 
   /// No incident can follow such a fault in its cluster.

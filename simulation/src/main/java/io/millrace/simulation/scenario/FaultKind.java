@@ -127,7 +127,9 @@ public enum FaultKind {
   /// The transaction logs of a node run out of space for short periods.
   FULL_TRANSACTION_LOG,
   /// The quorum is recovered from one voter, and the others return later.
-  LOST_QUORUM;
+  LOST_QUORUM,
+  /// One of two replicas is slow, hangs or is frozen for some seconds, and then the other crashes.
+  SECOND_FAILURE;
 
   /// The length of a [#SUSPEND] in programs with shared topics. After a day, producer state and the
   /// trash would rightly expire.

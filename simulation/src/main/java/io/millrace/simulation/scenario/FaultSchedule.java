@@ -147,7 +147,7 @@ public final class FaultSchedule {
               SECOND;
           case LOST_REPLICAS, RESTORE_FILES, COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT ->
               SECOND;
-          case FULL_TRANSACTION_LOG, LOST_QUORUM -> 8 * SECOND;
+          case FULL_TRANSACTION_LOG, LOST_QUORUM, SECOND_FAILURE -> 8 * SECOND;
           case SLOW_LINK, SLOW_PROCESS -> 300 * SECOND;
           case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP, LOST_CATALOG -> SECOND / 5;
         };

@@ -84,6 +84,11 @@ final class IncidentMutants {
                 in("replication.partition.LogComparison", "isExempt").takes("logEndOffset", 1L))
             .caught(2, Mutant.LOST),
         Mutant.of(
+                "an impaired replica leaves a single copy in sync",
+                ALONE + "second-failure",
+                in("metadata.impairment.Redundancy", "survivesFailure").returns(true))
+            .caught(1, Set.of("SecondFailure")),
+        Mutant.of(
                 "trusts files that were restored in place",
                 ALONE + "restore-files",
                 in("log.shutdown.BootNote", "isRestoredInPlace").returns(false))
