@@ -39,10 +39,8 @@ class CompactionTest {
         .forEach(s -> new CompactedLogLife(s).run(LIVES));
   }
 
-  /// A batch has more keys than the map has room for: its log stays as it is, and the others get
-  /// their turn.
   @Test
-  void aLogThatCannotBeCompactedHoldsUpNobody() {
+  void aBatchWithMoreKeysThanTheMapHoldsIsMappedInSeveralPasses() {
     HostedWorld node = new HostedWorld(1);
     node.compactor = new CompactorSettings(true, 1_000, 0, 1e9);
     node.config =
@@ -65,7 +63,9 @@ class CompactionTest {
     node.runFor(300);
 
     assertThat(node.log(small).size()).isLessThan(before / 2);
-    assertThat(node.log(large).compactable().compactedBelow()).isZero();
+    assertThat(node.log(large).compactable().compactedBelow())
+        .isEqualTo(node.log(large).activeSegmentBaseOffset());
+    assertThat(node.log(large).size()).isLessThan(3 * 30_000);
   }
 
   @Test

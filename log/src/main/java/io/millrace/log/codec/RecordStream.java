@@ -6,6 +6,9 @@ import static io.millrace.log.codec.UnreadableBatchException.tooLarge;
 import io.millrace.log.format.BatchHeader;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.Record;
@@ -29,6 +32,8 @@ public final class RecordStream implements AutoCloseable {
   /// A record that claims more gets it as it comes.
   private static final int FIRST_BYTES = 1 << 12;
 
+  private static final int UNHASHED_KEY_BYTES = 1 << 16;
+
   /// What the content is in front of.
   private enum Stage {
     BETWEEN,
@@ -49,6 +54,8 @@ public final class RecordStream implements AutoCloseable {
   /// Where the current record ends in the content.
   private long recordEnd;
 
+  private int recordSize;
+
   private Stage at = Stage.BETWEEN;
   private long timestampDelta;
   private int offsetDelta;
@@ -59,7 +66,7 @@ public final class RecordStream implements AutoCloseable {
 
   private ByteBuffer keyBytes = NOTHING;
 
-  private RecordStream(ByteBuffer batch, long most) throws UnreadableBatchException {
+  private RecordStream(ByteBuffer batch, long most, long allowed) throws UnreadableBatchException {
     int at = batch.position();
     count = BatchHeader.recordCount(batch, at);
     baseOffset = BatchHeader.baseOffset(batch, at);
@@ -68,13 +75,7 @@ public final class RecordStream implements AutoCloseable {
     logAppendTime =
         BatchHeader.isLogAppendTime(batch, at) ? BatchHeader.maxTimestamp(batch, at) : null;
     ByteBuffer records = batch.slice(at + BatchHeader.SIZE, batch.remaining() - BatchHeader.SIZE);
-    content =
-        Content.open(
-            BatchHeader.codec(batch, at),
-            (byte) 2,
-            records,
-            most,
-            BatchLimits.contentOf(batch.remaining()));
+    content = Content.open(BatchHeader.codec(batch, at), (byte) 2, records, most, allowed);
   }
 
   /// Opens a batch within what [BatchLimits] allow.
@@ -86,7 +87,13 @@ public final class RecordStream implements AutoCloseable {
 
   /// @param most bytes that may come out of it
   public static RecordStream open(ByteBuffer batch, long most) throws UnreadableBatchException {
-    return new RecordStream(batch, most);
+    return new RecordStream(batch, most, BatchLimits.contentOf(batch.remaining()));
+  }
+
+  /// Opens a stored batch of any decompressed size. The limit for producers does not fit here: it
+  /// depends on the batch's size, which recompression and compaction can reduce.
+  public static RecordStream openStored(ByteBuffer batch) throws UnreadableBatchException {
+    return new RecordStream(batch, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /// Reads all of a batch once.
@@ -123,6 +130,15 @@ public final class RecordStream implements AutoCloseable {
     keyEnd = content.position() + Math.max(0, keySize);
     at = Stage.KEY;
     return true;
+  }
+
+  /// Reads the remaining records, and returns their largest timestamp; -1 without any.
+  public long maxTimestamp() throws UnreadableBatchException {
+    long max = -1;
+    while (next()) {
+      max = Math.max(max, timestamp());
+    }
+    return max;
   }
 
   /// Moves to the next record and loads all of it.
@@ -194,6 +210,7 @@ public final class RecordStream implements AutoCloseable {
       throw malformed("record " + index + " has " + size + " bytes");
     }
     content.expect(size);
+    recordSize = size;
     recordEnd = content.position() + size;
     return true;
   }
@@ -305,6 +322,30 @@ public final class RecordStream implements AutoCloseable {
     return keyBytes;
   }
 
+  /// Like [#key()], for comparing keys of any size. The part of a key beyond 64 KiB is replaced by
+  /// its SHA-256, so the result is longer than any key that is returned unchanged.
+  public @Nullable ByteBuffer comparableKey() throws UnreadableBatchException {
+    if (keySize <= UNHASHED_KEY_BYTES) {
+      return key();
+    }
+    ByteBuffer start = content.read(keyBytes.clear(), UNHASHED_KEY_BYTES).flip();
+    MessageDigest digest = sha256();
+    content.copyTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    content.skip(keySize - UNHASHED_KEY_BYTES);
+    content.copyTo(null);
+    byte[] hash = digest.digest();
+    keyBytes = ByteBuffer.allocate(UNHASHED_KEY_BYTES + hash.length).put(start).put(hash).flip();
+    return keyBytes;
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
   private UnreadableBatchException keyTooLarge() {
     return tooLarge("record " + index + " has a key of " + keySize + " bytes");
   }
@@ -318,6 +359,11 @@ public final class RecordStream implements AutoCloseable {
   /// Bytes of the key, -1 where there is none.
   public int keySize() {
     return keySize;
+  }
+
+  /// Bytes of the current record after its length field.
+  public int recordSize() {
+    return recordSize;
   }
 
   /// Where the current record ends, counted as [#bytesRead] counts.

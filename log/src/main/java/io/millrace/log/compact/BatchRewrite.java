@@ -1,6 +1,5 @@
 package io.millrace.log.compact;
 
-import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.codec.BatchOutput;
 import io.millrace.log.codec.OldBatch;
 import io.millrace.log.codec.RecordStream;
@@ -22,15 +21,23 @@ final class BatchRewrite {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  /// A rewritten batch may always grow to this size.
+  private static final int ALWAYS_ALLOWED_BYTES = 32 << 20;
+
   private final Survivors survivors;
+  private long decompressedBytes;
 
   BatchRewrite(Survivors survivors) {
     this.survivors = survivors;
   }
 
+  long decompressedBytes() {
+    return decompressedBytes;
+  }
+
   /// The batch that takes the place of this one: the very same, another one, or an empty buffer.
   ///
-  /// @throws UnreadableBatchException where it cannot be opened, and has to stay
+  /// @throws UnreadableBatchException where it cannot be opened or written, and has to stay
   ByteBuffer of(ByteBuffer bytes) throws UnreadableBatchException {
     MutableRecordBatch batch =
         MemoryRecords.readableRecords(bytes.duplicate()).batches().iterator().next();
@@ -41,13 +48,16 @@ final class BatchRewrite {
     if (fate == Survivors.Fate.GOES) {
       return NOTHING;
     }
+    if (survivors.noneStays()) {
+      return header(batch);
+    }
     BitSet staying = new BitSet();
     boolean tombstones = false;
     long maxTimestamp = -1;
     int count = 0;
-    try (RecordStream records =
-        RecordStream.open(bytes, BatchLimits.compactedContentOf(bytes.remaining()))) {
+    try (RecordStream records = RecordStream.openStored(bytes)) {
       while (records.next()) {
+        decompressedBytes += records.recordSize();
         count++;
         if (survivors.stays(batch, records)) {
           staying.set(records.index());
@@ -72,8 +82,7 @@ final class BatchRewrite {
     int last = staying.length() - 1;
     long base = horizonMs >= 0 ? horizonMs : BatchHeader.baseTimestamp(bytes, bytes.position());
     Compression codec = Compression.of(batch.compressionType()).build();
-    try (RecordStream records =
-            RecordStream.open(bytes, BatchLimits.compactedContentOf(bytes.remaining()));
+    try (RecordStream records = RecordStream.openStored(bytes);
         BatchOutput output = new BatchOutput(bytes, codec, largestOf(bytes.remaining()))) {
       output.deleteHorizon(horizonMs);
       for (int i = 0; i <= last; i++) {
@@ -88,13 +97,18 @@ final class BatchRewrite {
               staying.cardinality(),
               batch.timestampType() == TimestampType.LOG_APPEND_TIME,
               maxTimestamp);
-      return rewritten == null ? bytes : rewritten;
+      if (rewritten == null) {
+        throw new UnreadableBatchException(
+            Reason.TOO_LARGE,
+            "the batch would grow beyond " + largestOf(bytes.remaining()) + " bytes");
+      }
+      return rewritten;
     }
   }
 
   /// A producer may have compressed harder than the broker does.
   private static int largestOf(int size) {
-    return (int) Math.min(Integer.MAX_VALUE / 2, 4L * size + (1 << 16));
+    return Math.clamp(4L * size, ALWAYS_ALLOWED_BYTES, Integer.MAX_VALUE / 2);
   }
 
   private static ByteBuffer header(MutableRecordBatch batch) {

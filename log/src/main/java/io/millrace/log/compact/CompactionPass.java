@@ -1,10 +1,10 @@
 package io.millrace.log.compact;
 
 import io.millrace.log.Compactable.LastBatch;
-import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.codec.OldBatch;
 import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.segment.AbortedTransaction;
 import java.io.IOException;
@@ -20,8 +20,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One pass of compaction over batches, wherever they lie. First the dirty batches are mapped. Then
-/// all batches are rewritten, in order and from the log's first one on. Not thread-safe.
+/// One pass of compaction over batches, wherever they lie. First keys are mapped. Then all batches
+/// are rewritten, in order and from the log's first one on. Not thread-safe.
+///
+/// A deleted key stays deleted: a tombstone is removed only by a pass that has mapped its key and
+/// has rewritten every batch before it. That pass has removed the key's older records itself,
+/// whatever earlier passes or releases have skipped.
 public final class CompactionPass {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompactionPass.class);
@@ -31,16 +35,17 @@ public final class CompactionPass {
   private final Predicate<ByteBuffer> separate;
   private final List<AbortedTransaction> aborted;
   private final TransactionFates fates;
+  private final long dirtyFrom;
+  private final long nowMs;
   private long mappedBelow;
-
-  /// Batches that cannot be opened.
-  private int unreadable;
+  private long decompressedBytes;
 
   /// @param dirtyFrom what lies below was compacted before
   /// @param aborted all transactions that touch the batches
   public CompactionPass(
       TopicPartition partition,
       long dirtyFrom,
+      long nowMs,
       List<AbortedTransaction> aborted,
       KeyTables tables) {
     this.partition = partition;
@@ -48,38 +53,59 @@ public final class CompactionPass {
     this.separate = SeparateKeys.of(partition.topic());
     this.aborted = aborted;
     this.fates = new TransactionFates(aborted);
+    this.dirtyFrom = dirtyFrom;
+    this.nowMs = nowMs;
     this.mappedBelow = dirtyFrom;
   }
 
-  /// All keys below are in the map.
+  /// All keys of the dirty records below are in the map. It may lie within a batch.
   public long mappedBelow() {
     return mappedBelow;
   }
 
-  /// Notes the keys of a batch.
+  /// The bytes of records that were read to map keys.
+  long decompressedBytes() {
+    return decompressedBytes;
+  }
+
+  /// Whether [#map] needs more than the header of a batch.
+  boolean isMapped(BatchScanner batch) {
+    return batch.lastOffset() >= dirtyFrom || (hasExpired(batch) && !latest.isHalfFull());
+  }
+
+  private boolean hasExpired(BatchScanner batch) {
+    ByteBuffer header = batch.header();
+    return batch.magic() >= RecordBatch.MAGIC_VALUE_V2
+        && BatchHeader.hasDeleteHorizon(header, batch.at())
+        && !BatchHeader.isControl(header, batch.at())
+        && BatchHeader.baseTimestamp(header, batch.at()) >= 0
+        && BatchHeader.baseTimestamp(header, batch.at()) <= nowMs;
+  }
+
+  /// Notes the keys of dirty records, and of the expired tombstones before them. Those take at most
+  /// half of the map, and the rest waits for a later pass.
   ///
-  /// @return false where there is no room for them
+  /// @return false if the map is full
   public boolean map(BatchScanner batches) throws IOException {
+    if (!isMapped(batches)) {
+      return true;
+    }
+    boolean expired = hasExpired(batches);
     ByteBuffer bytes = bytes(batches);
     MutableRecordBatch batch =
         MemoryRecords.readableRecords(bytes.duplicate()).batches().iterator().next();
-    if (batch.lastOffset() < mappedBelow) {
-      return true;
-    }
     if (batch.isControlBatch()) {
       fates.isIdle(batch);
-    } else if (!fates.isAborted(batch)) {
-      if (!mapRecords(batch, bytes)) {
-        return false;
-      }
+    } else if (!fates.isAborted(batch) && !mapRecords(batch, bytes, expired)) {
+      return false;
     }
-    mappedBelow = batch.nextOffset();
+    mappedBelow = Math.max(mappedBelow, batch.nextOffset());
     return true;
   }
 
-  /// All or none: what cannot be read as a whole stays, and must not drive out what can. So a
-  /// compressed batch is read twice. Others were looked through when they were appended.
-  private boolean mapRecords(MutableRecordBatch batch, ByteBuffer bytes) {
+  /// What cannot be read as a whole stays, and must not drive out what can. So a compressed batch
+  /// is read twice. Others were validated when they were appended.
+  private boolean mapRecords(MutableRecordBatch batch, ByteBuffer bytes, boolean expired) {
     try {
       if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
         for (Record record : OldBatch.records(bytes)) {
@@ -89,34 +115,36 @@ public final class CompactionPass {
         }
         return true;
       }
-      long most = BatchLimits.compactedContentOf(bytes.remaining());
       if (batch.isCompressed()) {
-        RecordStream.check(bytes, most);
+        try (RecordStream records = RecordStream.openStored(bytes)) {
+          while (records.next()) {
+            decompressedBytes += records.recordSize();
+          }
+        }
       }
-      try (RecordStream records = RecordStream.open(bytes, most)) {
+      try (RecordStream records = RecordStream.openStored(bytes)) {
         while (records.next()) {
-          ByteBuffer key = records.key();
-          if (key != null && !mapKey(key, records.offset())) {
+          ByteBuffer key = records.comparableKey();
+          boolean wanted =
+              records.offset() >= dirtyFrom
+                  || (expired && !records.hasValue() && !latest.isHalfFull());
+          if (key != null && wanted && !mapKey(key, records.offset())) {
             return false;
           }
         }
       }
-    } catch (UnreadableBatchException e) {
-      // One line a pass: a client may have sent thousands.
-      if (++unreadable == 1) {
-        LOG.warn(
-            "{}: compaction skipped offsets {} to {}: {}",
-            partition,
-            batch.baseOffset(),
-            batch.lastOffset(),
-            e.getMessage());
-      }
+    } catch (UnreadableBatchException _) {
+      // The rewriter keeps and reports it.
     }
     return true;
   }
 
   private boolean mapKey(ByteBuffer key, long offset) {
-    return !separate.test(key) || latest.put(key, offset);
+    if (separate.test(key) && !latest.put(key, offset)) {
+      mappedBelow = Math.max(mappedBelow, offset);
+      return false;
+    }
+    return true;
   }
 
   /// Hands the memory for keys on to the next pass. No rewriter may be used afterwards.
@@ -131,20 +159,24 @@ public final class CompactionPass {
   /// Ends the mapping.
   ///
   /// @param lastBatches by producer id
-  public Rewriter rewriter(long nowMs, long tombstoneMs, Map<Long, LastBatch> lastBatches) {
+  public Rewriter rewriter(long tombstoneMs, Map<Long, LastBatch> lastBatches) {
     TransactionFates anew = new TransactionFates(aborted);
     return new Rewriter(
-        new Survivors(nowMs, tombstoneMs, latest, separate, mappedBelow, anew, lastBatches), anew);
+        partition,
+        new Survivors(nowMs, tombstoneMs, latest, separate, mappedBelow, anew, lastBatches),
+        anew);
   }
 
   /// The second half of a pass.
   public static final class Rewriter {
+    private final TopicPartition partition;
     private final Survivors survivors;
     private final TransactionFates fates;
     private final BatchRewrite rewrite;
     private boolean changed;
 
-    private Rewriter(Survivors survivors, TransactionFates fates) {
+    private Rewriter(TopicPartition partition, Survivors survivors, TransactionFates fates) {
+      this.partition = partition;
       this.survivors = survivors;
       this.fates = fates;
       this.rewrite = new BatchRewrite(survivors);
@@ -161,9 +193,27 @@ public final class CompactionPass {
         changed |= staying != batch && !staying.equals(batch);
         return staying;
       } catch (UnreadableBatchException e) {
+        // One line a pass: there may be thousands.
+        if (survivors.keepTombstones()) {
+          LOG.warn(
+              "{}: compaction skipped offsets {} to {}, and keeps all later tombstones: {}",
+              partition,
+              batches.baseOffset(),
+              batches.lastOffset(),
+              e.getMessage());
+        }
         // Consumers may be able to read it, or its producer may want to know.
         return batch;
       }
+    }
+
+    /// Whether the current batch keeps an expired tombstone only because its key is not mapped.
+    public boolean hasDeferredTombstone() {
+      return survivors.hasDeferredTombstone();
+    }
+
+    long decompressedBytes() {
+      return rewrite.decompressedBytes();
     }
 
     /// The entries for the transaction index, of the markers since the last call.

@@ -69,6 +69,11 @@ final class KeyOffsets {
     return count;
   }
 
+  /// Whether it holds half of the keys that it can grow to.
+  boolean isHalfFull() {
+    return count >= mostPlaces * 3 / 8;
+  }
+
   /// Forgets all keys, and gives their memory back.
   void release() {
     tables.resize(reservedBytes, 0);

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /// Which records stay: of each key the last one, unless that is a tombstone whose time is over.
 ///
@@ -27,6 +28,8 @@ final class Survivors extends MemoryRecords.RecordFilter {
   private boolean endsSegment;
   private boolean noneStays;
   private boolean idleMarker;
+  private boolean keepsTombstones;
+  private boolean deferredTombstone;
 
   /// What becomes of a batch, if none of its records stays.
   enum Fate {
@@ -62,11 +65,30 @@ final class Survivors extends MemoryRecords.RecordFilter {
 
   /// Begins with a batch, see [#stays].
   Fate fateOf(RecordBatch batch) {
+    deferredTombstone = false;
     idleMarker = batch.isControlBatch() && fates.isIdle(batch);
     noneStays = batch.isControlBatch() ? idleMarker && isOver(batch) : fates.isAborted(batch);
     boolean headerStays =
         batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && (endsSegment || isLastOfProducer(batch));
     return headerStays ? Fate.HEADER_STAYS : noneStays ? Fate.GOES : Fate.GOES_WITH_LAST_RECORD;
+  }
+
+  /// Whether all records of the current batch go, whatever they are.
+  boolean noneStays() {
+    return noneStays;
+  }
+
+  /// A batch stays unchanged, and may hold an older record of any key.
+  ///
+  /// @return whether it is the first
+  boolean keepTombstones() {
+    boolean first = !keepsTombstones;
+    keepsTombstones = true;
+    return first;
+  }
+
+  boolean hasDeferredTombstone() {
+    return deferredTombstone && !keepsTombstones;
   }
 
   /// Whether the current batch is a marker that nothing needs any more.
@@ -84,10 +106,24 @@ final class Survivors extends MemoryRecords.RecordFilter {
     if (staysAnyway(batch, record.offset())) {
       return !noneStays;
     }
-    ByteBuffer key = record.key();
-    return key != null
-        && (!separate.test(key)
-            || (record.offset() >= latest.get(key) && (record.hasValue() || !isOver(batch))));
+    return stays(batch, record.comparableKey(), record.offset(), record.hasValue());
+  }
+
+  private boolean stays(
+      RecordBatch batch, @Nullable ByteBuffer key, long offset, boolean hasValue) {
+    // Without a key nothing would ever drive it out.
+    if (key == null || !separate.test(key)) {
+      return key != null;
+    }
+    long last = latest.get(key);
+    if (offset < last) {
+      return false;
+    }
+    if (hasValue || keepsTombstones || !isOver(batch)) {
+      return true;
+    }
+    deferredTombstone |= last < offset;
+    return last < offset;
   }
 
   /// Whether all records of the batch share one fate, or this one is too new to be judged.
@@ -111,11 +147,7 @@ final class Survivors extends MemoryRecords.RecordFilter {
     if (staysAnyway(batch, record.offset())) {
       return !noneStays;
     }
-    ByteBuffer key = record.key();
-    // Without a key nothing would ever drive it out.
-    return key != null
-        && (!separate.test(key)
-            || (record.offset() >= latest.get(key) && (record.hasValue() || !isOver(batch))));
+    return stays(batch, record.key(), record.offset(), record.hasValue());
   }
 
   /// Whether the time of the tombstones in it, or of a marker, is over. It is written into the

@@ -66,6 +66,15 @@ public record CompactionPlan(List<Chain.Link> links, long dirtyFrom, LogConfig c
     return links;
   }
 
+  /// Where mapping begins: at the first segment with expired tombstones, or the first dirty offset.
+  long mapFrom() {
+    return links.stream()
+        .filter(
+            link -> !(link.segment().compacted() instanceof Compacted it) || it.dueMs() <= nowMs)
+        .mapToLong(Chain.Link::from)
+        .reduce(dirtyFrom, Math::min);
+  }
+
   public long endOffset() {
     return links.getLast().to();
   }

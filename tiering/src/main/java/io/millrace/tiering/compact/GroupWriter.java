@@ -40,7 +40,9 @@ final class GroupWriter implements ChainWalk.Visitor {
     for (RecordBatch kept : MemoryRecords.readableRecords(staying).batches()) {
       // A batch keeps its horizon when its tombstones are gone.
       long horizonMs = kept.deleteHorizonMs().orElse(Long.MAX_VALUE);
-      dueMs = horizonMs < nowMs ? dueMs : Math.min(dueMs, horizonMs);
+      if (horizonMs >= nowMs || rewriter.hasDeferredTombstone()) {
+        dueMs = Math.min(dueMs, horizonMs);
+      }
     }
     if (staying.remaining() > waiting.remaining()) {
       write(waiting.flip());

@@ -10,7 +10,6 @@ import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -96,11 +95,11 @@ public final class RemoteCompaction {
   private void map(List<AbortedTransaction> aborted) {
     TopicPartition partition = plan.links().getFirst().segment().partition().topicPartition();
     CompactionPass pass =
-        new CompactionPass(partition, plan.dirtyFrom(), aborted, host.keyTables());
+        new CompactionPass(partition, plan.dirtyFrom(), plan.nowMs(), aborted, host.keyTables());
     boolean[] hadRoom = {true};
     new ChainWalk(
             source,
-            plan.dirtyFrom(),
+            plan.mapFrom(),
             plan.endOffset(),
             batch -> hadRoom[0] = pass.map(batch),
             lane.then(_ -> onMapped(pass, hadRoom[0]), then::onFailed))
@@ -108,13 +107,8 @@ public final class RemoteCompaction {
   }
 
   private void onMapped(CompactionPass pass, boolean all) {
-    if (!all && pass.mappedBelow() == plan.dirtyFrom()) {
-      then.onFailed(
-          new IOException("one batch has more keys than log.cleaner.dedupe.buffer.size holds"));
-      return;
-    }
     long tombstoneMs = plan.config().compaction().tombstoneMs();
-    CompactionPass.Rewriter rewriter = pass.rewriter(plan.nowMs(), tombstoneMs, local.lastBatches);
+    CompactionPass.Rewriter rewriter = pass.rewriter(tombstoneMs, local.lastBatches);
     write(pass, rewriter, 0, all ? plan.endOffset() : pass.mappedBelow());
   }
 

@@ -102,7 +102,11 @@ final class FolderTier implements AutoCloseable {
   }
 
   void write(SimpleRecord... records) {
-    append(MemoryRecords.withRecords(log.logEndOffset(), Compression.NONE, 0, records));
+    write(Compression.NONE, records);
+  }
+
+  void write(Compression codec, SimpleRecord... records) {
+    append(MemoryRecords.withRecords(log.logEndOffset(), codec, 0, records));
   }
 
   void writeInTransaction(long producer, SimpleRecord record) {

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +107,42 @@ class RemoteCompactionTest implements RemoteCompaction.Owner {
     assertThat(compact(6_001)).isTrue();
     assertThat(left()).containsExactly("b=1");
     assertThat(compact(9_000)).isFalse();
+  }
+
+  @Test
+  void aLargeValueGoesWithItsTombstone() throws Exception {
+    tier.write(
+        Compression.zstd().build(), record(0, "a", "0".repeat(20 << 20)), record(0, "b", "1"));
+    tier.copy();
+    tier.write(record(0, "a", null));
+    tier.copy();
+
+    compact(5_000);
+    compact(6_001);
+
+    assertThat(left()).containsExactly("b=1");
+  }
+
+  @Test
+  void aBatchWithMoreTombstonesThanTheMapHoldsGoesInSeveralPasses() throws Exception {
+    for (String value : new String[] {"1", null}) {
+      tier.write(
+          IntStream.range(0, 300)
+              .mapToObj(key -> record(0, "k" + key, value))
+              .toArray(SimpleRecord[]::new));
+      tier.copy();
+    }
+
+    for (int pass = 0; pass < 10; pass++) {
+      compact(5_000 + 2_000L * pass);
+      List<String> left = left();
+      assertThat(left)
+          .as("a remaining value has its tombstone")
+          .allMatch(record -> left.contains(record.replace("=1", "=")));
+    }
+
+    assertThat(left()).isEmpty();
+    assertThat(compact(30_000)).isFalse();
   }
 
   @Test
