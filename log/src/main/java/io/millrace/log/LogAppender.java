@@ -6,7 +6,6 @@ import io.millrace.log.append.FollowerValidator;
 import io.millrace.log.append.LeaderValidator;
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.budget.DirectorySpace.Priority;
-import io.millrace.log.codec.BatchLimits;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.RetryCheck;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class LogAppender {
 
   private final LogState log;
-  private final LeaderValidator leader = new LeaderValidator(BatchLimits.ON_LOOP);
+  private final LeaderValidator leader = new LeaderValidator();
   private final FollowerValidator follower = new FollowerValidator();
   private final AppendOutcome.Appended appended = new AppendOutcome.Appended();
 
@@ -209,6 +208,9 @@ final class LogAppender {
         prepareFirstAppend(segment);
       }
       append(segment, bytes, position, length);
+      if (priority != Priority.FOLLOWER && segment.timesVerifiedSize() + length == segment.size()) {
+        segment.onTimesVerified(segment.size(), -1);
+      }
       noteBatches(segment, bytes, position, length);
       log.pace.onAppend(segment.file(), segment.size(), length);
     } catch (ShortageException e) {

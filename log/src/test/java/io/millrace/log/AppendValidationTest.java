@@ -256,18 +256,17 @@ class AppendValidationTest {
   }
 
   @Test
-  void refusesRubbishInsideACompressedBatchWhereItMustLook() {
-    on.with("cleanup.policy", "compact");
+  void storesOnlyCompressedBatchesThatConsumersCanRead() {
     for (CompressionType codec : CompressionType.values()) {
       ByteBuffer batch = batch().compressed(Compression.of(codec).build()).values(100).of(20);
       for (int at = BatchHeader.SIZE; at < batch.limit(); at++) {
         ByteBuffer changed = ByteBuffer.allocateDirect(batch.limit());
         changed.put(batch.duplicate()).flip();
         changed.put(at, (byte) (changed.get(at) ^ 0x55));
-        // An answer of some kind, no exception.
         on.append(signed(changed));
       }
     }
+    assertThat(on.readAll(0)).hasSize((int) on.log().logEndOffset());
   }
 
   private MutableRecordBatch stored(long offset) {

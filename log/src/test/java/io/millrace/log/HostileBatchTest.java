@@ -15,14 +15,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What becomes of a batch that lies about its content: refused where the broker has to look
-/// inside, stored where it does not, and no trouble later.
+/// What becomes of a batch that lies about its content: it is refused, and causes no trouble where
+/// an earlier release has stored it.
 class HostileBatchTest {
 
   private static final long DAMAGED = -2;
@@ -43,6 +42,9 @@ class HostileBatchTest {
 
   private static final List<byte[]> ALL = new ArrayList<>();
 
+  /// Without those that are only too large for a producer.
+  private static final List<byte[]> MALFORMED = new ArrayList<>();
+
   /// Some take a second to make.
   @BeforeAll
   static void make() {
@@ -50,6 +52,9 @@ class HostileBatchTest {
       for (HostileBatch kind : HostileBatch.values()) {
         if (kind != HostileBatch.BOMB || codec == CompressionType.GZIP) {
           ALL.add(kind.with(codec));
+        }
+        if (kind != HostileBatch.BOMB && kind != HostileBatch.ZSTD_BOMB) {
+          MALFORMED.add(ALL.getLast());
         }
       }
     }
@@ -59,11 +64,15 @@ class HostileBatchTest {
     return ALL.stream().map(bytes -> ByteBuffer.wrap(bytes.clone())).toList();
   }
 
+  private static List<ByteBuffer> malformed() {
+    return MALFORMED.stream().map(bytes -> ByteBuffer.wrap(bytes.clone())).toList();
+  }
+
   @Test
-  void isRefusedWhereItHasToBeOpened() {
+  void isRefused() {
     LogFixture compacted = fixture("compacted").with("cleanup.policy", "compact");
     LogFixture converted = fixture("converted").with("compression.type", "uncompressed");
-    for (LogFixture on : List.of(compacted, converted)) {
+    for (LogFixture on : List.of(fixture("plain"), compacted, converted)) {
       on.with("max.message.bytes", 10 << 20);
       for (ByteBuffer batch : hostile()) {
         assertThat(on.refused(batch).error()).isEqualTo(Errors.INVALID_RECORD);
@@ -75,7 +84,7 @@ class HostileBatchTest {
   /// Two megabytes of zeros in a few bytes: a loop must not wait for it.
   @Test
   void whatTakesLongIsLeftToAWorkerAndStoredThen() {
-    for (String setting : List.of("cleanup.policy=compact", "compression.type=gzip")) {
+    for (String setting : List.of("cleanup.policy=delete", "compression.type=gzip")) {
       LogFixture on =
           fixture(setting)
               .with(
@@ -95,14 +104,14 @@ class HostileBatchTest {
   }
 
   @Test
-  void isStoredElsewhereAndAnswersASearchWithAnError() throws IOException {
-    for (ByteBuffer batch : hostile()) {
+  void ifStoredAnswersASearchWithAnError() throws IOException {
+    for (ByteBuffer batch : malformed()) {
       if (batch.getShort(21) == CompressionType.NONE.id) {
         continue;
       }
       LogFixture on = fixture("plain-" + fixtures.size()).with("max.message.bytes", 10 << 20);
       on.appended(batch().at(StagedWorld.START_MS).of(1));
-      on.appended(sealedAt(batch, StagedWorld.START_MS + 10));
+      store(on, batch, StagedWorld.START_MS + 10);
       on.appended(batch().at(StagedWorld.START_MS + 5).of(1));
 
       assertThat(on.log().searchTimestamp(StagedWorld.START_MS).offset()).isZero();
@@ -130,10 +139,10 @@ class HostileBatchTest {
     LogFixture on = fixture("later").with("max.message.bytes", 10 << 20);
     List<byte[]> stored = new ArrayList<>();
     for (int round = 0; round < 2; round++) {
-      for (ByteBuffer batch : hostile()) {
+      for (ByteBuffer batch : malformed()) {
         on.appended(batch().at(StagedWorld.START_MS).of(3));
         if (batch.getShort(21) != CompressionType.NONE.id) {
-          on.appended(sealedAt(batch, StagedWorld.START_MS));
+          store(on, batch, StagedWorld.START_MS);
           stored.add(batch.array());
         }
       }
@@ -166,24 +175,11 @@ class HostileBatchTest {
     assertThat(on.log().size()).isLessThan(before);
   }
 
-  @Test
-  void oneThatHoldsVeryMuchIsNotCompacted() throws IOException {
-    LogFixture on = fixture("dense").with("cleanup.policy", "compact");
-    for (int bytes : new int[] {10 << 20, 20 << 20, 10 << 20}) {
-      on.appended(ByteBuffer.wrap(HostileBatch.zeros(CompressionType.ZSTD, bytes)));
-    }
-    on.log().roll();
-    on.appended(batch().of(1));
-    on.flush(true);
-
-    on.compact(1_000_000);
-
-    assertThat(on.readAll(0)).extracting(Record::offset).containsExactly(1L, 2L, 3L);
-  }
-
-  private static ByteBuffer sealedAt(ByteBuffer batch, long timestampMs) {
+  /// A follower does not read records.
+  private static void store(LogFixture on, ByteBuffer batch, long timestampMs) {
+    batch.putLong(0, on.log().logEndOffset()).putInt(12, on.leaderEpoch);
     batch.putLong(27, timestampMs).putLong(35, timestampMs);
     HostileBatch.sealed(batch.array());
-    return batch;
+    assertThat(on.follow(batch)).isInstanceOf(AppendOutcome.Appended.class);
   }
 }

@@ -62,19 +62,16 @@ class CodecTest {
               node.output().contains("zstd cannot be used")
                   && node.output().contains("snappy cannot be used"));
       Clients clients = node.clients();
-      String compacted = clients.topic("compacted", 1, COMPACTED);
       String plain = clients.topic("plain", 1);
 
       for (int i = 0; i < 3; i++) {
-        assertThatThrownBy(() -> send(clients, compacted, "zstd"))
+        assertThatThrownBy(() -> send(clients, plain, "zstd"))
             .isInstanceOf(UnsupportedCompressionTypeException.class);
         for (String codec : List.of("none", "gzip", "snappy", "lz4")) {
-          send(clients, compacted, codec);
+          send(clients, plain, codec);
         }
-        CODECS.forEach(codec -> send(clients, plain, codec));
       }
-      assertThat(clients.readAll(compacted)).hasSize(12);
-      assertThat(clients.readAll(plain)).hasSize(15);
+      assertThat(clients.readAll(plain)).hasSize(12);
       node.stop();
     }
   }

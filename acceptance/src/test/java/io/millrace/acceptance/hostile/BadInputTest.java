@@ -64,35 +64,23 @@ class BadInputTest {
     return BATCHES.keySet().stream();
   }
 
-  /// The broker looks into each batch for its keys, and to compress it anew.
   @ParameterizedTest
   @MethodSource("batches")
-  void aBatchThatOverstatesItselfIsRefusedWhereItIsReadAtOnce(String name) throws IOException {
+  void aBatchThatOverstatesItselfIsRefused(String name) throws IOException {
     for (Map<String, String> configs :
         List.of(
+            Map.of("cleanup.policy", "delete"),
             Map.of("cleanup.policy", "compact"),
             Map.of("compression.type", codecOtherThan(name)))) {
       String topic = NODE.clients().topic("checked", 1, configs);
       assertThat(produce(topic, batch(name))).isIn(Errors.INVALID_RECORD, Errors.CORRUPT_MESSAGE);
       assertThat(end(topic)).isZero();
+      assertThat(searchByTime(topic)).isEqualTo(Errors.NONE);
     }
   }
 
   private static String codecOtherThan(String name) {
     return name.startsWith("gzip") ? "lz4" : "gzip";
-  }
-
-  /// Kafka stores such a batch, too: it looks at the header of a batch that it does not change.
-  @ParameterizedTest
-  @MethodSource("batches")
-  void aStoredBatchThatOverstatesItselfCostsOnlyWhoAsksForIt(String name) throws IOException {
-    String topic = NODE.clients().topic("stored", 1);
-    if (produce(topic, batch(name)) == Errors.NONE) {
-      assertThat(searchByTime(topic)).isNotEqualTo(Errors.UNKNOWN_SERVER_ERROR);
-    }
-    NODE.mustBeWell();
-    String sound = NODE.clients().topic("sound", 1);
-    assertThat(searchByTime(sound)).isEqualTo(Errors.NONE);
   }
 
   @Test

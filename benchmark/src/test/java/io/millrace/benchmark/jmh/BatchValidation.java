@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.State;
 public class BatchValidation {
   @Param public Batches batches = Batches.ONE_RECORD;
 
-  private final LeaderValidator validator = new LeaderValidator(Long.MAX_VALUE);
+  private final LeaderValidator validator = new LeaderValidator();
   private final long nowMs = System.currentTimeMillis();
   private ByteBuffer bytes = ByteBuffer.allocate(0);
 

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Says which codecs cannot be used here because their native library cannot be loaded. The others
-/// go on, and so do topics whose batches the broker need not open.
+/// go on.
 final class CodecCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(CodecCheck.class);

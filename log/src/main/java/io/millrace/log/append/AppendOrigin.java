@@ -4,7 +4,7 @@ package io.millrace.log.append;
 public enum AppendOrigin {
   /// A produce request: everything is checked, control batches are refused.
   CLIENT,
-  /// The same, and its compressed batch was opened before ([io.millrace.log.append.BatchOpening]).
+  /// The same, and an [InlineValidator] or a [BatchOpening] has validated its records.
   CLIENT_OPENED,
   /// A coordinator of this node: producer epochs are checked, control batches (transaction markers)
   /// are allowed.

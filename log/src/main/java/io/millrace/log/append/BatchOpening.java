@@ -5,30 +5,39 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A client's batch that has to be opened and holds more than an event loop may decompress. A
-/// worker does what the leader would have done, with the topic's settings of that moment. Then the
-/// batch is appended as [AppendOrigin#CLIENT_OPENED].
+/// Validates a client's batch, and recompresses it if the topic requires that, without the
+/// partition's guard. The result is appended as [AppendOrigin#CLIENT_OPENED].
 public final class BatchOpening {
 
-  private final LeaderValidator validator = new LeaderValidator(Long.MAX_VALUE);
+  private final LeaderValidator validator = new LeaderValidator();
   private final LogConfig config;
   private final short produceVersion;
   private final long nowMs;
   private boolean isDone;
 
-  BatchOpening(LogConfig config, short produceVersion, long nowMs) {
+  /// @param config the topic's settings when the batch arrived
+  public BatchOpening(LogConfig config, short produceVersion, long nowMs) {
     this.config = config;
     this.produceVersion = produceVersion;
     this.nowMs = nowMs;
   }
 
-  /// Takes its time: on a worker.
+  /// May take long: for workers.
   ///
   /// @param batch from 0 to its capacity; it is changed
   public void run(ByteBuffer batch) {
-    validator.validate(
-        batch, 0, batch.capacity(), config, AppendOrigin.CLIENT, produceVersion, -1, 0, nowMs);
-    isDone = true;
+    run(batch, 0, batch.capacity(), Long.MAX_VALUE);
+  }
+
+  /// @return false if the batch has more than `maxBytes` of records
+  boolean run(ByteBuffer bytes, int at, int size, long maxBytes) {
+    validator.open(bytes, at, size, config, produceVersion, nowMs, maxBytes);
+    isDone = validator.opening() == null;
+    return isDone;
+  }
+
+  long decompressedBytes() {
+    return validator.decompressedBytes();
   }
 
   /// NONE where the batch can be appended.

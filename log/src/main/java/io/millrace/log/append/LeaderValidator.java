@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// Checks what a leader is asked to append, and sets offset, epoch and time in place. One for each
 /// log, used under its guard; the findings are fields, valid until the next call.
 ///
-/// The checks come in Kafka's order, so that a batch with several faults gets the same error. Two
-/// differences: compressed batches are checked by their header only, unless keys must be seen or
-/// the codec changes; offset deltas must count up from 0 (Kafka stores whatever a client wrote in
-/// an uncompressed batch).
+/// The checks come in Kafka's order, so that a batch with several faults gets the same error.
+/// Unlike in Kafka, offset deltas must count up from 0.
+///
+/// The records of a compressed batch are normally validated before the guard is taken, by an
+/// [InlineValidator] or a [BatchOpening]. Otherwise a small batch is decompressed here.
 public final class LeaderValidator {
 
   /// The newest codec came with produce version 7.
@@ -28,7 +29,8 @@ public final class LeaderValidator {
 
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
 
-  private final long mostAtOnce;
+  private static final long NOT_OPENING = -1;
+
   private final CRC32C crc = new CRC32C();
   private final RecordWalk walk = new RecordWalk();
 
@@ -41,13 +43,12 @@ public final class LeaderValidator {
   private long lastOffset;
   private long maxTimestamp;
   private boolean isLong;
-  private @Nullable BatchOpening opening;
+  private long decompressedBytes;
 
-  /// @param mostAtOnce bytes of records that it decompresses of a client's batch; where there are
-  ///   more, it leaves that to a [#opening]
-  public LeaderValidator(long mostAtOnce) {
-    this.mostAtOnce = mostAtOnce;
-  }
+  /// Set if this serves a [BatchOpening]: the bytes of records that it may decompress.
+  private long openingLimit = NOT_OPENING;
+
+  private @Nullable BatchOpening opening;
 
   /// What a worker has to do first; null where the batch may be appended or never will be.
   public @Nullable BatchOpening opening() {
@@ -87,6 +88,23 @@ public final class LeaderValidator {
 
   public long maxTimestamp() {
     return maxTimestamp;
+  }
+
+  long decompressedBytes() {
+    return decompressedBytes;
+  }
+
+  /// Validates a client's batch for a [BatchOpening]. The append sets its offsets and append time.
+  void open(
+      ByteBuffer given,
+      int at,
+      int size,
+      LogConfig config,
+      short produceVersion,
+      long nowMs,
+      long maxBytes) {
+    openingLimit = maxBytes;
+    validate(given, at, size, config, AppendOrigin.CLIENT, produceVersion, -1, 0, nowMs);
   }
 
   /// Checks one batch and gives it the offsets from `nextOffset` on.
@@ -182,6 +200,7 @@ public final class LeaderValidator {
     recordErrors = List.of();
     opening = null;
     isLong = false;
+    decompressedBytes = 0;
     bytes = given;
     position = at;
     length = 0;
@@ -270,44 +289,21 @@ public final class LeaderValidator {
     if (lastDelta < 0) {
       return refuse(Errors.INVALID_RECORD, "Batch has an invalid offset range up to " + lastDelta);
     }
-    boolean opened = origin == AppendOrigin.CLIENT_OPENED;
-    if (BatchHeader.isLogAppendTime(given, at) && !opened) {
+    if (BatchHeader.isLogAppendTime(given, at)) {
       recordErrors =
           List.of(new RecordError(0, "Producer should not set timestamp type to LogAppendTime."));
       return refuse(Errors.INVALID_TIMESTAMP, "Invalid timestamp type in batch");
     }
+    boolean opened = origin == AppendOrigin.CLIENT_OPENED;
     boolean control = BatchHeader.isControl(given, at);
-    boolean appendTime = config.timestampType() == TimestampType.LOG_APPEND_TIME;
     // A coordinator's time never goes back, so it stays ahead after the clock is corrected.
-    boolean checkTime = !appendTime && !control && origin != AppendOrigin.COORDINATOR;
-    long oldestMs = checkTime ? saturatedSubtract(nowMs, config.timestampBeforeMaxMs()) : MIN;
-    long newestMs = checkTime ? saturatedAdd(nowMs, config.timestampAfterMaxMs()) : MAX;
+    boolean checkTime = !control && origin != AppendOrigin.COORDINATOR;
+    long oldestMs = checkTime ? config.oldestTimestamp(nowMs) : Long.MIN_VALUE;
+    long newestMs = checkTime ? config.newestTimestamp(nowMs) : Long.MAX_VALUE;
     boolean keysRequired = config.compact() && !control;
+    Compression target = control || opened ? null : config.recompression(codec);
 
-    long most = BatchLimits.contentOf(size);
-    if (origin == AppendOrigin.CLIENT) {
-      most = Math.min(most, mostAtOnce);
-    }
-    Compression target = config.compression();
-    if (target != null && target.type().id != codec && !control && !opened) {
-      return recompress(
-          given,
-          at,
-          size,
-          most,
-          new Recompression.Target(
-              target,
-              config.timestampType(),
-              nextOffset,
-              nowMs,
-              leaderEpoch,
-              keysRequired,
-              oldestMs,
-              newestMs,
-              config.maxMessageBytes()));
-    }
-    long largest;
-    if (codec == CompressionType.NONE.id) {
+    if (target == null && codec == CompressionType.NONE.id) {
       String unsound = walk.walk(given, at, size, keysRequired, oldestMs, newestMs);
       given.clear();
       if (unsound != null) {
@@ -316,46 +312,69 @@ public final class LeaderValidator {
       if (walk.hasErrors()) {
         return refuseRecords(walk.errors());
       }
-      largest = walk.maxTimestamp();
+      maxTimestamp = walk.maxTimestamp();
+    } else if (opened) {
+      maxTimestamp = BatchHeader.maxTimestamp(given, at);
     } else {
-      largest = Math.max(BatchHeader.maxTimestamp(given, at), BatchHeader.baseTimestamp(given, at));
-      if (!compressedHeaderFits(given, at, largest, oldestMs, newestMs)
-          || (keysRequired && !opened && !compressedKeysPresent(given, at, size, most))) {
+      // The limit for clients must not stop a coordinator.
+      int maxRecordBytes =
+          origin.isClient() ? config.maxDecompressedRecordBytes() : Integer.MAX_VALUE;
+      var records =
+          new StreamedRecords(
+              given.slice(at, size), maxRecordBytes, keysRequired, oldestMs, newestMs);
+      if (!validateStream(records, streamLimit(origin, size), target, config.maxMessageBytes())) {
         return false;
       }
     }
-    maxTimestamp = appendTime ? nowMs : largest;
-    lastOffset = nextOffset + lastDelta;
-    BatchHeader.setBaseOffset(given, at, nextOffset);
-    BatchHeader.setLeaderEpoch(given, at, leaderEpoch);
-    BatchHeader.setMaxTimestamp(given, at, size, appendTime, maxTimestamp, crc);
-    given.clear();
-    return true;
-  }
-
-  private static final long MIN = Long.MIN_VALUE;
-  private static final long MAX = Long.MAX_VALUE;
-
-  private boolean compressedHeaderFits(
-      ByteBuffer given, int at, long largest, long oldestMs, long newestMs) {
-    long base = BatchHeader.baseTimestamp(given, at);
-    boolean tooNew = largest != -1 && largest > newestMs;
-    boolean tooOld = base != -1 && base < oldestMs;
-    if (tooNew || tooOld) {
-      RecordErrors errors = new RecordErrors();
-      errors.outOfTime(0, tooNew ? largest : base, oldestMs, newestMs);
-      return refuseRecords(errors);
+    boolean appendTime =
+        config.timestampType() == TimestampType.LOG_APPEND_TIME && openingLimit == NOT_OPENING;
+    if (appendTime) {
+      maxTimestamp = nowMs;
     }
+    lastOffset = nextOffset + lastDelta;
+    BatchHeader.setBaseOffset(bytes, position, nextOffset);
+    BatchHeader.setLeaderEpoch(bytes, position, leaderEpoch);
+    BatchHeader.setMaxTimestamp(bytes, position, length, appendTime, maxTimestamp, crc);
+    bytes.clear();
     return true;
   }
 
-  private boolean compressedKeysPresent(ByteBuffer given, int at, int size, long most) {
+  private long streamLimit(AppendOrigin origin, int size) {
+    if (openingLimit != NOT_OPENING) {
+      return openingLimit;
+    }
+    return origin.isClient() ? BatchLimits.ON_LOOP : BatchLimits.contentOf(size);
+  }
+
+  /// @param target null if the batch keeps its codec
+  private boolean validateStream(
+      StreamedRecords records, long maxBytes, @Nullable Compression target, int maxBatchBytes) {
+    ByteBuffer rewritten = null;
     try {
-      RecordErrors keyless = Recompression.keylessRecords(given.slice(at, size), most);
-      return keyless.isEmpty() || refuseRecords(keyless);
+      if (target == null) {
+        records.validate(maxBytes);
+      } else {
+        rewritten = records.recompress(maxBytes, target, maxBatchBytes);
+      }
     } catch (UnreadableBatchException e) {
+      decompressedBytes = Math.min(maxBytes, BatchLimits.ON_LOOP);
       return refuseUnreadable(e);
     }
+    decompressedBytes = records.bytesRead();
+    maxTimestamp = records.maxTimestamp();
+    if (!records.errors().isEmpty()) {
+      return refuseRecords(records.errors());
+    }
+    if (rewritten != null) {
+      bytes = rewritten;
+      position = rewritten.position();
+      length = rewritten.remaining();
+    } else if (target != null) {
+      return refuse(
+          Errors.MESSAGE_TOO_LARGE,
+          "The recompressed record batch exceeds the maximum configured value of " + maxBatchBytes);
+    }
+    return true;
   }
 
   /// Not CORRUPT_MESSAGE, at which producers send the same bytes again.
@@ -367,32 +386,6 @@ public final class LeaderValidator {
     return refuse(
         e.reason() == Reason.NO_CODEC ? Errors.UNSUPPORTED_COMPRESSION_TYPE : Errors.INVALID_RECORD,
         "The batch cannot be decompressed: " + e.getMessage());
-  }
-
-  private boolean recompress(
-      ByteBuffer given, int at, int size, long most, Recompression.Target target) {
-    RecordErrors errors = new RecordErrors();
-    ByteBuffer rewritten;
-    try {
-      rewritten = Recompression.rewrite(given.slice(at, size), most, target, errors);
-    } catch (UnreadableBatchException e) {
-      return refuseUnreadable(e);
-    }
-    if (!errors.isEmpty()) {
-      return refuseRecords(errors);
-    }
-    if (rewritten == null) {
-      return refuse(
-          Errors.MESSAGE_TOO_LARGE,
-          "The recompressed record batch exceeds the maximum configured value of "
-              + target.maxBytes());
-    }
-    bytes = rewritten;
-    position = rewritten.position();
-    length = rewritten.remaining();
-    lastOffset = BatchHeader.lastOffset(rewritten, position);
-    maxTimestamp = BatchHeader.maxTimestamp(rewritten, position);
-    return true;
   }
 
   private boolean refuseRecords(RecordErrors found) {
@@ -414,15 +407,5 @@ public final class LeaderValidator {
     error = why;
     message = text;
     return false;
-  }
-
-  private static long saturatedSubtract(long a, long b) {
-    long difference = a - b;
-    return b > 0 && difference > a ? Long.MIN_VALUE : difference;
-  }
-
-  private static long saturatedAdd(long a, long b) {
-    long sum = a + b;
-    return b > 0 && sum < a ? Long.MAX_VALUE : sum;
   }
 }

@@ -4,7 +4,7 @@ import io.millrace.log.format.BatchHeader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the records of an uncompressed batch in place.
+/// Walks the records of an uncompressed or decompressed batch in place.
 ///
 /// A record is: length (varint), attributes (1), timestamp delta (varlong), offset delta (varint),
 /// key length or -1 (varint), key, value length or -1 (varint), value, header count (varint), and
@@ -13,6 +13,9 @@ final class RecordWalk {
 
   /// In the place of a varint of more than two bytes.
   private static final int LONGER = Integer.MIN_VALUE;
+
+  /// The largest length that a varint of two bytes holds.
+  private static final int MAX_PLAIN_BYTES = (1 << 13) - 1;
 
   private @Nullable RecordErrors errors;
   private long maxTimestamp;
@@ -27,20 +30,38 @@ final class RecordWalk {
   ///   single records
   @Nullable String walk(
       ByteBuffer bytes, int at, int size, boolean keysRequired, long oldestMs, long newestMs) {
-    errors = null;
-    maxTimestamp = -1;
-    int end = at + size;
     int count = BatchHeader.recordCount(bytes, at);
     long baseTimestamp = BatchHeader.baseTimestamp(bytes, at);
-    bytes.clear().limit(end);
-    cursor = at + BatchHeader.SIZE;
+    bytes.clear().limit(at + size).position(at + BatchHeader.SIZE);
+    return walk(bytes, count, baseTimestamp, Integer.MAX_VALUE, keysRequired, oldestMs, newestMs);
+  }
+
+  /// The same for records without a batch header, from position to limit.
+  @Nullable String walk(
+      ByteBuffer bytes,
+      int count,
+      long baseTimestamp,
+      int maxRecordBytes,
+      boolean keysRequired,
+      long oldestMs,
+      long newestMs) {
+    errors = null;
+    maxTimestamp = -1;
+    int end = bytes.limit();
+    cursor = bytes.position();
     try {
-      int plain = skipPlain(bytes, count, baseTimestamp, keysRequired, oldestMs, newestMs);
+      int plain =
+          maxRecordBytes < MAX_PLAIN_BYTES
+              ? 0
+              : skipPlain(bytes, count, baseTimestamp, keysRequired, oldestMs, newestMs);
       for (int i = plain; i < count; i++) {
         int length = readInt(bytes);
         int bodyEnd = cursor + length;
         if (length < 0 || bodyEnd > end || bodyEnd < cursor) {
           return "Record " + i + " claims " + length + " bytes, more than the batch has";
+        }
+        if (length > maxRecordBytes) {
+          return "Record " + i + " has more than " + maxRecordBytes + " bytes";
         }
         cursor++;
         long timestamp = baseTimestamp + readLong(bytes);

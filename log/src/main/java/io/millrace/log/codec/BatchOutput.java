@@ -55,6 +55,11 @@ public final class BatchOutput implements AutoCloseable {
     deleteHorizonMs = ms;
   }
 
+  /// See [BatchHeader#keepProducerAttributes].
+  public void keepProducerAttributes() {
+    BatchHeader.keepProducerAttributes(bytes.buffer(), 0);
+  }
+
   /// The new batch, from position 0 to its limit; null where it would be too large.
   ///
   /// @param count of the records that were written

@@ -17,9 +17,10 @@ import java.util.Objects;
 /// bytes.
 final class SnappyInput extends InputStream {
 
-  private static final byte[] FRAME_MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
+  /// 0x82, "SNAPPY", 0.
+  private static final long FRAME_MAGIC = 0x82534e4150505900L;
+
   private static final int FRAME_HEADER_BYTES = 16;
-  private static final int FRAME_MAGIC_HEAD = 0x82534e41;
 
   private static final int SMALLEST_WINDOW = 1 << 10;
   private static final int FIRST_WINDOW = 1 << 16;
@@ -53,22 +54,28 @@ final class SnappyInput extends InputStream {
   SnappyInput(ByteBuffer in) throws IOException {
     this.in = in.duplicate();
     blockEnd = in.position();
-    framed = startsWithFrame();
+    framed = skipFrameHeader(this.in);
     if (framed) {
-      skipFrameHeader();
       blockEnd = this.in.position();
     } else if (in.hasRemaining()) {
       beginBlock(in.limit());
     }
   }
 
-  private boolean startsWithFrame() {
-    return in.remaining() >= FRAME_HEADER_BYTES
-        && in.slice(in.position(), FRAME_MAGIC.length).equals(ByteBuffer.wrap(FRAME_MAGIC));
-  }
-
-  private void skipFrameHeader() {
-    in.position(in.position() + FRAME_HEADER_BYTES);
+  /// Moves past the header of snappy-java's frame: magic, version, and the oldest compatible
+  /// version.
+  ///
+  /// @return false if there is none at the position
+  static boolean skipFrameHeader(ByteBuffer in) throws IOException {
+    int at = in.position();
+    if (in.remaining() < FRAME_HEADER_BYTES || in.getLong(at) != FRAME_MAGIC) {
+      return false;
+    }
+    if (in.getInt(at + Long.BYTES) < 1) {
+      throw new IOException("a snappy frame has an invalid version");
+    }
+    in.position(at + FRAME_HEADER_BYTES);
+    return true;
   }
 
   @Override
@@ -103,8 +110,7 @@ final class SnappyInput extends InputStream {
         throw new IOException("a snappy frame is truncated");
       }
       // Streams may have been put together, each with its header.
-      if (in.getInt(in.position()) == FRAME_MAGIC_HEAD && startsWithFrame()) {
-        skipFrameHeader();
+      if (skipFrameHeader(in)) {
         continue;
       }
       int size = in.getInt();

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param segmentIndexBytes most bytes of one index file
 /// @param retentionBytes -1 for no bound
 /// @param retentionMs -1 for no bound
+/// @param maxDecompressedRecordBytes limits each record of a compressed batch
 /// @param compression codec that stored batches must have, null to keep the producer's
 /// @param compact whether `cleanup.policy` names `compact`
 /// @param delete whether `cleanup.policy` names `delete`
@@ -30,6 +31,7 @@ public record LogConfig(
     long flushMessages,
     long flushMs,
     int maxMessageBytes,
+    int maxDecompressedRecordBytes,
     TimestampType timestampType,
     long timestampBeforeMaxMs,
     long timestampAfterMaxMs,
@@ -53,6 +55,7 @@ public record LogConfig(
           Long.MAX_VALUE,
           Long.MAX_VALUE,
           1_048_588,
+          Integer.MAX_VALUE - 8,
           TimestampType.CREATE_TIME,
           Long.MAX_VALUE,
           3_600_000,
@@ -77,6 +80,27 @@ public record LogConfig(
   /// Whether DeleteRecords is allowed. An empty `cleanup.policy` allows it.
   public boolean allowsTrim() {
     return delete || !compact;
+  }
+
+  /// The codec that a batch with this codec id must be converted to; null if it stays as it is.
+  public @Nullable Compression recompression(int codec) {
+    return compression == null || compression.type().id == codec ? null : compression;
+  }
+
+  /// The lowest timestamp that a producer may give a record now.
+  public long oldestTimestamp(long nowMs) {
+    long oldest = nowMs - timestampBeforeMaxMs;
+    return timestampType == TimestampType.LOG_APPEND_TIME || oldest > nowMs
+        ? Long.MIN_VALUE
+        : oldest;
+  }
+
+  /// The highest timestamp that a producer may give a record now.
+  public long newestTimestamp(long nowMs) {
+    long newest = nowMs + timestampAfterMaxMs;
+    return timestampType == TimestampType.LOG_APPEND_TIME || newest < nowMs
+        ? Long.MAX_VALUE
+        : newest;
   }
 
   /// How long segments stay on disk; -1 for no bound.
@@ -128,6 +152,7 @@ public record LogConfig(
         v.number(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, flushMessages),
         v.number(TopicConfig.FLUSH_MS_CONFIG, flushMs),
         v.integer(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, maxMessageBytes),
+        v.integer(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, maxDecompressedRecordBytes),
         settings.containsKey(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)
             ? TimestampType.forName(settings.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG).trim())
             : timestampType,

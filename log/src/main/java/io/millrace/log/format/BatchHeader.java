@@ -62,6 +62,7 @@ public final class BatchHeader {
   private static final int TRANSACTIONAL = 0x10;
   private static final int CONTROL = 0x20;
   private static final int DELETE_HORIZON = 0x40;
+  private static final int KNOWN_ATTRIBUTES = 0x7f;
 
   private BatchHeader() {}
 
@@ -139,6 +140,19 @@ public final class BatchHeader {
     };
   }
 
+  /// Whether only decompression tells the records' timestamps. Of any magic.
+  public static boolean hasCompressedTimestamps(ByteBuffer bytes, int at) {
+    return magic(bytes, at) == 2 && codec(bytes, at) != 0 && !isLogAppendTime(bytes, at);
+  }
+
+  /// Whether the max timestamp may be just the first record's. Earlier releases stored that for a
+  /// compressed batch whose producer had left the field unset. Of any magic.
+  public static boolean mayLackMaxTimestamp(ByteBuffer bytes, int at) {
+    return hasCompressedTimestamps(bytes, at)
+        && recordCount(bytes, at) > 1
+        && maxTimestamp(bytes, at) == baseTimestamp(bytes, at);
+  }
+
   public static long producerId(ByteBuffer bytes, int at) {
     return bytes.getLong(at + PRODUCER_ID);
   }
@@ -212,7 +226,7 @@ public final class BatchHeader {
     if (attributes == old && maxTimestamp(bytes, at) == timestampMs) {
       return;
     }
-    bytes.putShort(at + ATTRIBUTES, (short) attributes);
+    bytes.putShort(at + ATTRIBUTES, (short) (attributes & KNOWN_ATTRIBUTES));
     bytes.putLong(at + MAX_TIMESTAMP, timestampMs);
     seal(bytes, at, size, crc);
   }
@@ -231,6 +245,12 @@ public final class BatchHeader {
   public static void setDeleteHorizon(ByteBuffer bytes, int at, long horizonMs) {
     bytes.putShort(at + ATTRIBUTES, (short) (attributes(bytes, at) | DELETE_HORIZON));
     bytes.putLong(at + BASE_TIMESTAMP, horizonMs);
+  }
+
+  /// Drops the attributes that a producer has no reason to set, as Kafka does when it recompresses.
+  /// Needs a [#seal].
+  public static void keepProducerAttributes(ByteBuffer bytes, int at) {
+    bytes.putShort(at + ATTRIBUTES, (short) (attributes(bytes, at) & (CODEC_MASK | TRANSACTIONAL)));
   }
 
   /// Sets the checksum.

@@ -249,11 +249,22 @@ public final class Segment {
     return indexes.largest();
   }
 
+  /// The bytes from the start for which [#retentionTimestamp] is known to cover every record.
+  public int timesVerifiedSize() {
+    return times.verifiedSize;
+  }
+
+  /// @param recordTimestampMs the largest that the headers below `position` may not show, or -1
+  public void onTimesVerified(int position, long recordTimestampMs) {
+    times.verifiedSize = position;
+    times.recordMax = Math.max(times.recordMax, recordTimestampMs);
+  }
+
   /// What retention goes by: the largest timestamp, or when the file was last written.
   public long retentionTimestamp() throws IOException {
     long timestamp = maxTimestamp();
     if (timestamp >= 0) {
-      return timestamp;
+      return Math.max(timestamp, times.recordMax);
     }
     // A cleanup of empty files may have removed it.
     return disk.exists(path(LogFiles.LOG)) ? disk.lastModifiedMs(path(LogFiles.LOG)) : createdMs;
@@ -311,6 +322,7 @@ public final class Segment {
     indexes.transactions().truncateTo(offset);
     file().truncate(position);
     size = position;
+    times.verifiedSize = Math.min(times.verifiedSize, position);
     corruption.cut(position);
     recent.clear();
     search.forgetLookups();

@@ -23,6 +23,12 @@ final class SegmentTimes {
   /// Max timestamp of the first batch.
   private long first = UNKNOWN;
 
+  /// See [Segment#timesVerifiedSize]. Not stored.
+  int verifiedSize;
+
+  /// The largest timestamp that was read from compressed records.
+  long recordMax = NO_TIMESTAMP;
+
   SegmentTimes(TimeIndex index) {
     this.index = index;
   }

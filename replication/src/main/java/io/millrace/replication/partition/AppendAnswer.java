@@ -78,6 +78,12 @@ public final class AppendAnswer {
     recordErrors = records;
   }
 
+  /// Nothing is written until a worker has run the opening.
+  public void defer(BatchOpening first) {
+    clear();
+    opening = first;
+  }
+
   /// What a worker has to do before the batch can be appended; null where it has been, or is
   /// refused for good.
   public @Nullable BatchOpening opening() {

@@ -1,6 +1,8 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.append.BatchOpening;
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.hosted.HostedLog;
@@ -247,6 +249,25 @@ public final class Partition implements LogOwner, TrafficBook.Source {
       AppendAnswer answer) {
     appends.append(
         bytes, position, length, requiredAcks, origin, produceVersion, expectedEpoch, answer);
+  }
+
+  /// Responds to a client's batch that has failed validation outside the guard.
+  public void refuse(BatchOpening failed, AppendAnswer answer) {
+    answer.refuse(failed.error(), failed.message(), failed.recordErrors());
+    synchronized (replica) {
+      answer.logStartOffset = replica.log.logStartOffset();
+      replica.traffic.onProduce(AppendOrigin.CLIENT, failed.error());
+    }
+  }
+
+  /// The topic's settings. Takes no guard, so a concurrent change may not be visible yet.
+  public LogConfig logConfig() {
+    return replica.log.config();
+  }
+
+  /// The wall clock that appends use.
+  public long nowMs() {
+    return replica.log.nowMs();
   }
 
   /// A transaction is about to write here for the first time. Where the answer has a token, its

@@ -60,7 +60,6 @@ final class KeyPolicy {
           "log.dir.failure.timeout.ms",
           "log.initial.task.delay.ms",
           "log.preallocate",
-          "max.decompressed.message.bytes",
           "metric.reporters",
           "metrics.",
           "num.io.threads",

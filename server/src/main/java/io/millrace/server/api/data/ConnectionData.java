@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.log.append.InlineValidator;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
@@ -21,6 +22,7 @@ final class ConnectionData {
   private final AllowedTopics readable = new AllowedTopics(AclOperation.READ);
   private final AllowedTopics writable = new AllowedTopics(AclOperation.WRITE);
   private final ProduceProgress progress = new ProduceProgress();
+  private final InlineValidator validator = new InlineValidator();
 
   AllowedTopics readable() {
     return readable;
@@ -33,6 +35,10 @@ final class ConnectionData {
   /// Of the request that is being handled.
   ProduceProgress progress() {
     return progress;
+  }
+
+  InlineValidator validator() {
+    return validator;
   }
 
   static ConnectionData of(WireConnection connection) {

@@ -2,6 +2,9 @@ package io.millrace.server.api.data;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.BatchOpening;
+import io.millrace.log.append.InlineValidator;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
@@ -72,6 +75,7 @@ public final class ProduceHandler implements WireHandler {
     short acks = in.int16();
     int timeoutMs = in.int32();
     ConnectionData data = ConnectionData.of(connection);
+    data.validator().beginTurn();
     ProduceProgress progress = data.progress();
     if (transactionalId != null && progress.isNew()) {
       if (!mayWrite(header.caller(), transactionalId)) {
@@ -231,17 +235,8 @@ public final class ProduceHandler implements WireHandler {
       result.refuse(Errors.INVALID_REQUIRED_ACKS, null);
     } else if (partition == null) {
       result.refuse(absent(answer, index), null);
-    } else if (opened != null && opened.error() != Errors.NONE) {
-      result.refuse(opened.error(), opened.message(), opened.recordErrors());
     } else if (opened != null) {
-      if (!store(
-          connection,
-          partition,
-          answer,
-          opened.bytes(),
-          opened.position(),
-          opened.length(),
-          AppendOrigin.CLIENT_OPENED)) {
+      if (!storeOpened(connection, partition, answer, opened)) {
         return false;
       }
       ProduceRefusals.afterAppend(bytes, at, result);
@@ -257,7 +252,7 @@ public final class ProduceHandler implements WireHandler {
             && answer.version() < FIRST_ZSTD_VERSION) {
           result.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
         } else if (!progress.refusals().apply(partition, result)) {
-          if (!store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT)) {
+          if (!openAndStore(connection, partition, answer, bytes, at, length)) {
             return false;
           }
           ProduceRefusals.afterAppend(bytes, at, result);
@@ -265,6 +260,56 @@ public final class ProduceHandler implements WireHandler {
       }
     }
     return true;
+  }
+
+  /// Decompresses before the partition's guard is taken. A batch that this loop does not finish
+  /// gets an [AppendAnswer#opening].
+  ///
+  /// @return as [#store]
+  private boolean openAndStore(
+      WireConnection connection,
+      Partition partition,
+      ProduceAnswer answer,
+      ByteBuffer bytes,
+      int at,
+      int length) {
+    LogConfig config = partition.logConfig();
+    int codec = BatchHeader.codec(bytes, at);
+    boolean keepsCodec = config.recompression(codec) == null;
+    // The append refuses the last two without decompression.
+    if ((keepsCodec && codec == CompressionType.NONE.id)
+        || length > config.maxMessageBytes()
+        || !partition.isLeader()) {
+      return store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT);
+    }
+    InlineValidator validator = ConnectionData.of(connection).validator();
+    long nowMs = partition.nowMs();
+    if (keepsCodec && validator.accepts(bytes, at, length, config, nowMs)) {
+      return store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT_OPENED);
+    }
+    BatchOpening opening = new BatchOpening(config, answer.version(), nowMs);
+    if (!keepsCodec && validator.recompresses(opening, bytes, at, length)) {
+      return storeOpened(connection, partition, answer, opening);
+    }
+    answer.scratch().defer(opening);
+    return true;
+  }
+
+  /// @return as [#store]
+  private boolean storeOpened(
+      WireConnection connection, Partition partition, ProduceAnswer answer, BatchOpening opened) {
+    if (opened.error() != Errors.NONE) {
+      partition.refuse(opened, answer.scratch());
+      return true;
+    }
+    return store(
+        connection,
+        partition,
+        answer,
+        opened.bytes(),
+        opened.position(),
+        opened.length(),
+        AppendOrigin.CLIENT_OPENED);
   }
 
   /// @return false if a worker makes the append, or repeats one that the loop has abandoned
