@@ -457,6 +457,20 @@ public final class PartitionLog {
     return result;
   }
 
+  /// Lowers a limit for [#applyRetention] to the first segment that needs a [RecordTimeCheck].
+  public long verifiedRetentionLimit(long nowMs, long limit) throws IOException {
+    Segment unverified = new Retention(log, nowMs, limit).firstUnverified();
+    return unverified == null ? limit : unverified.baseOffset();
+  }
+
+  /// The next step that raises [#verifiedRetentionLimit]; null if none is needed.
+  public @Nullable RecordTimeCheck beginRecordTimeCheck(long nowMs, long limit) throws IOException {
+    Segment unverified = new Retention(log, nowMs, limit).firstUnverified();
+    return unverified == null || !log.inventory.verify(unverified)
+        ? null
+        : new RecordTimeCheck(log, unverified);
+  }
+
   /// Lets retention delete an active segment whose records are all below the log start offset.
   public void rollIfTrimmed() throws IOException {
     if (log.logStartOffset == log.nextOffset && log.damage.isEmpty()) {

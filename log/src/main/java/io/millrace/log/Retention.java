@@ -40,6 +40,23 @@ final class Retention {
     return count;
   }
 
+  /// The first segment that would go by its age alone, and needs a [RecordTimeCheck] before that.
+  @Nullable Segment firstUnverified() throws IOException {
+    if (log.closed
+        || !log.damage.isEmpty()
+        || !log.config.delete()
+        || log.config.tier().enabled()) {
+      return null;
+    }
+    int from = Math.max(below(log.logStartOffset), beyondSize());
+    for (int i = from, end = beyondAge(from); i < end; i++) {
+      if (RecordTimeCheck.isNeeded(log, log.segments.get(i), nowMs)) {
+        return log.segments.get(i);
+      }
+    }
+    return null;
+  }
+
   /// How many of the first `wanted` segments a tiered log can do without.
   ///
   /// @param prefix is deleted whole or not at all; null if it is not known yet

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.RecordTimeCheck;
 import io.millrace.log.RetentionResult;
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The periodic tasks of one log directory, on its own workers. Tasks that run every few seconds
 /// visit only [ActiveLogs]. Those that depend on the passage of time visit all logs, every few
@@ -45,6 +47,9 @@ final class DirectoryDuties {
   /// An idle directory skips so many periodic checkpoints in a row. The next repeats a failed
   /// write.
   private static final int MAX_SKIPPED_CHECKPOINTS = 4;
+
+  /// After so many steps of [RecordTimeCheck], retention visits all logs again.
+  private static final int MAX_TIME_CHECKS = 256;
 
   private final World world;
   private final LogDirectories owner;
@@ -277,24 +282,61 @@ final class DirectoryDuties {
 
   private void retain(Runnable done) {
     long now = world.clock().expiryMs();
-    Step apply =
+    List<LogEntry> unverified = new ArrayList<>();
+    eachLog(entry -> retain(entry, now, unverified), () -> checkTimes(unverified, now, 0, done));
+  }
+
+  /// @param unverified gets the log if its retention waits for a [RecordTimeCheck]
+  private void retain(LogEntry entry, long now, List<LogEntry> unverified) throws IOException {
+    LogOwner guardian = entry.owner;
+    if (guardian == null) {
+      return;
+    }
+    guardian.guarded(log -> {
+      if (space.isLow()) {
+        log.rollIfTrimmed();
+      }
+      long limit = guardian.retentionLimit();
+      long verified = log.verifiedRetentionLimit(now, limit);
+      if (verified < limit) {
+        unverified.add(entry);
+      }
+      RetentionResult result = log.applyRetention(now, verified);
+      if (!result.files().isEmpty()) {
+        removal.removeFiles(
+            entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
+      }
+    });
+  }
+
+  private void checkTimes(List<LogEntry> logs, long now, int steps, Runnable done) {
+    if (logs.isEmpty() || steps >= MAX_TIME_CHECKS) {
+      if (!logs.isEmpty()) {
+        retention.runSoon();
+      }
+      done.run();
+      return;
+    }
+    List<LogEntry> unverified = new ArrayList<>();
+    Step step =
         entry -> {
-          LogOwner guardian = entry.owner;
-          if (guardian == null) {
-            return;
-          }
-          guardian.guarded(log -> {
-            if (space.isLow()) {
-              log.rollIfTrimmed();
-            }
-            RetentionResult result = log.applyRetention(now, guardian.retentionLimit());
-            if (!result.files().isEmpty()) {
-              removal.removeFiles(
-                  entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
-            }
-          });
+          checkTimes(entry, now);
+          retain(entry, now, unverified);
         };
-    eachLog(apply, done);
+    Runnable next = () -> checkTimes(unverified, now, steps + logs.size(), done);
+    owner.workers(directory).execute(() -> each(logs, step, next));
+  }
+
+  private static void checkTimes(LogEntry entry, long now) throws IOException {
+    LogOwner guardian = entry.owner;
+    @Nullable RecordTimeCheck[] begun = new RecordTimeCheck[1];
+    if (guardian != null) {
+      guardian.guarded(log -> begun[0] = log.beginRecordTimeCheck(now, guardian.retentionLimit()));
+    }
+    if (begun[0] instanceof RecordTimeCheck check) {
+      check.run();
+      entry.guarded(_ -> check.finish());
+    }
   }
 
   private void expireProducers(Runnable done) {
