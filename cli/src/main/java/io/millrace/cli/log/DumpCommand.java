@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "dump",
     mixinStandardHelpOptions = true,
     description = {
-      "Print segment, index and checkpoint files, and verify every batch's checksum.",
+      "Print segment, index and checkpoint files, and verify every batch's checksum and records.",
       "Read-only, so the node may be running. Fails if it finds corruption."
     })
 final class DumpCommand implements Callable<Integer> {

@@ -3,8 +3,11 @@ package io.millrace.cli.records;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.RecordPrinter;
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +103,7 @@ final class ConsumeRun {
     long lastNs = System.nanoTime();
     try (var _ = StallNotes.of(console::note, warnings, () -> true, () -> read, false)) {
       while (true) {
-        var records = consumer.poll(POLL);
+        var records = poll();
         reach.update();
         int count = printing.print(records);
         read += count;
@@ -127,6 +132,29 @@ final class ConsumeRun {
           allowIdling();
         }
       }
+    }
+  }
+
+  /// The client names the partition of a batch that it cannot decode, but not the offset.
+  private ConsumerRecords<byte[], byte[]> poll() {
+    try {
+      return consumer.poll(POLL);
+    } catch (KafkaException e) {
+      for (TopicPartition partition : consumer.assignment()) {
+        if (String.valueOf(e.getMessage()).contains("the next record from " + partition + ". ")) {
+          throw new CommandFailure(
+              ExitCode.FAILED,
+              Failures.of(
+                      "the batch at offset %d of %s cannot be read"
+                          .formatted(consumer.position(partition), partition),
+                      e)
+                  .message(),
+              "millrace log dump of the partition's directory shows its last offset; continue after"
+                  + " it with --offset, or with millrace group reset-offsets",
+              e);
+        }
+      }
+      throw e;
     }
   }
 

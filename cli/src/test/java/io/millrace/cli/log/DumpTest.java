@@ -3,6 +3,7 @@ package io.millrace.cli.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandRun;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -68,6 +70,20 @@ class DumpTest {
     assertThat(run.status()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out()).contains("valid false", "valid true");
     assertThat(run.err()).contains("1 file is damaged");
+  }
+
+  @Test
+  void aMalformedBatchWithAValidChecksumIsNamedAndFails() throws IOException {
+    MemoryRecords malformed = records(3, "d", "e");
+    ByteBuffer bytes = malformed.buffer().putShort(21, (short) 1);
+    BatchHeader.seal(bytes, 0, malformed.sizeInBytes(), new CRC32C());
+    Path file = write("flights-1", records(0, "a", "b", "c"), malformed, records(5, "f"));
+
+    CommandRun run = CommandRun.of("log", "dump", file.toString());
+
+    assertThat(run.status()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.out()).containsPattern("unreadable invalid gzip data.*batch 3  last_offset 4");
+    assertThat(run.out()).contains("batch 5");
   }
 
   @Test
