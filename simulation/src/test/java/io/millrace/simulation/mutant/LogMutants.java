@@ -35,6 +35,17 @@ final class LogMutants {
                 in("log.compact.DirectoryCompactor", "endLane").takes("backoffMs", 1_200_000L))
             .caught(1, Set.of("BackgroundKeepsUp")),
         Mutant.of(
+                "an event loop keeps a producer's max timestamp",
+                QUIET,
+                in("log.append.InlineValidator", "accepts").doesNotCall("setMaxTimestamp"))
+            .caught(1, Set.of("HeaderCoversRecords")),
+        Mutant.of(
+                "a worker misses the max timestamp",
+                QUIET,
+                in("log.append.LeaderValidator", "validateStream")
+                    .isOff("StreamedRecords.maxTimestamp", -1))
+            .caught(1, Set.of("HeaderCoversRecords")),
+        Mutant.of(
                 "stores a repeated batch again",
                 THREE + "kill,cut,pause,reset",
                 in("log.producer.ProducerTable", "check").takes("sequenceFits", true),

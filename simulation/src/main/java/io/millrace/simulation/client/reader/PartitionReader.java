@@ -2,6 +2,7 @@ package io.millrace.simulation.client.reader;
 
 import io.millrace.simulation.audit.AcknowledgedStays;
 import io.millrace.simulation.audit.EveryRequestAnswered;
+import io.millrace.simulation.audit.HeaderCoversRecords;
 import io.millrace.simulation.audit.LatestIsKnown;
 import io.millrace.simulation.audit.Ledger;
 import io.millrace.simulation.audit.NoPollSkip;
@@ -442,6 +443,7 @@ public final class PartitionReader {
           continue;
         }
         NoPollSkip.check(cluster.name(), partition, position.next, record.offset());
+        HeaderCoversRecords.check(partition, batch, record);
         Written written = Written.parse(Utils.toArray(record.value()));
         ledger.read(cluster.name(), partition, record.offset(), written, floor);
         position.next = record.offset() + 1;
