@@ -47,7 +47,11 @@ public record ObserverProbe(
     }
     return CompletableFuture.allOf(hasRole.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> {
-          endpoints.keySet().removeIf(id -> hasRole.containsKey(id) && !hasRole.get(id).join());
+          hasRole.forEach((id, result) -> {
+            if (!result.resultNow()) {
+              endpoints.remove(id);
+            }
+          });
           return new ObserverControllers(endpoints);
         });
   }
