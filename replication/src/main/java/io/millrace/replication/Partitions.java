@@ -6,6 +6,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.identity.MetadataRestores;
+import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
@@ -484,7 +485,12 @@ public final class Partitions implements ImageListener {
 
   private Collection<HostedTopic> possiblyAffected(ConfigurationsDelta configs) {
     List<String> names =
-        configs.changes().keySet().stream().map(ConfigResource::name).distinct().sorted().toList();
+        configs.changes().keySet().stream()
+            .map(ConfigResource::name)
+            .filter(name -> !name.equals(LinkStore.storedName(TopicDeletion.TABLE)))
+            .distinct()
+            .sorted()
+            .toList();
     return names.stream().anyMatch(LinkStore::isStoredName)
         ? table.topics()
         : names.stream().map(table::topic).filter(Objects::nonNull).toList();

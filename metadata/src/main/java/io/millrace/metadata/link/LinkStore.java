@@ -53,6 +53,11 @@ public final class LinkStore {
     return name.startsWith(PREFIX);
   }
 
+  /// Another object after each change of the table; null while the table is empty.
+  public static @Nullable Object version(MetadataImage image, String table) {
+    return image.configs().resourceData().get(resource(table));
+  }
+
   private static Map<String, String> entries(MetadataImage image, String table) {
     return image.configs().configMapForResource(resource(table));
   }

@@ -40,6 +40,10 @@ final class ControllerContexts {
         request.header().data(), request.principal(), deadline(timeoutMs));
   }
 
+  long nowMs() {
+    return clock.wallMs();
+  }
+
   private OptionalLong deadline(int timeoutMs) {
     return OptionalLong.of(clock.nanos() + timeoutMs * 1_000_000L);
   }

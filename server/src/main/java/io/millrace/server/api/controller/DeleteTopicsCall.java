@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.RecordedDeletions;
 import org.apache.kafka.controller.ResultOrError;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +128,8 @@ final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> 
           .thenCompose(idsByName -> {
             acceptNames(idsByName);
             keepInternalTopics();
-            return controller.deleteTopics(context, toDelete.keySet());
+            return RecordedDeletions.delete(
+                controller, context, toDelete.keySet(), contexts.nowMs());
           })
           .thenApply(errors -> {
             errors.forEach((id, error) -> answer(toDelete.get(id), id, error));
