@@ -1,6 +1,8 @@
 package io.millrace.coordination.transaction;
 
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /// What shards know of their node. Called on the shard's loop.
@@ -21,6 +23,12 @@ interface ShardSurroundings {
   default short valueVersion() {
     return version().transactionLogValueVersion();
   }
+
+  /// Of this node's image.
+  long metadataOffset();
+
+  /// See [RestorableTopics#deletedSince].
+  List<Uuid> deletedTopics(Transaction transaction);
 
   /// In which the shard writes.
   int leaderEpoch(TopicPartition shard);

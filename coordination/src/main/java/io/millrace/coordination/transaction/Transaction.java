@@ -40,6 +40,9 @@ final class Transaction {
   /// last bump, so that a repeated InitProducerId is known again, also by another coordinator.
   private static final int LAST_EPOCH_TAG = WireTags.LAST_PRODUCER_EPOCH;
 
+  /// Another field of ours, while the transaction is open or ending: see [#metadataOffset].
+  private static final int METADATA_OFFSET_TAG = 10_001;
+
   private final TransactionLogValue value;
   private final Set<TopicPartition> partitions = new LinkedHashSet<>();
 
@@ -103,6 +106,16 @@ final class Transaction {
       }
     }
     return NO_EPOCH;
+  }
+
+  /// The offset of the coordinator's metadata when the transaction began; −1 if it is not stored.
+  long metadataOffset() {
+    for (RawTaggedField field : value.unknownTaggedFields()) {
+      if (field.tag() == METADATA_OFFSET_TAG && field.size() == Long.BYTES) {
+        return ByteBuffer.wrap(field.data()).getLong();
+      }
+    }
+    return -1;
   }
 
   int timeoutMs() {
@@ -170,6 +183,17 @@ final class Transaction {
     return next;
   }
 
+  private static Transaction unfinished(TransactionLogValue next, long metadataOffset) {
+    if (metadataOffset >= 0) {
+      next.unknownTaggedFields()
+          .add(
+              new RawTaggedField(
+                  METADATA_OFFSET_TAG,
+                  ByteBuffer.allocate(Long.BYTES).putLong(metadataOffset).array()));
+    }
+    return new Transaction(next);
+  }
+
   /// A producer begins, or goes on after an error.
   ///
   /// @param producerId another one where the epochs of this one are used up
@@ -185,7 +209,8 @@ final class Transaction {
             .setTransactionStartTimestampMs(-1));
   }
 
-  Transaction with(Collection<TopicPartition> more, short version, long nowMs) {
+  Transaction with(
+      Collection<TopicPartition> more, short version, long nowMs, long metadataOffset) {
     TreeMap<String, PartitionsSchema> topics = new TreeMap<>();
     Set<TopicPartition> all = new LinkedHashSet<>(partitions);
     all.addAll(more);
@@ -197,11 +222,12 @@ final class Transaction {
           .partitionIds()
           .add(partition.partition());
     }
-    return new Transaction(
+    return unfinished(
         next(TransactionState.ONGOING, nowMs, lastEpoch())
             .setTransactionPartitions(List.copyOf(topics.values()))
             .setTransactionStartTimestampMs(state() == TransactionState.ONGOING ? startMs() : nowMs)
-            .setClientTransactionVersion(version));
+            .setClientTransactionVersion(version),
+        state() == TransactionState.ONGOING ? metadataOffset() : metadataOffset);
   }
 
   /// It is decided.
@@ -216,7 +242,7 @@ final class Transaction {
       long nextProducerId,
       short version,
       long nowMs) {
-    return new Transaction(
+    return unfinished(
         next(
                 commit ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT,
                 nowMs,
@@ -224,7 +250,8 @@ final class Transaction {
             .setProducerEpoch(epoch)
             .setNextProducerId(nextProducerId)
             .setTransactionStartTimestampMs(startMs() < 0 ? nowMs : startMs())
-            .setClientTransactionVersion(version));
+            .setClientTransactionVersion(version),
+        metadataOffset());
   }
 
   /// All partitions know how it ended.

@@ -30,6 +30,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -93,6 +94,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final Set<TopicPartition> resuming = new HashSet<>();
 
   private volatile MetadataImage image = MetadataImage.EMPTY;
+  private volatile RestorableTopics restorable = RestorableTopics.NONE;
   private volatile boolean serving;
 
   /// @param config the node's, with Kafka's keys
@@ -123,7 +125,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.links =
         new SpreadConnections(peers, routes, shardLoops, "transaction-markers-" + nodeId, newest);
     for (EventLoop each : shardLoops) {
-      senders.put(each, new MarkerSender(each, nodeId, links, newest, local, this::complete));
+      senders.put(each, new MarkerSender(each, nodeId, links, newest, local, this::onTold));
     }
     Surroundings surroundings = new Surroundings();
     TransactionCoordinatorRecordSerde records = new TransactionCoordinatorRecordSerde();
@@ -167,6 +169,16 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     @Override
+    public long metadataOffset() {
+      return image.offset();
+    }
+
+    @Override
+    public List<Uuid> deletedTopics(Transaction transaction) {
+      return TransactionCoordinator.this.deletedTopics(transaction);
+    }
+
+    @Override
     public int leaderEpoch(TopicPartition shard) {
       return hosting.leaderEpoch(shard);
     }
@@ -183,6 +195,11 @@ public final class TransactionCoordinator implements AutoCloseable {
   }
 
   // ---- lifecycle ----
+
+  /// Before [#start].
+  public void protect(RestorableTopics topics) {
+    restorable = topics;
+  }
 
   public void start() {
     serving = true;
@@ -402,13 +419,31 @@ public final class TransactionCoordinator implements AutoCloseable {
         (error, _) -> ProducerIdentity.refused(error));
   }
 
-  /// A refused EndTxn ends its transaction only if that has timed out.
+  /// An EndTxn that is fenced ends its transaction only if that has timed out.
   private CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> countTimeout(
       CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> result) {
-    if (result.response().answer().error() != Errors.NONE) {
+    if (result.response().answer().error() == Errors.PRODUCER_FENCED) {
       counters.onTimeouts(result.response().endings().size());
     }
     return result;
+  }
+
+  private List<Uuid> deletedTopics(Transaction transaction) {
+    return restorable.deletedSince(
+        transaction.partitions(), transaction.metadataOffset(), transaction.startMs());
+  }
+
+  /// All partitions that still exist have their markers. On the shard's loop.
+  private void onTold(Ending ending) {
+    Transaction ended = ending.transaction();
+    List<Uuid> deleted = ended.isCommitted() ? deletedTopics(ended) : List.of();
+    if (deleted.isEmpty()) {
+      complete(ending);
+    } else {
+      restorable
+          .recordCommit(ended.producerId(), deleted)
+          .thenRunAsync(() -> retryCompletion(ending), hosting.loopOf(ending.shard()));
+    }
   }
 
   /// All partitions know how it ended. On the shard's loop.
@@ -515,22 +550,31 @@ public final class TransactionCoordinator implements AutoCloseable {
         error -> TransactionView.refused(transactionalId, error));
   }
 
+  /// The producers whose commits include this deleted topic, and may not be recorded in
+  /// [RestorableTopics] yet. Fails if that is unknown for a shard.
+  public CompletableFuture<List<Long>> committingIn(Uuid topicId) {
+    return readAll("committing", (shard, offset) -> shard.committingIn(topicId, offset));
+  }
+
   /// All ids of this coordinator that the filter takes; fails where a shard is not loaded yet.
   public CompletableFuture<List<TransactionView>> list(Predicate<TransactionView> filter) {
+    return readAll(
+        "list",
+        (shard, offset) -> {
+          List<TransactionView> found = new ArrayList<>();
+          shard
+              .all(offset)
+              .forEach((id, transaction) -> found.add(TransactionView.of(id, transaction)));
+          found.removeIf(filter.negate());
+          return found;
+        });
+  }
+
+  private <T> CompletableFuture<List<T>> readAll(String name, Read<List<T>> read) {
     if (!serving) {
       return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
     }
-    List<CompletableFuture<List<TransactionView>>> parts =
-        runtime.scheduleReadAllOperation(
-            "list",
-            (shard, offset) -> {
-              List<TransactionView> found = new ArrayList<>();
-              shard
-                  .all(offset)
-                  .forEach((id, transaction) -> found.add(TransactionView.of(id, transaction)));
-              found.removeIf(filter.negate());
-              return found;
-            });
+    List<CompletableFuture<List<T>>> parts = runtime.scheduleReadAllOperation(name, read::from);
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
         .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }

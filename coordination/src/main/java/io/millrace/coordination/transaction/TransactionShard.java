@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -227,7 +229,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             && known.partitions().containsAll(partitions))) {
       return answer(error);
     }
-    Transaction next = known.with(partitions, version.featureLevel(), surroundings.nowMs());
+    Transaction next =
+        known.with(
+            partitions,
+            version.featureLevel(),
+            surroundings.nowMs(),
+            surroundings.metadataOffset());
     return write(transactionalId, next, Errors.NONE);
   }
 
@@ -271,15 +278,19 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       if (commit && Objects.equals(timedOutAtLoad.get(transactionalId), known.startMs())) {
         return abortAndRefuse(transactionalId, known, Errors.PRODUCER_FENCED);
       }
+      boolean refused = commit && hasLostTopic(known);
       Transaction ending =
           known.ending(
-              commit,
+              commit && !refused,
               epoch,
               known.lastEpoch(),
               Transaction.NO_ID,
               TransactionVersion.TV_0.featureLevel(),
               surroundings.nowMs());
-      return end(transactionalId, ending, ProducerIdentity.refused(Errors.NONE));
+      return end(
+          transactionalId,
+          ending,
+          ProducerIdentity.refused(refused ? Errors.TRANSACTION_ABORTABLE : Errors.NONE));
     }
     if (known.state() == TransactionState.EMPTY || known.isCommitted() != commit) {
       return answer(ProducerIdentity.refused(Errors.INVALID_TXN_STATE));
@@ -315,15 +326,45 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     if (known.isExhausted() && next < 0) {
       return answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
+    boolean refused = commit && hasLostTopic(known);
     Transaction ending =
         known.ending(
-            commit,
+            commit && !refused,
             (short) (epoch + 1),
             epoch,
             next,
             TransactionVersion.TV_2.featureLevel(),
             surroundings.nowMs());
-    return end(transactionalId, ending, ProducerIdentity.of(ending.complete(0)));
+    return end(
+        transactionalId,
+        ending,
+        refused
+            ? ProducerIdentity.refused(Errors.TRANSACTION_ABORTABLE)
+            : ProducerIdentity.of(ending.complete(0)));
+  }
+
+  /// A restore aborts the records in the deleted topic, so the others are aborted too. The producer
+  /// is not fenced: its own abort then succeeds as a repetition.
+  private boolean hasLostTopic(Transaction open) {
+    return !surroundings.deletedTopics(open).isEmpty();
+  }
+
+  /// The producers whose commits wait for their completion, and include this deleted topic.
+  ///
+  /// @throws CoordinatorLoadInProgressException if such a decision may still be lost
+  List<Long> committingIn(Uuid topicId, long committedOffset) {
+    List<Long> producers = new ArrayList<>();
+    transactions.forEach((id, latest) -> {
+      if (latest.state() == TransactionState.PREPARE_COMMIT
+          && surroundings.deletedTopics(latest).contains(topicId)) {
+        if (!(describe(id, committedOffset) instanceof Transaction stored
+            && stored.isSameDecision(latest))) {
+          throw new CoordinatorLoadInProgressException("A commit is not replicated yet.");
+        }
+        producers.add(latest.producerId());
+      }
+    });
+    return producers;
   }
 
   private static boolean isRepetition(Transaction known, long producerId, short epoch) {
