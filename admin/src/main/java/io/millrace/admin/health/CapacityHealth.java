@@ -32,6 +32,7 @@ final class CapacityHealth {
             if (problem(broker, space) instanceof Problem problem) {
               problems.add(problem.at(List.of(broker)));
             }
+            UnusedSpaceHealth.problem(broker, space).ifPresent(problems::add);
           }
           if (status.trashEvictions() > 0) {
             problems.add(
@@ -72,8 +73,10 @@ final class CapacityHealth {
     String volume = "the volume of " + space.path() + " on broker " + broker;
     String free =
         ": %s free, and producers are refused below %s (log.dir.min.free.bytes)"
-            .formatted(
-                ByteCount.text(Math.max(0, space.freeBytes())), ByteCount.text(space.floorBytes()));
+                .formatted(
+                    ByteCount.text(Math.max(0, space.freeBytes())),
+                    ByteCount.text(space.floorBytes()))
+            + UnusedSpaceHealth.account(space);
     if (space.full()) {
       // DiskHealth reports the others, also for brokers without this operation.
       return space.freeBytes() < DiskHealth.FULL_BYTES

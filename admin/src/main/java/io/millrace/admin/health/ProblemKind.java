@@ -40,6 +40,7 @@ public enum ProblemKind {
   DISK_FULL(Impact.OUTAGE, Visibility.CLUSTER),
   DISK_SCARCE(Impact.ADVISORY, Visibility.CLUSTER),
   DISK_FILLING(Impact.ADVISORY, Visibility.CLUSTER),
+  SPACE_UNUSED(Impact.ADVISORY, Visibility.CLUSTER),
   TRASH_EVICTED(Impact.ADVISORY, Visibility.CLUSTER),
   PRODUCER_STATE_FULL(Impact.CLIENTS_REFUSED, Visibility.CLUSTER),
   CORRUPT_RECORDS(Impact.ADVISORY, Visibility.PUBLIC),

@@ -1,9 +1,11 @@
 package io.millrace.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ public record CapacityStatus(
   /// @param handover whether other replicas are asked to take over
   /// @param secondsUntilFull -1 unless the floor is expected within a day
   /// @param unwritable the partitions that are led from a full directory
+  /// @param unused the files that belong to no open log
   public record Space(
       String path,
       long freeBytes,
@@ -37,7 +40,13 @@ public record CapacityStatus(
       boolean handover,
       boolean full,
       long secondsUntilFull,
-      List<TopicPartition> unwritable) {
+      List<TopicPartition> unwritable,
+      List<Unused> unused) {
+    public Space {
+      // Earlier releases do not report it.
+      unused = Objects.requireNonNullElse(unused, List.of());
+    }
+
     Space restrictedTo(Predicate<String> topics) {
       return new Space(
           path,
@@ -46,7 +55,20 @@ public record CapacityStatus(
           handover,
           full,
           secondsUntilFull,
-          unwritable.stream().filter(it -> topics.test(it.topic())).toList());
+          unwritable.stream().filter(it -> topics.test(it.topic())).toList(),
+          unused.stream().map(it -> it.restrictedTo(topics)).toList());
+    }
+  }
+
+  public record Unused(
+      @JsonPropertyDescription(
+              "trash, missed_deletion, conflict, unlisted, stray, deleted, future, node or foreign.")
+          String kind,
+      @Nullable String topic,
+      @JsonPropertyDescription("The name of one of the files or folders.") @Nullable String example,
+      long bytes) {
+    Unused restrictedTo(Predicate<String> topics) {
+      return topic == null || topics.test(topic) ? this : new Unused(kind, null, null, bytes);
     }
   }
 

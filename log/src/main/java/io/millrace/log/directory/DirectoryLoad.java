@@ -170,6 +170,10 @@ final class DirectoryLoad {
     } else if (name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
       owner.trash().load(directory, path);
       owner.unlisted().load(path);
+      if (!owner.unlisted().contains(path)
+          && partitionOfMarked(name) instanceof TopicPartition partition) {
+        owner.trash().addStray(directory, path, partition);
+      }
     } else if (partitionOf(name) == null) {
       LOG.warn("{} is not a partition folder and is ignored", path);
     }
@@ -201,6 +205,11 @@ final class DirectoryLoad {
     }
     String topic = name.substring(0, dash);
     return Topic.isValid(topic) ? new TopicPartition(topic, Integer.parseInt(digits)) : null;
+  }
+
+  /// The same for a name with a suffix after a dot. A long topic name may be abbreviated.
+  static @Nullable TopicPartition partitionOfMarked(String name) {
+    return partitionOf(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
   }
 
   /// The name of a folder on its way out: `topic-partition.uniqueId-suffix`, at most 255 long.
@@ -326,6 +335,8 @@ final class DirectoryLoad {
           owner
               .trash()
               .addMissed(directory, stray, partition, storedState(directory, folder, stored));
+        } else if (!owner.unlisted().contains(stray)) {
+          owner.trash().addStray(directory, stray, partition);
         }
         return;
       }

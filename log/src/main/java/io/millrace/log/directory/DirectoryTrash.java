@@ -2,12 +2,14 @@ package io.millrace.log.directory;
 
 import io.millrace.log.LogOpenState;
 import io.millrace.log.TruncationReason;
+import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,9 @@ public interface DirectoryTrash {
       LogDirectory directory, Path folder, TopicPartition partition, LogOpenState state)
       throws IOException {}
 
+  /// Adds any other `-stray` folder, which may be deleted together with its topic.
+  default void addStray(LogDirectory directory, Path folder, TopicPartition partition) {}
+
   /// Takes the folder of a closed log whose topic is deleted.
   ///
   /// @return false if the caller must delete it
@@ -74,6 +79,11 @@ public interface DirectoryTrash {
   /// The leader epoch of the partition's last recorded unclean election; -1 for none.
   default int uncleanEpoch(TopicIdPartition partition) {
     return -1;
+  }
+
+  /// The folders of a directory's items.
+  default Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
+    return Map.of();
   }
 
   default long reclaimableBytes(LogDirectory directory) {

@@ -5,6 +5,7 @@ import io.millrace.log.LogOpenState;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
+import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.compact.Compactor;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.BacklogAges;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -317,6 +319,21 @@ public final class LogDirectories {
 
   public DirectorySpace space(LogDirectory directory) {
     return duties(directory).space();
+  }
+
+  /// The directory's files that belong to no open log; none if it hangs or cannot be read. Blocks.
+  public List<UnusedSpace.Entry> unusedSpace(LogDirectory directory) {
+    var found = new AtomicReference<List<UnusedSpace.Entry>>(List.of());
+    directory.runUnlessHanging(
+        workers(directory),
+        () -> {
+          try {
+            found.set(new SpaceSurvey(world.disk(), this, directory).run(trash.folders(directory)));
+          } catch (IOException e) {
+            LOG.warn("{} cannot be listed: {}", directory.path(), e.getMessage());
+          }
+        });
+    return Objects.requireNonNull(found.get());
   }
 
   public BacklogAges backlogAges(LogDirectory directory) {

@@ -45,6 +45,10 @@ public final class UnlistedLogs {
     }
   }
 
+  synchronized boolean contains(Path folder) {
+    return folders.containsKey(folder);
+  }
+
   /// Those that still exist.
   public synchronized Map<Path, TopicPartition> list() {
     Map<Path, TopicPartition> existing = new TreeMap<>(folders);

@@ -7,17 +7,19 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Workers;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
-/// Serves `capacity` from cached measurements.
-public record CapacityReports(Partitions partitions) {
+/// Serves `capacity` from cached measurements, and a listing of each directory.
+public record CapacityReports(Partitions partitions, Workers workers) {
   public void register(OperationRegistry registry) {
     registry.perBroker(
         CapacityStatus.OPERATION,
-        _ -> CompletableFuture.completedFuture(status(partitions.directories())),
+        _ -> CompletableFuture.supplyAsync(() -> status(partitions.directories()), workers),
         (context, status) -> status.restrictedTo(context::seesTopic));
   }
 
@@ -41,7 +43,15 @@ public record CapacityReports(Partitions partitions) {
         space.needsHandover(),
         space.isFull(),
         space.secondsUntilFull(),
-        space.isFull() ? led(it -> it.hosted().directory() == directory) : List.of());
+        space.isFull() ? led(it -> it.hosted().directory() == directory) : List.of(),
+        partitions.directories().unusedSpace(directory).stream()
+            .map(it ->
+                new CapacityStatus.Unused(
+                    it.kind().name().toLowerCase(Locale.ROOT),
+                    it.topic(),
+                    it.example(),
+                    it.bytes()))
+            .toList());
   }
 
   private List<TopicPartition> led(Predicate<Partition> selected) {
