@@ -6,6 +6,7 @@ import io.millrace.log.producer.ActiveProducer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -19,8 +20,14 @@ public final class OpenTransactions {
 
   private OpenTransactions() {}
 
-  /// Equal logs get equal markers.
   public static void abort(PartitionLog log, int leaderEpoch) throws IOException {
+    end(log, leaderEpoch, List.of());
+  }
+
+  /// Commits the transactions of these producers, and aborts all others. Equal logs get equal
+  /// markers.
+  public static void end(PartitionLog log, int leaderEpoch, List<Long> committed)
+      throws IOException {
     for (ActiveProducer producer :
         log.producers().activeProducers().stream()
             .sorted(Comparator.comparingLong(ActiveProducer::producerId))
@@ -33,7 +40,11 @@ public final class OpenTransactions {
                   producer.lastTimestampMs(),
                   producer.producerId(),
                   producer.producerEpoch(),
-                  new EndTransactionMarker(ControlRecordType.ABORT, producer.coordinatorEpoch()))
+                  new EndTransactionMarker(
+                      committed.contains(producer.producerId())
+                          ? ControlRecordType.COMMIT
+                          : ControlRecordType.ABORT,
+                      producer.coordinatorEpoch()))
               .buffer();
       AppendOutcome outcome =
           log.appendAsLeader(
@@ -47,7 +58,7 @@ public final class OpenTransactions {
         case AppendOutcome.Appended _, AppendOutcome.Duplicate _ -> {}
         case AppendOutcome.Refused refused ->
             LOG.warn(
-                "{}: the open transaction of producer {} cannot be aborted: {}",
+                "{}: the open transaction of producer {} cannot be ended: {}",
                 log.dir(),
                 producer.producerId(),
                 refused.message());

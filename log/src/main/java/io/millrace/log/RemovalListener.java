@@ -38,6 +38,11 @@ public interface RemovalListener {
     return false;
   }
 
+  /// Whether trimmed records must leave the disk, even if they are in the active segment.
+  default boolean erasesTrimmed() throws IOException {
+    return false;
+  }
+
   /// The offset from which remote segments must stay; [Long#MAX_VALUE] for none.
   default long keepsRemoteFrom() {
     return Long.MAX_VALUE;

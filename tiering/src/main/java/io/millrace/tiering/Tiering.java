@@ -1,5 +1,6 @@
 package io.millrace.tiering;
 
+import io.millrace.log.trash.FolderContents;
 import io.millrace.log.trash.LogExtent;
 import io.millrace.log.trash.RemoteTrash;
 import io.millrace.metadata.peer.Peers;
@@ -9,6 +10,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.PartitionSegments;
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.host.TieringSettings;
@@ -129,6 +131,7 @@ public final class Tiering implements RemoteTrash {
             replicas().stream()
                 .filter(replica -> gone.contains(replica.partition().id().topicId()))
                 .forEach(deleted::add);
+            cache.dropTopics(gone);
           }
           placed = table;
           if (matters) {
@@ -205,6 +208,35 @@ public final class Tiering implements RemoteTrash {
             .takeWhile(link -> link.from() < localStart)
             .mapToLong(Chain.Link::bytes)
             .sum());
+  }
+
+  @Override
+  public CompletableFuture<FolderContents> contents(
+      TopicIdPartition id, long start, long localStart) {
+    CompletableFuture<FolderContents> result = new CompletableFuture<>();
+    host.control()
+        .execute(() ->
+            catalog.confirm(
+                id,
+                host.control()
+                    .then(
+                        _ -> result.complete(summarize(id, start, localStart)),
+                        result::completeExceptionally)));
+    return result;
+  }
+
+  private FolderContents summarize(TopicIdPartition id, long start, long localStart) {
+    if (!(catalog.segmentsOf(id) instanceof PartitionSegments known)) {
+      return FolderContents.UNKNOWN;
+    }
+    List<RemoteSegment> segments =
+        known.all().stream()
+            .filter(it -> it.isLive() && it.endOffset() > start && it.startOffset() < localStart)
+            .toList();
+    return new FolderContents(
+        start,
+        segments.stream().mapToLong(RemoteSegment::timestampMs).min().orElse(-1),
+        segments.stream().mapToLong(RemoteSegment::size).sum());
   }
 
   @Override

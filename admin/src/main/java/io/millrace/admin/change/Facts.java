@@ -36,6 +36,11 @@ public interface Facts {
   /// 0 if the cluster has no trash.
   long trashRetentionMs();
 
+  /// The fenced brokers; empty if they are unknown.
+  default List<Integer> stoppedBrokers() {
+    return List.of();
+  }
+
   /// Null if the topic is in no link that this cluster has recorded.
   @Nullable LinkRole linkRole(String topic);
 

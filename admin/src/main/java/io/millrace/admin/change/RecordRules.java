@@ -26,7 +26,7 @@ final class RecordRules {
 
   static Review delete(DeleteTopic change, Facts facts, Usage usage) {
     if (Topic.isInternal(change.topic())) {
-      return Review.of(coordinatorState(change));
+      return Review.of(Undo.ofInternalTopic(coordinatorState(change), facts));
     }
     Map<Integer, Long> all = wholeTopic(change.topic(), facts);
     return Review.of(Undo.ofTopic(loss(change, all, usage), change.topic(), facts))
@@ -49,7 +49,7 @@ final class RecordRules {
     Risk loss = loss(change, change.offsets(), usage);
     return Review.of(
             isRoutine(change) || change.topic().startsWith("__")
-                ? Undo.impossible(loss)
+                ? Undo.erasureOfRecords(loss, facts)
                 : Undo.ofRecords(loss, change.resource(), facts))
         .and(unread(change.topic(), change.offsets(), usage));
   }

@@ -70,7 +70,7 @@ public final class SettingRules {
       Risk loss = settings.risk(Kind.LOSES_RECORDS, String.join(" ", losses));
       risks.add(
           settings.becomes(AddedTopicSettings.TRASH_ENABLE, false)
-              ? Undo.impossible(loss)
+              ? Undo.erasureOfRecords(loss, settings.facts())
               : Undo.ofRecords(loss, settings.subject(), settings.facts()));
     }
     weakenings(settings)

@@ -34,10 +34,11 @@ final class TieringRules implements Rules {
         && SettingChange.is(
             settings.after(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG), true)) {
       return Review.of(
-          Undo.impossible(
+          Undo.erasure(
               settings.risk(
                   Kind.LOSES_RECORDS,
-                  "Deletes the records in tiered storage; remote.log.copy.disable=true would keep them.")));
+                  "Deletes the records in tiered storage; remote.log.copy.disable=true would keep them."),
+              settings.facts()));
     }
     return settings.becomes(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG, true)
         ? Review.of(

@@ -20,7 +20,7 @@ final class Undo {
   static Risk ofTopic(Risk risk, String topic, Facts facts) {
     return keepsRecords(Resources.topic(topic), facts)
         ? possible(risk, facts, restore(topic).toString())
-        : impossible(risk);
+        : erasure(risk, facts);
   }
 
   /// A log start offset never moves back, so the records return in a new topic.
@@ -29,13 +29,45 @@ final class Undo {
         resource.type() == ConfigResource.Type.TOPIC
             ? restore(resource.name()).option("--as", resource.name() + "-restored").toString()
             : "millrace trash list";
-    return keepsRecords(resource, facts) ? possible(risk, facts, command) : impossible(risk);
+    return keepsRecords(resource, facts)
+        ? possible(risk, facts, command)
+        : erasureOfRecords(risk, facts);
+  }
+
+  /// Coordinators do not get their state back, but the trash treats the logs like any others.
+  static Risk ofInternalTopic(Risk risk, Facts facts) {
+    return facts.trashRetentionMs() > 0
+        ? risk.withDetail(risk.detail() + " It is no erasure: see millrace trash list afterwards.")
+        : risk;
   }
 
   static Risk ofOffsets(Risk risk, String group, Facts facts) {
     return facts.trashRetentionMs() > 0
         ? possible(risk, facts, restore(group).flag("--group").toString())
         : impossible(risk);
+  }
+
+  /// As [#erasure], for a part of a log.
+  static Risk erasureOfRecords(Risk risk, Facts facts) {
+    return erasure(
+        risk.withDetail(
+            risk.detail() + " A segment stays on disk until all its records are removed."),
+        facts);
+  }
+
+  /// Says which copies outlast a removal that bypasses the trash.
+  static Risk erasure(Risk risk, Facts facts) {
+    var detail = new StringBuilder(risk.detail());
+    if (!facts.stoppedBrokers().isEmpty()) {
+      detail.append(
+          " Brokers "
+              + facts.stoppedBrokers()
+              + " are down, and keep their copies until they are back.");
+    }
+    if (facts.trashRetentionMs() > 0) {
+      detail.append(" Afterwards, millrace trash list and millrace health name any other copies.");
+    }
+    return impossible(risk.withDetail(detail.toString()));
   }
 
   static Risk impossible(Risk risk) {

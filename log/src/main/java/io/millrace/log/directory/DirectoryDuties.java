@@ -293,7 +293,7 @@ final class DirectoryDuties {
       return;
     }
     guardian.guarded(log -> {
-      if (space.isLow()) {
+      if (space.isLow() || log.removal().listener().erasesTrimmed()) {
         log.rollIfTrimmed();
       }
       long limit = guardian.retentionLimit();

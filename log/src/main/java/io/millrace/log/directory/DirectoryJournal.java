@@ -143,6 +143,23 @@ final class DirectoryJournal {
     });
   }
 
+  /// Overwrites the journal's copies of all records so far. Any thread; does not wait.
+  void erase() {
+    post(() -> {
+      if (journal != null) {
+        journal().requestWipe();
+        beginTrim();
+        wipe();
+      }
+    });
+  }
+
+  private void wipe() throws IOException {
+    if (journal().wipe()) {
+      post(this::wipe);
+    }
+  }
+
   /// The directory has failed: the file stays for the next start. Any thread.
   void onOffline() {
     if (loop != null) {
@@ -352,6 +369,7 @@ final class DirectoryJournal {
     if (missed.isEmpty()) {
       journal().trim(mark);
       usedBytes = journal().usedBytes();
+      wipe();
     }
   }
 }

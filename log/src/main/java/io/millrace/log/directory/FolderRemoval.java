@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -138,14 +139,27 @@ final class FolderRemoval {
     }
   }
 
+  /// Ends the delay of a topic's folders and files.
+  void expedite(LogDirectory directory, String topic) {
+    Pattern folder = Pattern.compile(Pattern.quote(topic) + "-\\d+(\\.\\p{XDigit}+-delete)?");
+    delayedIn(directory).stream()
+        .filter(path ->
+            folder.matcher(directory.path().relativize(path).getName(0).toString()).matches())
+        .filter(this::takeDelayed)
+        .forEach(path -> removeNow(directory, path));
+  }
+
+  private List<Path> delayedIn(LogDirectory directory) {
+    synchronized (guard) {
+      return delayed.keySet().stream().filter(path -> delayed.get(path) == directory).toList();
+    }
+  }
+
   /// Removes what only waits for its delay. Blocks.
   ///
   /// @return whether there was anything
   boolean removeDelayed(LogDirectory directory) throws IOException {
-    List<Path> paths;
-    synchronized (guard) {
-      paths = delayed.keySet().stream().filter(path -> delayed.get(path) == directory).toList();
-    }
+    List<Path> paths = delayedIn(directory);
     for (Path path : paths) {
       if (takeDelayed(path)) {
         world.disk().deleteTree(path);

@@ -6,6 +6,7 @@ import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /// What the trash needs of [LogDirectories].
@@ -49,6 +50,21 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   @Override
   public boolean deleteDelayed(LogDirectory directory) throws IOException {
     return removal.removeDelayed(directory);
+  }
+
+  @Override
+  public void eraseJournal(LogDirectory directory) {
+    owner.journal(directory).erase();
+  }
+
+  @Override
+  public void expedite(LogDirectory directory, String topic) {
+    removal.expedite(directory, topic);
+  }
+
+  @Override
+  public List<LogDirectory> directories() {
+    return owner.directories();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /// What the trash needs of the log directories.
@@ -29,6 +30,14 @@ public interface TrashHost {
   ///
   /// @return whether there were any
   boolean deleteDelayed(LogDirectory directory) throws IOException;
+
+  /// Overwrites the records in the directory's journal. Does not block.
+  void eraseJournal(LogDirectory directory);
+
+  /// Deletes a topic's files without waiting for `file.delete.delay.ms`. Does not block.
+  void expedite(LogDirectory directory, String topic);
+
+  List<LogDirectory> directories();
 
   DirectorySpace space(LogDirectory directory);
 

@@ -22,6 +22,9 @@ public final class Journal {
   /// The zeros are synced in pieces, since acknowledgements wait for the same device.
   private static final int FILL_SYNC_BYTES = 4 << 20;
 
+  /// Commits wait for one step of a wipe at most.
+  private static final int WIPE_BYTES = 256 << 10;
+
   private final DiskFile file;
   private final long id;
   private final long ringBytes;
@@ -31,6 +34,10 @@ public final class Journal {
   // Both count bytes since the file was made. Groups between them are needed.
   private long tail;
   private long head;
+
+  // The same count. Free space between them may hold records that must be overwritten.
+  private long wipedBelow;
+  private long wipeEnd;
 
   private Journal(DiskFile file, long id, long ringBytes) {
     this.file = file;
@@ -150,6 +157,29 @@ public final class Journal {
   public void trim(Mark mark) throws IOException {
     new Header(id, ringBytes, mark.sequence()).write(file);
     tail = mark.bytes();
+  }
+
+  /// Has [#wipe] overwrite all that was committed so far. That takes a further lap, because the
+  /// next groups may skip the end of the ring.
+  public void requestWipe() {
+    wipeEnd = head + ringBytes;
+  }
+
+  /// Overwrites the next part of the trimmed space with zeros, if that was requested.
+  ///
+  /// @return false if nothing is left to do before the next trim
+  public boolean wipe() throws IOException {
+    long from = Math.max(wipedBelow, head - ringBytes);
+    long position = from % ringBytes;
+    long length =
+        Math.min(Math.min(tail, wipeEnd) - from, Math.min(WIPE_BYTES, ringBytes - position));
+    if (length <= 0) {
+      return false;
+    }
+    file.write(ByteBuffer.allocate((int) length), Header.BYTES + position);
+    file.sync();
+    wipedBelow = from + length;
+    return true;
   }
 
   public void close() {

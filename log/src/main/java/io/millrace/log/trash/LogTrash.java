@@ -11,6 +11,7 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.apache.kafka.common.TopicIdPartition;
@@ -34,7 +35,10 @@ public final class LogTrash implements RemovalListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogTrash.class);
 
   /// A raised log start offset that is not classified yet.
-  private record Raise(LogExtent before, StartReason reason, RemoteTrash.@Nullable Split remote) {}
+  ///
+  /// @param erases whether a trim is final
+  private record Raise(
+      LogExtent before, StartReason reason, RemoteTrash.@Nullable Split remote, boolean erases) {}
 
   private final Trash trash;
   private final HostedLog hosted;
@@ -93,7 +97,13 @@ public final class LogTrash implements RemovalListener {
 
   @Override
   public void beforeStartRaised(long offset, StartReason reason) {
-    if (reason == StartReason.NOT_STORED || !isEnabled()) {
+    if (reason == StartReason.NOT_STORED || trash.rules().retentionMs() == 0) {
+      return;
+    }
+    boolean erases =
+        !isEnabled()
+            || (reason == StartReason.REPLICATED && trash.rules().missedErasure(id.topicId()));
+    if (erases && reason == StartReason.RETENTION) {
       return;
     }
     // An open head needs the leader epochs that a routine raise drops.
@@ -113,7 +123,8 @@ public final class LogTrash implements RemovalListener {
         new Raise(
             before,
             raise != null && raise.reason == StartReason.TRIM ? StartReason.TRIM : reason,
-            remote);
+            remote,
+            erases || (raise != null && raise.erases));
   }
 
   @Override
@@ -122,7 +133,13 @@ public final class LogTrash implements RemovalListener {
       return;
     }
     TopicPolicy policy = policy();
-    if (pending.reason == StartReason.TRIM || policy == null) {
+    if (pending.erases) {
+      if (pending.reason == StartReason.TRIM
+          || !RoutineRetention.explains(
+              log.config(), log, pending.before.start(), pending.remote)) {
+        eraseHeads();
+      }
+    } else if (pending.reason == StartReason.TRIM || policy == null) {
       onRemoved(TrashCause.TRIM, pending.before, log.logStartOffset());
     } else if (!RoutineRetention.explains(
         policy.established(), log, pending.before.start(), pending.remote)) {
@@ -137,6 +154,33 @@ public final class LogTrash implements RemovalListener {
           note -> note.with(note.extent().withEpochs(pending.before.epochs()), note.keepBelow()));
     }
     raise = null;
+  }
+
+  /// A final trim covers all records below its offset, and an open item would restore the trimmed
+  /// ones too.
+  private void eraseHeads() throws IOException {
+    for (TrashItem item : heads()) {
+      try {
+        item.update(TrashNote::toErased);
+      } catch (DiskFullException _) {
+        trash.evict(item);
+      }
+    }
+    head = null;
+    trash.host.eraseJournal(hosted.directory());
+  }
+
+  private List<TrashItem> heads() {
+    return trash.itemsOf(
+        id.topicId(), note -> note.cause().isHead() && note.partition().equals(id));
+  }
+
+  @Override
+  public boolean erasesTrimmed() throws IOException {
+    return trash.rules().retentionMs() > 0
+        && !isTrimmedRoutinely()
+        && raise == null
+        && openHead() == null;
   }
 
   private void onRemoved(TrashCause cause, LogExtent before, long offset) throws IOException {
@@ -221,7 +265,10 @@ public final class LogTrash implements RemovalListener {
 
   /// The item that this log continues without a gap.
   @Nullable TrashItem openHead() throws IOException {
-    if (head != null && (head.isRemoved() || !log.links().isBoundary(head.note().extent().end()))) {
+    if (head != null
+        && (head.isRemoved()
+            || trash.isErased(head.note())
+            || !log.links().isBoundary(head.note().extent().end()))) {
       if (head.isEvicted()) {
         onHeadEvicted(head.note());
       }
@@ -318,9 +365,7 @@ public final class LogTrash implements RemovalListener {
 
   @Override
   public long keepsRemoteFrom() {
-    return trash
-        .itemsOf(id.topicId(), note -> note.cause().isHead() && note.partition().equals(id))
-        .stream()
+    return heads().stream()
         .mapToLong(item -> item.note().extent().start())
         .reduce(raise == null ? Long.MAX_VALUE : raise.before.start(), Math::min);
   }
@@ -415,13 +460,17 @@ public final class LogTrash implements RemovalListener {
   ///
   /// @return false if the caller must delete it
   boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
-    if (!isEnabled()) {
+    TrashRules.Deletion deletion = trash.rules().deletion(id.topicId());
+    if (deletion == TrashRules.Deletion.UNRECORDED ? !isEnabled() : deletion.isFinal()) {
       return false;
     }
     TrashNote note =
-        note(
+        TrashNote.ofDeleted(
+            id,
             TrashCause.TOPIC_DELETION,
-            LogExtent.of(log, log.logStartOffset(), highWatermark),
+            trash.definition(id.topicId()),
+            log,
+            highWatermark,
             inSync && log.corruption().isEmpty());
     Path folder = trash.host.newFolder(hosted.directory(), hosted.partition());
     try {

@@ -13,6 +13,10 @@ public interface RemoteTrash {
 
   Split split(TopicIdPartition partition, long offset, long localStart);
 
+  /// The age and size of the remote records in `[start, localStart)`, also of a deleted topic.
+  CompletableFuture<FolderContents> contents(
+      TopicIdPartition partition, long start, long localStart);
+
   /// Makes the records of `source` below `localStart` available to `target`, which does not exist
   /// yet. Fails if any are missing.
   CompletableFuture<Void> restore(

@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// block.
 public final class Staging implements DirectoryTrash.StagedLogs {
 
-  /// @param markerEpoch the leader epoch for the markers that abort open transactions
-  public record Target(TopicIdPartition partition, long start, long end, int markerEpoch) {}
+  /// @param markerEpoch the leader epoch for the markers that end open transactions
+  /// @param committed the producers whose open transactions are committed
+  public record Target(
+      TopicIdPartition partition, long start, long end, int markerEpoch, List<Long> committed) {}
 
   private final Trash trash;
 
@@ -48,6 +50,13 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       throws IOException {
     LogDirectory directory =
         item != null ? item.directory() : Invariant.present(live, "a source").hosted().directory();
+    if (item != null && item.note().cause().isWholeLog()) {
+      TrashNote checked = LostSegments.check(trash.disk, item.folder(), item.note());
+      if (!checked.equals(item.note())) {
+        item.update(_ -> checked);
+        throw new IOException(item.folder() + " has lost segments");
+      }
+    }
     TrashItem staged =
         trash.create(directory, note(target, new LogExtent(0, 0, 0, 0, new TreeMap<>()), false));
     try {
@@ -154,10 +163,10 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       }
       log.truncateTo(target.end);
       log.roll();
-      OpenTransactions.abort(log, target.markerEpoch);
+      OpenTransactions.end(log, target.markerEpoch, target.committed);
       if (log.producers().activeProducers().stream()
           .anyMatch(producer -> producer.currentTxnStartOffset() >= 0)) {
-        throw new IOException("an open transaction cannot be aborted");
+        throw new IOException("an open transaction cannot be ended");
       }
       log.close();
     } finally {

@@ -5,6 +5,7 @@ import io.millrace.log.LogOpenState;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TruncationReason;
+import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.directory.DirectoryTrash;
@@ -68,6 +69,7 @@ public final class Trash implements DirectoryTrash {
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
   private final Staging staging = new Staging(this);
+  private final StrayLogs strays = new StrayLogs(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
   private volatile @Nullable RemoteTrash remote;
@@ -141,9 +143,38 @@ public final class Trash implements DirectoryTrash {
     return items.filter(item -> item.directory().isOnline() && which.test(item.note())).toList();
   }
 
-  /// As [#items], without folders that an operator has removed. Blocks.
+  /// As [#items], without those that are erased, or that an operator has removed. Blocks.
   public List<TrashItem> existing(Predicate<TrashNote> which) {
-    return items(which).stream().filter(TrashItem::exists).toList();
+    return items(which).stream().filter(item -> !isErased(item.note()) && item.exists()).toList();
+  }
+
+  /// Whether the item only waits for [#maintain] to delete it.
+  public boolean isErased(TrashNote note) {
+    Uuid topicId = note.partition().topicId();
+    return note.isErased()
+        || (note.cause().isHead() && note.createdMs() <= rules.missedPurgeMs(topicId))
+        || switch (rules.deletion(topicId)) {
+          case ERASED -> note.cause() != TrashCause.STAGED;
+          case PURGED -> note.cause().isWholeLog();
+          case UNRECORDED, KEPT, BYPASSED -> false;
+        };
+  }
+
+  /// [TrashRules] may have erased items.
+  public synchronized void onErasure() {
+    summaries.clear();
+  }
+
+  /// Erases a topic's removed records in the journals and in files that wait for their deletion.
+  /// Does not block.
+  public void eraseRemains(String topic) {
+    for (LogDirectory directory : host.directories()) {
+      host.eraseJournal(directory);
+      // Without a trash, files are deleted when Kafka deletes them.
+      if (rules.retentionMs() > 0) {
+        host.expedite(directory, topic);
+      }
+    }
   }
 
   @Override
@@ -168,7 +199,7 @@ public final class Trash implements DirectoryTrash {
 
   /// Whether [#maintain] has nothing to do.
   public boolean isIdle() {
-    return isEmpty() && staging.isIdle();
+    return isEmpty() && staging.isIdle() && strays.isEmpty();
   }
 
   private synchronized boolean isEmpty() {
@@ -187,7 +218,8 @@ public final class Trash implements DirectoryTrash {
                 evictable(directory).stream().mapToLong(TrashItem::bytes).sum(),
                 items(_ -> true).stream()
                     .filter(item -> item.directory() == directory)
-                    .mapToLong(TrashItem::maintenanceMs)
+                    .mapToLong(
+                        item -> isErased(item.note()) ? Long.MIN_VALUE : item.maintenanceMs())
                     .reduce(Long.MAX_VALUE, Math::min)));
   }
 
@@ -237,9 +269,21 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
+  public void addStray(LogDirectory directory, Path folder, TopicPartition partition) {
+    if (!disk.exists(folder.resolve(TrashNote.FILE))) {
+      strays.add(directory, folder, partition);
+    }
+  }
+
+  @Override
   public void addMissed(
       LogDirectory directory, Path folder, TopicPartition partition, LogOpenState state)
       throws IOException {
+    TrashRules.Deletion deletion = rules.deletion(state.topicId());
+    if (deletion.isFinal()) {
+      host.delete(directory, folder, partition, false);
+      return;
+    }
     if (rules.retentionMs() == 0) {
       return;
     }
@@ -248,17 +292,20 @@ public final class Trash implements DirectoryTrash {
       PartitionLog log = open(folder, tiered, state);
       log.abandon();
       TrashNote note =
-          TrashNote.of(
+          TrashNote.ofDeleted(
               new TopicIdPartition(state.topicId(), partition),
-              TrashCause.MISSED_DELETION,
-              log.nowMs(),
+              deletion == TrashRules.Deletion.KEPT
+                  ? TrashCause.TOPIC_DELETION
+                  : TrashCause.MISSED_DELETION,
               definition(state.topicId()),
-              LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
+              log,
+              log.logStartOffset(),
               false);
       NoteFile.append(disk, folder.resolve(TrashNote.FILE), note.fields());
       add(directory, folder, note);
     } catch (IOException e) {
       LOG.warn("{} is kept, but cannot be restored from the trash: {}", folder, e.getMessage());
+      strays.add(directory, folder, partition);
     }
   }
 
@@ -345,6 +392,25 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
+  public Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
+    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>();
+    for (TrashItem item : items(_ -> true)) {
+      if (item.directory() == directory) {
+        TrashCause cause = item.note().cause();
+        UnusedSpace.Kind kind =
+            cause == TrashCause.MISSED_DELETION
+                ? UnusedSpace.Kind.MISSED_DELETION
+                : cause.isConflict() ? UnusedSpace.Kind.CONFLICT : UnusedSpace.Kind.TRASH;
+        folders.put(
+            item.folder(),
+            new UnusedSpace.Entry(
+                kind, item.note().partition().topic(), item.name(), item.bytes()));
+      }
+    }
+    return folders;
+  }
+
+  @Override
   public long reclaimableBytes(LogDirectory directory) {
     return summary(directory).reclaimableBytes;
   }
@@ -366,6 +432,7 @@ public final class Trash implements DirectoryTrash {
     }
     // These files go first. They may also be further names of the items' segments.
     boolean deleted = host.deleteDelayed(directory);
+    deleted |= strays.evict(directory, wanted);
     for (TrashItem item : evictable(directory)) {
       if (disk.usableBytes(directory.path()) >= wanted) {
         break;
@@ -386,6 +453,7 @@ public final class Trash implements DirectoryTrash {
     try {
       reclaim(directory, 0);
       staging.finishAdoptions(directory);
+      strays.expire(directory);
       if (summary(directory).maintenanceMs >= Math.max(oldestMs, nowMs - STAGED_MS)) {
         return;
       }
@@ -393,7 +461,9 @@ public final class Trash implements DirectoryTrash {
         if (item.directory() != directory || stopped.getAsBoolean()) {
           continue;
         }
-        if (item.note().cause().isPinned()) {
+        if (isErased(item.note())) {
+          purge(item);
+        } else if (item.note().cause().isPinned()) {
           item.sync();
         } else if (item.note().lastRemovalMs()
             < (item.note().cause() == TrashCause.STAGED ? nowMs - STAGED_MS : oldestMs)) {

@@ -7,7 +7,7 @@ public enum TrashCause {
   COMPACTION,
   UNCLEAN_ELECTION,
   TOPIC_DELETION,
-  /// The topic disappeared while this broker was down, so the broker has not seen a deletion.
+  /// The topic disappeared while this broker was down, and the metadata records no deletion.
   MISSED_DELETION,
   /// See [io.millrace.log.TruncationReason#CONFLICT].
   CONFLICT,
@@ -19,6 +19,10 @@ public enum TrashCause {
   /// Whether the records preceded those of a log that continued.
   public boolean isHead() {
     return this == TRIM || this == RETENTION || this == COMPACTION;
+  }
+
+  boolean isWholeLog() {
+    return this == TOPIC_DELETION || this == MISSED_DELETION;
   }
 
   /// Whether only an operator removes the item: no known command has asked for the removal.

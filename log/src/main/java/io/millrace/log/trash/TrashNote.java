@@ -1,5 +1,6 @@
 package io.millrace.log.trash;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///   if no live log continues the item
 /// @param removals for each time, the offset below which records had been removed
 /// @param skippedOffsets the number of records that the leader compacted before this replica
-///   fetched them, plus an upper bound of those that only an evicted item had
+///   fetched them, plus an upper bound of those that only an evicted item or a lost file had
+/// @param openTransactions whether a deleted log may lack the markers of transactions
 public record TrashNote(
     TopicIdPartition partition,
     TrashCause cause,
@@ -28,10 +30,13 @@ public record TrashNote(
     boolean inSync,
     long keepBelow,
     SortedMap<Long, Long> removals,
-    long skippedOffsets) {
+    long skippedOffsets,
+    boolean openTransactions) {
 
   static final String FILE = "trash-note";
   static final long CLOSED = -1;
+
+  private static final long ERASED_MS = -1;
 
   /// Repeated removals expire in so many steps.
   private static final int STEPS = 24;
@@ -52,7 +57,49 @@ public record TrashNote(
         inSync,
         CLOSED,
         new TreeMap<>(Map.of(nowMs, extent.committed())),
-        0);
+        0,
+        false);
+  }
+
+  /// For the whole log of a deleted topic.
+  static TrashNote ofDeleted(
+      TopicIdPartition partition,
+      TrashCause cause,
+      TopicPolicy.Definition topic,
+      PartitionLog log,
+      long committed,
+      boolean inSync) {
+    long nowMs = log.nowMs();
+    return new TrashNote(
+        partition,
+        cause,
+        nowMs,
+        topic,
+        LogExtent.of(log, log.logStartOffset(), committed),
+        inSync,
+        CLOSED,
+        new TreeMap<>(Map.of(nowMs, committed)),
+        0,
+        log.producers().firstUnstableOffset() >= 0);
+  }
+
+  /// The item has expired, and only waits for its deletion.
+  TrashNote toErased() {
+    return new TrashNote(
+        partition,
+        cause,
+        createdMs,
+        topic,
+        extent,
+        inSync,
+        CLOSED,
+        new TreeMap<>(Map.of(ERASED_MS, extent.committed())),
+        skippedOffsets,
+        openTransactions);
+  }
+
+  boolean isErased() {
+    return lastRemovalMs() == ERASED_MS;
   }
 
   public long lastRemovalMs() {
@@ -61,7 +108,16 @@ public record TrashNote(
 
   TrashNote with(LogExtent next, long nextKeepBelow) {
     return new TrashNote(
-        partition, cause, createdMs, topic, next, inSync, nextKeepBelow, removals, skippedOffsets);
+        partition,
+        cause,
+        createdMs,
+        topic,
+        next,
+        inSync,
+        nextKeepBelow,
+        removals,
+        skippedOffsets,
+        openTransactions);
   }
 
   TrashNote plusSkippedOffsets(long count) {
@@ -74,7 +130,8 @@ public record TrashNote(
         inSync,
         keepBelow,
         removals,
-        skippedOffsets + count);
+        skippedOffsets + count,
+        openTransactions);
   }
 
   TrashNote shortenedTo(long end) {
@@ -92,7 +149,8 @@ public record TrashNote(
         false,
         keepBelow,
         removals,
-        skippedOffsets);
+        skippedOffsets,
+        openTransactions);
   }
 
   /// More records were removed, up to `offset`.
@@ -110,7 +168,8 @@ public record TrashNote(
         inSync,
         keepBelow,
         steps,
-        skippedOffsets);
+        skippedOffsets,
+        openTransactions);
   }
 
   /// Without the records that were removed before this time. The last removal must not be among
@@ -129,7 +188,8 @@ public record TrashNote(
             inSync,
             keepBelow,
             new TreeMap<>(removals.tailMap(timeMs)),
-            skippedOffsets);
+            skippedOffsets,
+            openTransactions);
   }
 
   Map<String, ?> fields() {
@@ -144,6 +204,7 @@ public record TrashNote(
     fields.put("keep-below", keepBelow);
     fields.put("removals", NoteFile.encode(removals));
     fields.put("skipped-offsets", skippedOffsets);
+    fields.put("open-transactions", openTransactions);
     return fields;
   }
 
@@ -169,6 +230,7 @@ public record TrashNote(
         line.flag("in-sync"),
         line.number("keep-below"),
         removals,
-        line.number("skipped-offsets"));
+        line.number("skipped-offsets"),
+        line.flag("open-transactions"));
   }
 }

@@ -9,6 +9,23 @@ import org.jspecify.annotations.Nullable;
 public interface TrashRules {
   TrashRules NONE = new TrashRules() {};
 
+  /// What the metadata records about the deletion of a topic.
+  enum Deletion {
+    /// The topic exists, or the metadata may be older than the logs.
+    UNRECORDED,
+    KEPT,
+    /// This broker's settings keep no copy.
+    BYPASSED,
+    /// The deleted logs leave the trash.
+    PURGED,
+    /// All items of the topic leave the trash.
+    ERASED;
+
+    public boolean isFinal() {
+      return this != UNRECORDED && this != KEPT;
+    }
+  }
+
   /// `trash.retention.ms`.
   default long retentionMs() {
     return 0;
@@ -22,6 +39,20 @@ public interface TrashRules {
   /// Whether the remote segments of a topic that does not exist must stay.
   default boolean keepsDeleted(Uuid topicId) {
     return false;
+  }
+
+  default Deletion deletion(Uuid topicId) {
+    return Deletion.UNRECORDED;
+  }
+
+  /// Whether this broker is still catching up with an erasure of the topic's first records.
+  default boolean missedErasure(Uuid topicId) {
+    return false;
+  }
+
+  /// The time of a purge of the topic's head items that did not reach this broker; -1 for none.
+  default long missedPurgeMs(Uuid topicId) {
+    return -1;
   }
 
   /// The leader epoch of the partition's last recorded unclean election; -1 for none.

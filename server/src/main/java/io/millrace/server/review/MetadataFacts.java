@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +137,15 @@ public final class MetadataFacts implements Facts {
     return feature.equals(MetadataVersion.FEATURE_NAME)
         ? image.features().metadataVersion().map(MetadataVersion::featureLevel).orElse((short) 0)
         : image.features().finalizedVersions().getOrDefault(feature, (short) 0);
+  }
+
+  @Override
+  public List<Integer> stoppedBrokers() {
+    return image.cluster().brokers().values().stream()
+        .filter(BrokerRegistration::fenced)
+        .map(BrokerRegistration::id)
+        .sorted()
+        .toList();
   }
 
   @Override

@@ -10,8 +10,10 @@ import io.millrace.tiering.store.Completion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +84,11 @@ public final class RemoteCache {
       List.of(layouts, indexes, pieces)
           .forEach(shelf -> shelf.dropIdle(TimeUnit.MILLISECONDS.toNanos(idleMs)));
     }
+  }
+
+  /// The records of deleted topics must not stay on the disk.
+  public void dropTopics(Set<Uuid> ids) {
+    pieces.dropTopics(ids);
   }
 
   Layout layout(RemoteSegment segment, Runnable wake) throws NotCached {

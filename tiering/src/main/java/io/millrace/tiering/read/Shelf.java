@@ -55,11 +55,11 @@ final class Shelf<V> {
   /// @param bytes to make room for before the load; 0 for an index, which may go at any time
   record Order<V>(RemoteSegment segment, int number, long bytes, Consumer<Completion<V>> load) {
     private Key key() {
-      return new Key(segment.id(), number);
+      return new Key(segment.partition().topicId(), segment.id(), number);
     }
   }
 
-  private record Key(Uuid segment, int number) {}
+  private record Key(Uuid topic, Uuid segment, int number) {}
 
   private final class Entry {
     final Set<Runnable> waiting = new LinkedHashSet<>();
@@ -152,6 +152,10 @@ final class Shelf<V> {
   synchronized void dropIdle(long idleNanos) {
     long now = host.nanos();
     entries.values().removeIf(entry -> now - entry.usedNanos >= idleNanos && drop(entry));
+  }
+
+  synchronized void dropTopics(Set<Uuid> ids) {
+    entries.entrySet().removeIf(it -> ids.contains(it.getKey().topic) && drop(it.getValue()));
   }
 
   private boolean drop(Entry entry) {

@@ -1,6 +1,9 @@
 package io.millrace.server.feature.trash;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.trash.FolderContents;
 import io.millrace.log.trash.LogExtent;
 import io.millrace.log.trash.LogTrash;
 import io.millrace.log.trash.Staging;
@@ -14,15 +17,18 @@ import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.Workers;
 import io.millrace.server.feature.BrokerContext;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -34,16 +40,23 @@ import org.jspecify.annotations.Nullable;
 
 /// This broker's part of the operations. Thread-safe; file operations run on one worker at a time.
 final class LocalTrash {
-  /// @param topicId adds the live logs and current group offsets of this topic
+  /// @param topicId adds the details that a restore of this topic needs
   record Query(@Nullable String topicId) {}
 
   /// @param deleted the deleted topics that are still kept
+  /// @param partial whether a log directory is offline
+  /// @param commits null if the query's topic exists, or this broker's coordinator cannot tell
   record Report(
       List<LogCopy> copies,
       List<TopicState> deleted,
       List<SavedOffsets> saved,
       List<SavedOffsets.Offset> current,
-      List<Trash.Eviction> evictions) {}
+      List<Trash.Eviction> evictions,
+      boolean partial,
+      @Nullable Commits commits) {}
+
+  /// The producers whose open transactions in a deleted topic are committed.
+  record Commits(List<Long> producers) {}
 
   /// Starts to stage logs, unless this attempt is known already.
   record Stage(
@@ -54,7 +67,13 @@ final class LocalTrash {
       int markerEpoch,
       List<StagedLog> logs) {}
 
-  record StagedLog(@Nullable String item, TopicPartition source, long start, long end) {}
+  /// @param committed see [Commits]. Earlier releases refuse the field, so it is omitted if empty
+  record StagedLog(
+      @Nullable String item,
+      TopicPartition source,
+      long start,
+      long end,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Long> committed) {}
 
   /// @param localStarts by partition; null while the staging runs
   /// @param waiting whether logs wait for their topic
@@ -105,8 +124,8 @@ final class LocalTrash {
   }
 
   CompletableFuture<Report> report(Query query) {
-    TopicImage live =
-        query.topicId == null ? null : history.image().topics().getTopic(topicId(query.topicId));
+    Uuid detailed = query.topicId == null ? null : topicId(query.topicId);
+    TopicImage live = detailed == null ? null : history.image().topics().getTopic(detailed);
     CompletableFuture<List<SavedOffsets.Offset>> current =
         live == null
             ? CompletableFuture.completedFuture(List.of())
@@ -115,18 +134,45 @@ final class LocalTrash {
                 .offsetsOfTopic(live.name())
                 .thenApply(
                     all -> all.stream().map(it -> SavedOffsets.Offset.of(it, live.id())).toList());
+    CompletableFuture<@Nullable Commits> commits =
+        detailed == null || live != null
+            ? CompletableFuture.completedFuture(null)
+            : commits(detailed);
     return current.thenCompose(committed ->
-        run(
-            reader,
-            () ->
-                new Report(
-                    copies(live),
-                    history.states().stream()
-                        .filter(it -> it.isDeleted() && it.enabled() && !it.name().isEmpty())
-                        .toList(),
-                    offsets.all(),
-                    committed,
-                    trash.evictions())));
+        commits.thenCompose(producers ->
+            run(
+                reader,
+                () ->
+                    new Report(
+                        copies(detailed, live),
+                        history.states().stream()
+                            .filter(it ->
+                                it.isDeleted()
+                                    && !it.name().isEmpty()
+                                    && history.keepsDeleted(topicId(it.id())))
+                            .toList(),
+                        offsets.all(),
+                        committed,
+                        trash.evictions(),
+                        !broker.partitions().directories().directories().stream()
+                            .allMatch(LogDirectory::isOnline),
+                        producers))));
+  }
+
+  /// A coordinator records a commit before it completes it, so the metadata is read last.
+  private CompletableFuture<@Nullable Commits> commits(Uuid topicId) {
+    return broker
+        .transactions()
+        .committingIn(topicId)
+        .handle((pending, failure) ->
+            failure != null
+                ? null
+                : new Commits(
+                    Stream.concat(
+                            pending.stream(),
+                            InterruptedTransactions.committed(broker.quorum().image(), topicId)
+                                .stream())
+                        .toList()));
   }
 
   private @Nullable Partition hosted(TopicIdPartition id) {
@@ -136,7 +182,8 @@ final class LocalTrash {
         : null;
   }
 
-  private List<LogCopy> copies(@Nullable TopicImage live) throws IOException {
+  private List<LogCopy> copies(@Nullable Uuid detailed, @Nullable TopicImage live)
+      throws IOException {
     List<LogCopy> copies = new ArrayList<>();
     for (int index = 0; live != null && index < live.partitions().size(); index++) {
       if (hosted(new TopicIdPartition(live.id(), index, live.name()))
@@ -155,23 +202,30 @@ final class LocalTrash {
                     TopicPolicy.Definition.UNKNOWN,
                     LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
                     0,
-                    partition.isInSync())));
+                    partition.isInSync(),
+                    false,
+                    null)));
       }
     }
     for (TrashItem item : trash.existing(note -> note.cause() != TrashCause.STAGED)) {
-      copies.add(copy(item, item.note().extent(), item.note().inSync()));
-      if (hosted(item.note().partition()) instanceof Partition partition) {
-        partition.guarded(log -> {
-          if (LogTrash.of(log).continuation(item) instanceof LogExtent whole) {
-            copies.set(copies.size() - 1, copy(item, whole, partition.isInSync()));
-          }
-        });
-      }
+      copies.add(copy(item, item.note().partition().topicId().equals(detailed)));
     }
     return copies;
   }
 
-  private LogCopy copy(TrashItem item, LogExtent extent, boolean inSync) {
+  private LogCopy copy(TrashItem item, boolean detailed) throws IOException {
+    List<Path> folders = new ArrayList<>(List.of(item.folder()));
+    LogExtent[] extent = {item.note().extent()};
+    boolean[] inSync = {item.note().inSync()};
+    if (hosted(item.note().partition()) instanceof Partition partition) {
+      partition.guarded(log -> {
+        if (LogTrash.of(log).continuation(item) instanceof LogExtent whole) {
+          extent[0] = whole;
+          inSync[0] = partition.isInSync();
+          folders.add(log.dir());
+        }
+      });
+    }
     TrashNote note = item.note();
     return new LogCopy(
         broker.nodeId(),
@@ -183,9 +237,11 @@ final class LocalTrash {
         note.lastRemovalMs(),
         item.bytes(),
         note.topic(),
-        extent,
+        extent[0],
         note.skippedOffsets(),
-        inSync);
+        inSync[0],
+        note.openTransactions(),
+        detailed ? FolderContents.read(broker.world().disk(), folders) : null);
   }
 
   synchronized CompletableFuture<Progress> stage(Stage request) {
@@ -241,7 +297,8 @@ final class LocalTrash {
                       new TopicIdPartition(targetId, index, request.target),
                       log.start,
                       log.end,
-                      request.markerEpoch)));
+                      request.markerEpoch,
+                      Objects.requireNonNullElse(log.committed, List.of()))));
     }
     return localStarts;
   }
@@ -260,6 +317,9 @@ final class LocalTrash {
   CompletableFuture<Boolean> discard(Discard request) {
     Set<String> names = new HashSet<>(request.items);
     List<Uuid> staged = request.staged.stream().map(LocalTrash::topicId).toList();
+    Stream.concat(request.deletions.stream(), request.changes.stream())
+        .flatMap(id -> history.name(topicId(id)).stream())
+        .forEach(trash::eraseRemains);
     request.deletions.forEach(id -> history.purge(topicId(id), true));
     request.changes.forEach(id -> history.purge(topicId(id), false));
     offsets.purge(names);

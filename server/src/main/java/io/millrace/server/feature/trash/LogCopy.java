@@ -1,5 +1,6 @@
 package io.millrace.server.feature.trash;
 
+import io.millrace.log.trash.FolderContents;
 import io.millrace.log.trash.LogExtent;
 import io.millrace.log.trash.TopicPolicy;
 import io.millrace.log.trash.TrashCause;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param item the name of its folder; null for a live log that has lost nothing
 /// @param extent includes the live log if that continues the item
 /// @param skippedOffsets the number of records within the extent that this copy may lack
+/// @param contents null unless the query names the topic
 record LogCopy(
     int broker,
     @Nullable String item,
@@ -23,7 +25,9 @@ record LogCopy(
     TopicPolicy.Definition topic,
     LogExtent extent,
     long skippedOffsets,
-    boolean inSync) {
+    boolean inSync,
+    boolean openTransactions,
+    @Nullable FolderContents contents) {
 
   int lastEpoch() {
     return extent.epochs().isEmpty() ? -1 : extent.epochs().lastKey();

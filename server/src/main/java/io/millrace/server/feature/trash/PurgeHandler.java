@@ -6,8 +6,13 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations.Purge;
 import io.millrace.admin.trash.TrashOperations.PurgePlan;
 import io.millrace.metadata.config.AddedTopicSettings;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.identity.TopicDeletion.Copies;
+import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
+import io.millrace.runtime.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,12 +23,17 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.MetadataImage;
 
 /// Serves `trash/purge`.
 ///
 /// @param running shared with [RestoreHandler]
-record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
+record PurgeHandler(
+    TrashCalls calls, TopicHistory history, MetadataRows rows, Clock clock, Set<String> running)
     implements ChangeHandler<Purge, PurgePlan> {
+  private static final String SEGMENTS_STAY =
+      " Records that are still in the topic's own segments leave the disk with those.";
+
   @Override
   public CompletionStage<PurgePlan> plan(OperationContext context, Purge request) {
     return calls
@@ -38,22 +48,37 @@ record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
                 Risk.of(
                         entry.isGroup() ? Risk.Kind.LOSES_OFFSETS : Risk.Kind.LOSES_RECORDS,
                         entry.resource(),
-                        "Deletes entry " + entry.id() + " permanently.")
+                        "Deletes entry "
+                            + entry.id()
+                            + " permanently."
+                            + (found.part() == Survey.Part.HEAD ? SEGMENTS_STAY : ""))
                     .withRanges(entry.partitions());
             review = review.and(Review.of(isProtected(found) ? loss.requiringConsent() : loss));
-            if (!survey.isComplete()) {
-              review =
-                  review.and(
-                      Review.of(
-                          Risk.of(
-                                  Risk.Kind.UNKNOWN,
-                                  entry.resource(),
-                                  survey.unavailable() + " Purge again when they are back.")
-                              .requiringConsent()));
-            }
+            review = review.and(remainder(survey, found));
           }
           return new PurgePlan(matches.stream().map(Survey.Found::entry).toList(), review);
         });
+  }
+
+  /// Names the copies that the purge does not reach at once.
+  private static Review remainder(Survey survey, Survey.Found found) {
+    if (survey.unreached().isEmpty()) {
+      return Review.SAFE;
+    }
+    Risk risk =
+        Risk.of(
+            Risk.Kind.UNKNOWN,
+            found.entry().resource(),
+            "Brokers "
+                + survey.unreached()
+                + " are unavailable or have an offline disk. "
+                + switch (found.part()) {
+                  case WHOLE -> "Their copies stay until they are back.";
+                  case HEAD ->
+                      "When they are back, they delete their copies of all trims and cleanups of this topic.";
+                  case TAIL, OFFSETS -> "Purge again when they are back.";
+                });
+    return Review.of(survey.isComplete() ? risk : risk.requiringConsent());
   }
 
   /// A topic may have been protected only after the removal. That covers its groups' offsets too.
@@ -66,7 +91,8 @@ record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
   }
 
   private boolean requiresConsent(Map<String, String> settings) {
-    return Boolean.parseBoolean(history.setting(settings, AddedTopicSettings.CONSENT_REQUIRED));
+    return Boolean.parseBoolean(
+        history.setting(history.image(), settings, AddedTopicSettings.CONSENT_REQUIRED));
   }
 
   @Override
@@ -94,15 +120,52 @@ record PurgeHandler(TrashCalls calls, TopicHistory history, Set<String> running)
                           .filter(
                               it -> history.image().topics().getTopic(Uuid.fromString(it)) == null)
                           .toList();
-                  return calls.discard(
-                      survey,
-                      broker ->
-                          new LocalTrash.Discard(
-                              purged.stream().flatMap(it -> it.itemsOf(broker).stream()).toList(),
-                              deleted,
-                              topicIds(purged, Survey.Part.HEAD).toList(),
-                              deleted));
+                  return rows.write(records(survey, purged, deleted))
+                      .thenCompose(_ ->
+                          calls.discard(
+                              survey,
+                              broker ->
+                                  new LocalTrash.Discard(
+                                      purged.stream()
+                                          .flatMap(it -> it.itemsOf(broker).stream())
+                                          .toList(),
+                                      deleted,
+                                      topicIds(purged, Survey.Part.HEAD).toList(),
+                                      deleted)));
                 }));
+  }
+
+  /// The metadata tells the brokers that return later, and those with stray copies.
+  private List<Put> records(Survey survey, List<Survey.Found> purged, List<String> deleted) {
+    MetadataImage image = history.image();
+    List<Put> puts = new ArrayList<>();
+    List<Survey.Found> remaining = new ArrayList<>(survey.entries());
+    remaining.removeAll(purged);
+    for (Survey.Found found : purged) {
+      if (found.part() == Survey.Part.WHOLE && deleted.contains(found.topicId())) {
+        Uuid id = Uuid.fromString(found.topicId());
+        Copies copies =
+            remaining.stream().anyMatch(it -> it.topicId().equals(found.topicId()))
+                ? Copies.PURGED
+                : Copies.ERASED;
+        TopicDeletion deletion =
+            TopicDeletion.find(image, id) instanceof TopicDeletion recorded
+                ? recorded.with(copies)
+                : new TopicDeletion(
+                    id, found.entry().name(), image.offset(), clock.wallMs(), copies);
+        puts.add(Put.of(image, TopicDeletion.TABLE, found.topicId(), deletion.text()));
+      }
+    }
+    topicIds(purged, Survey.Part.HEAD)
+        .distinct()
+        .map(Uuid::fromString)
+        .forEach(id ->
+            puts.addAll(
+                history.missed.record(
+                    survey.unreached(),
+                    id,
+                    new MissedErasures.Erasure(clock.wallMs(), history.cleanup(id)))));
+    return puts;
   }
 
   private static Stream<String> topicIds(List<Survey.Found> entries, Survey.Part part) {

@@ -6,9 +6,12 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations.Restore;
 import io.millrace.admin.trash.TrashOperations.RestorePlan;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.trash.Trash;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.management.OperationContext;
+import io.millrace.network.request.ErrorResponses;
 import io.millrace.server.feature.BrokerContext;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -53,7 +58,7 @@ record RestoreHandler(
                 ? calls
                     .mayHaveOffsets(found.entry().name())
                     .thenApply(replaces -> planGroup(context, found, request, replaces))
-                : CompletableFuture.completedFuture(planTopic(context, survey, found, request)));
+                : planTopic(context, survey, found, request));
   }
 
   /// A client may have created the deleted topic again, and an operator deleted that one to free
@@ -72,7 +77,7 @@ record RestoreHandler(
                   .filter(it -> it.entry().offsetCount() > 0)
                   .findFirst()
                   .orElse(matches.getFirst());
-          return found.part() != Survey.Part.HEAD
+          return found.entry().isGroup()
               ? then.apply(survey, found)
               : calls
                   .survey(found.topicId())
@@ -82,7 +87,7 @@ record RestoreHandler(
         });
   }
 
-  private RestorePlan planTopic(
+  private CompletableFuture<RestorePlan> planTopic(
       OperationContext context, Survey survey, Survey.Found found, Restore request) {
     String name = found.entry().name();
     String target = Objects.requireNonNullElse(request.as(), name);
@@ -91,8 +96,7 @@ record RestoreHandler(
     if (!context.may(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       context.require(AclOperation.CREATE, ResourceType.TOPIC, target);
     }
-    TopicRestore restore = TopicRestore.decide(survey, found, target, broker.quorum().image());
-    Map<String, String> settings = restore.settings();
+    Map<String, String> settings = TopicRestore.settings(found);
     for (String setting : request.config()) {
       String[] parts = setting.split("=", 2);
       if (parts.length != 2 || !OutdatedSettings.of(Map.of(parts[0], parts[1])).isEmpty()) {
@@ -101,6 +105,33 @@ record RestoreHandler(
       }
       settings.put(parts[0], parts[1]);
     }
+    return decide(survey, found, target, settings, Set.of())
+        .thenApply(restore -> describe(context, survey, restore, settings));
+  }
+
+  private CompletableFuture<TopicRestore> decide(
+      Survey survey,
+      Survey.Found found,
+      String target,
+      Map<String, String> settings,
+      Set<Integer> unusable) {
+    TopicRestore restore =
+        TopicRestore.decide(survey, found, target, broker.quorum().image(), unusable);
+    LogConfig config = LogConfig.of(broker.settings().get().topicDefaults()).with(settings);
+    long nowMs = broker.world().clock().wallMs();
+    return CleanupForecast.of(
+            restore.partitions(),
+            Trash.of(broker.partitions().directories()).remote(),
+            broker.dutyLoop())
+        .thenApply(forecast ->
+            restore.withCleanup(
+                forecast.review(config, target, nowMs, nowMs + survey.retentionMs())));
+  }
+
+  private static RestorePlan describe(
+      OperationContext context, Survey survey, TopicRestore restore, Map<String, String> settings) {
+    Survey.Found found = restore.source();
+    String target = restore.target();
     List<String> groups =
         restore.offsets().stream().map(SavedOffsets.Offset::group).distinct().sorted().toList();
     List<String> permitted =
@@ -118,7 +149,7 @@ record RestoreHandler(
     if (found.topic().isTiered() && !restore.keepsId()) {
       notes.add("Remote segments are copied within the store.");
     }
-    if (survey.select(context, name, TrashEntry.TOPIC).size() > 1) {
+    if (survey.select(context, found.entry().name(), TrashEntry.TOPIC).size() > 1) {
       notes.add("The trash has other entries with this name. Select one by its id.");
     }
     var ranges =
@@ -216,11 +247,50 @@ record RestoreHandler(
                                         List.of(),
                                         List.of())));
                   }
-                  TopicRestore restore =
-                      TopicRestore.decide(survey, found, plan.target(), broker.quorum().image());
-                  restore.review().requireAccepted(plan.review().requiredConsent());
-                  return new RestoreRun(broker, calls, survey, restore, plan).run(shares);
+                  return restoreTopic(context, survey, found, plan, List.of());
                 }));
+  }
+
+  /// If a broker cannot stage its copies, the restore is decided again: first with what that broker
+  /// has learned about them, and then without them.
+  ///
+  /// @param failures the broker of each failure so far
+  private CompletableFuture<Void> restoreTopic(
+      OperationContext context,
+      Survey survey,
+      Survey.Found found,
+      RestorePlan plan,
+      List<Integer> failures) {
+    Set<Integer> unusable =
+        failures.stream()
+            .filter(id -> Collections.frequency(failures, id) > 1)
+            .collect(Collectors.toSet());
+    return decide(survey, found, plan.target(), plan.settings(), unusable)
+        .thenCompose(restore -> {
+          // Consent to a loss does not cover the loss of copies that the plan has counted on.
+          restore
+              .review()
+              .requireAccepted(unusable.isEmpty() ? plan.review().requiredConsent() : List.of());
+          var run = new RestoreRun(broker, calls, survey, restore, plan);
+          return run.run(shares)
+              .exceptionallyCompose(failure -> {
+                if (unusable.containsAll(run.failedBrokers())) {
+                  return CompletableFuture.failedFuture(failure);
+                }
+                List<Integer> all =
+                    Stream.concat(failures.stream(), run.failedBrokers().stream()).toList();
+                return find(
+                        context,
+                        plan.entry().id(),
+                        null,
+                        (next, entry) -> restoreTopic(context, next, entry, plan, all))
+                    .exceptionallyCompose(later ->
+                        CompletableFuture.failedFuture(
+                            ErrorResponses.unwrap(later) instanceof PolicyViolationException
+                                ? failure
+                                : later));
+              });
+        });
   }
 
   /// One broker applies all changes, so a local set is enough.

@@ -4,6 +4,7 @@ import io.millrace.admin.text.Redaction;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.trash.RemoteTrash;
+import io.millrace.log.trash.TopicPolicy;
 import io.millrace.log.trash.Trash;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.network.management.KafkaResponses;
@@ -13,10 +14,12 @@ import io.millrace.server.feature.BrokerContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -62,6 +65,7 @@ final class RestoreRun {
   private final int initialReplicas;
 
   private final Map<Integer, Long> localStarts = new ConcurrentSkipListMap<>();
+  private final Set<Integer> failedBrokers = new ConcurrentSkipListSet<>();
 
   RestoreRun(
       BrokerContext broker,
@@ -103,9 +107,14 @@ final class RestoreRun {
                         ? confirmTaken(failure)
                         : CompletableFuture.failedFuture(failure)))
         .thenCompose(_ -> addReplicas())
-        .thenCompose(_ -> awaitBrokers(progress -> !progress.waiting(), MAX_ADOPTION_POLLS))
+        .thenCompose(_ -> awaitAdoption())
         .thenCompose(_ -> shares.restore(offsets()))
         .thenCompose(_ -> discardSource());
+  }
+
+  /// The brokers that could not stage their copies. If there are any, no topic was created.
+  Set<Integer> failedBrokers() {
+    return failedBrokers;
   }
 
   /// A forwarded request may have been repeated, so only another topic id proves that a client took
@@ -118,12 +127,46 @@ final class RestoreRun {
   }
 
   private CompletableFuture<Void> prepare() {
-    return awaitBrokers(progress -> progress.localStarts() != null, Integer.MAX_VALUE)
+    return TrashCalls.all(survey.reports().brokers().keySet().stream().map(this::stage))
         .thenCompose(_ -> restoreRemote())
         .thenCompose(_ -> requireStaged())
         .thenCompose(_ -> createTopic(true))
         .thenCompose(
             _ -> calls.write(offsets().stream().filter(it -> !it.share()).toList(), false));
+  }
+
+  private CompletableFuture<Void> stage(int id) {
+    CompletableFuture<LocalTrash.Progress> result = new CompletableFuture<>();
+    poll(
+        id,
+        stageRequest(id),
+        progress -> progress.localStarts() != null,
+        Integer.MAX_VALUE,
+        result);
+    return result
+        .thenAccept(progress ->
+            Objects.requireNonNull(progress.localStarts())
+                .forEach((index, start) -> onStaged(id, index, start)))
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            failedBrokers.add(id);
+          }
+        });
+  }
+
+  private void onStaged(int id, int index, long localStart) {
+    PartitionSource partition = restore.partitions().get(index);
+    if (localStart > partition.start() && !mayBeRemote(partition)) {
+      throw new KafkaStorageException(
+          "Broker " + id + " lacks the first segments of partition " + index + ".");
+    }
+    localStarts.merge(index, localStart, Math::max);
+  }
+
+  /// A topic whose settings are unknown may have been tiered.
+  private static boolean mayBeRemote(PartitionSource partition) {
+    TopicPolicy.Definition topic = partition.copies().getFirst().topic();
+    return topic.isTiered() || topic.partitions() == 0;
   }
 
   private CompletableFuture<Void> abandon(Throwable failure) {
@@ -141,12 +184,17 @@ final class RestoreRun {
     return replicas.get(partition).subList(0, initialReplicas);
   }
 
-  private CompletableFuture<Void> awaitBrokers(Predicate<LocalTrash.Progress> done, int polls) {
+  private CompletableFuture<Void> awaitAdoption() {
     return TrashCalls.all(
         survey.reports().brokers().keySet().stream()
             .map(id -> {
-              CompletableFuture<Void> result = new CompletableFuture<>();
-              poll(id, stageRequest(id), done, polls, result);
+              CompletableFuture<LocalTrash.Progress> result = new CompletableFuture<>();
+              poll(
+                  id,
+                  stageRequest(id),
+                  progress -> !progress.waiting(),
+                  MAX_ADOPTION_POLLS,
+                  result);
               return result;
             }));
   }
@@ -161,7 +209,11 @@ final class RestoreRun {
                     .filter(copy -> copy.broker() == id)
                     .map(copy ->
                         new LocalTrash.StagedLog(
-                            copy.item(), copy.partition(), it.start(), it.end())))
+                            copy.item(),
+                            copy.partition(),
+                            it.start(),
+                            it.end(),
+                            restore.commits().get(it.index()))))
             .toList();
     return new LocalTrash.Stage(
         attempt.toString(),
@@ -177,7 +229,7 @@ final class RestoreRun {
       LocalTrash.Stage request,
       Predicate<LocalTrash.Progress> done,
       int polls,
-      CompletableFuture<Void> result) {
+      CompletableFuture<LocalTrash.Progress> result) {
     var _ =
         calls
             .stage(id, request)
@@ -185,12 +237,7 @@ final class RestoreRun {
               if (failure != null) {
                 result.completeExceptionally(failure);
               } else if (done.test(progress)) {
-                if (progress.localStarts() != null) {
-                  progress
-                      .localStarts()
-                      .forEach((index, start) -> localStarts.merge(index, start, Math::max));
-                }
-                result.complete(null);
+                result.complete(progress);
               } else if (polls == 0) {
                 result.completeExceptionally(
                     new KafkaStorageException(
@@ -311,9 +358,7 @@ final class RestoreRun {
 
   /// An entry that was restored only in part stays, so that the restore can be repeated.
   private CompletableFuture<Void> discardSource() {
-    if (!survey.isComplete()
-        || !restore.review().requiredConsent().isEmpty()
-        || offsets().size() < restore.offsets().size()) {
+    if (restore.keepsEntry() || offsets().size() < restore.offsets().size()) {
       return CompletableFuture.completedFuture(null);
     }
     Survey.Found source = restore.source();

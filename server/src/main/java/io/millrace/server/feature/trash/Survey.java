@@ -249,6 +249,17 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     return reports.unavailable().isEmpty();
   }
 
+  /// The brokers that may have further copies: they are unavailable, or have an offline directory.
+  List<Integer> unreached() {
+    return Stream.concat(
+            reports.unavailable().keySet().stream(),
+            reports.brokers().keySet().stream()
+                .filter(id ->
+                    reports.brokers().get(id) instanceof LocalTrash.Report it && it.partial()))
+        .sorted()
+        .toList();
+  }
+
   String unavailable() {
     return "The trash of brokers " + reports.unavailable().keySet() + " is unavailable.";
   }

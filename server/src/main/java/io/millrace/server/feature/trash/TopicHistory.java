@@ -3,9 +3,13 @@ package io.millrace.server.feature.trash;
 import io.millrace.log.trash.TopicPolicy;
 import io.millrace.log.trash.TrashRules;
 import io.millrace.metadata.config.AddedTopicSettings;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.link.LinkStore;
 import io.millrace.server.feature.BrokerContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +33,7 @@ final class TopicHistory implements TrashRules {
   private final long retentionMs;
   private final Map<Uuid, TopicState> topics = new TreeMap<>();
   final StateFile<TopicState> file;
+  final MissedErasures missed;
   private volatile MetadataImage image = MetadataImage.EMPTY;
 
   /// No state expires at or before this time.
@@ -38,6 +43,7 @@ final class TopicHistory implements TrashRules {
   TopicHistory(BrokerContext broker, long retentionMs) {
     this.broker = broker;
     this.retentionMs = retentionMs;
+    this.missed = new MissedErasures(broker.nodeId(), this::latest);
     this.file = new StateFile<>(broker, ".millrace_trash_topics", this::states, TopicState::fields);
     if (retentionMs > 0) {
       file.read().stream()
@@ -50,21 +56,34 @@ final class TopicHistory implements TrashRules {
     return image;
   }
 
+  /// Partitions act on an image before this class receives it.
+  private MetadataImage latest() {
+    return broker.quorum().image();
+  }
+
   synchronized List<TopicState> states() {
     return List.copyOf(topics.values());
   }
 
-  synchronized void onImage(MetadataDelta delta, MetadataImage next) {
+  /// @return the topics whose trash was enabled again
+  synchronized List<TopicImage> onImage(MetadataDelta delta, MetadataImage next) {
     MetadataImage before = image;
     image = next;
     if (retentionMs == 0) {
-      return;
+      return List.of();
     }
+    List<TopicImage> enabled = new ArrayList<>();
     Set<Uuid> changed = changedTopics(delta, before.isEmpty());
     Map<String, String> defaults =
         changed.isEmpty() ? Map.of() : broker.settings().get().topicDefaults();
     for (Uuid id : changed) {
       if (next.topics().getTopic(id) instanceof TopicImage topic) {
+        if (!before.isEmpty()
+            && topics.get(id) instanceof TopicState state
+            && !state.enabled()
+            && isEnabled(next, topic)) {
+          enabled.add(topic);
+        }
         update(topic, defaults);
       } else if (topics.get(id) instanceof TopicState state && !state.isDeleted()) {
         TopicImage last = before.topics().getTopic(id);
@@ -76,9 +95,32 @@ final class TopicHistory implements TrashRules {
                     : last.partitions().values().stream()
                         .mapToInt(it -> it.leaderEpoch)
                         .max()
-                        .orElse(0)));
+                        .orElse(0),
+                isKept(state)));
       }
     }
+    if (LinkStore.isChanged(delta, MissedErasures.TABLE)) {
+      missed.forEach((id, erasure) -> {
+        if (cleanup(id).equals(erasure.cleanup())) {
+          purge(id, false);
+        }
+      });
+    }
+    return enabled;
+  }
+
+  /// The state may predate the last change of `trash.enable`.
+  private boolean isKept(TopicState state) {
+    Deletion deletion = deletion(Uuid.fromString(state.id()));
+    return deletion == Deletion.UNRECORDED ? state.enabled() : !deletion.isFinal();
+  }
+
+  synchronized Optional<String> name(Uuid topicId) {
+    return Optional.ofNullable(topics.get(topicId)).map(TopicState::name);
+  }
+
+  synchronized Map<String, String> cleanup(Uuid topicId) {
+    return topics.get(topicId) instanceof TopicState state ? state.cleanup() : Map.of();
   }
 
   private Set<Uuid> changedTopics(MetadataDelta delta, boolean first) {
@@ -119,10 +161,7 @@ final class TopicHistory implements TrashRules {
   }
 
   private void update(TopicImage topic, Map<String, String> defaults) {
-    Map<String, String> own =
-        image
-            .configs()
-            .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    Map<String, String> own = overrides(image, topic);
     Map<String, String> cleanup = new TreeMap<>();
     for (String key : TopicState.CLEANUP_KEYS) {
       if (own.getOrDefault(key, defaults.get(key)) instanceof String value) {
@@ -136,14 +175,25 @@ final class TopicHistory implements TrashRules {
                 topic.name(),
                 new TopicPolicy.Definition(topic.partitions().size(), replicas(topic), own),
                 cleanup,
-                !setting(own, AddedTopicSettings.TRASH_ENABLE).equalsIgnoreCase("false"),
+                isEnabled(image, topic),
                 nowMs()));
   }
 
+  private static Map<String, String> overrides(MetadataImage source, TopicImage topic) {
+    return source
+        .configs()
+        .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+  }
+
+  private boolean isEnabled(MetadataImage source, TopicImage topic) {
+    return !setting(source, overrides(source, topic), AddedTopicSettings.TRASH_ENABLE)
+        .equalsIgnoreCase("false");
+  }
+
   /// The effective value of one of the [AddedTopicSettings]; empty if it is not set.
-  String setting(Map<String, String> own, String key) {
+  String setting(MetadataImage source, Map<String, String> own, String key) {
     var cluster =
-        image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, ""));
+        source.configs().configMapForResource(new ConfigResource(ConfigResource.Type.BROKER, ""));
     return own.getOrDefault(
             key, cluster.getOrDefault(key, broker.properties().getOrDefault(key, "")))
         .trim();
@@ -200,7 +250,7 @@ final class TopicHistory implements TrashRules {
   /// Remote segments must not expire during a restore.
   synchronized void renew(Uuid topicId) {
     if (topics.get(topicId) instanceof TopicState state && state.isDeleted()) {
-      put(state.toDeleted(nowMs(), state.leaderEpoch()));
+      put(state.toDeleted(nowMs(), state.leaderEpoch(), state.enabled()));
     }
   }
 
@@ -211,20 +261,57 @@ final class TopicHistory implements TrashRules {
 
   @Override
   public synchronized @Nullable TopicPolicy policy(Uuid topicId) {
-    return topics.get(topicId) instanceof TopicState state ? state.policy() : null;
+    MetadataImage latest = latest();
+    return topics.get(topicId) instanceof TopicState state
+        ? state.policy(
+            latest.topics().getTopic(topicId) instanceof TopicImage topic
+                ? isEnabled(latest, topic)
+                : state.enabled())
+        : null;
   }
 
   /// A topic that this broker has never seen counts as deleted just now.
   @Override
   public synchronized boolean keepsDeleted(Uuid topicId) {
     if (retentionMs > 0 && !topics.containsKey(topicId)) {
-      put(TopicState.unknown(topicId).toDeleted(nowMs(), 0));
+      put(TopicState.unknown(topicId).toDeleted(nowMs(), 0, true));
     }
-    return topics.get(topicId) instanceof TopicState state && state.enabled();
+    return topics.get(topicId) instanceof TopicState state
+        && (state.isDeleted() ? state.enabled() && !deletion(topicId).isFinal() : isKept(state));
+  }
+
+  @Override
+  public Deletion deletion(Uuid topicId) {
+    MetadataImage latest = latest();
+    return latest.topics().getTopic(topicId) == null
+            && TopicDeletion.find(latest, topicId) instanceof TopicDeletion recorded
+        ? effectOf(recorded)
+        : Deletion.UNRECORDED;
+  }
+
+  Deletion effectOf(TopicDeletion recorded) {
+    String enabled = broker.properties().getOrDefault(AddedTopicSettings.TRASH_ENABLE, "");
+    Deletion kept = retentionMs == 0 ? Deletion.BYPASSED : Deletion.KEPT;
+    return switch (recorded.copies()) {
+      case DEFAULT -> enabled.trim().equalsIgnoreCase("false") ? Deletion.BYPASSED : kept;
+      case KEPT -> kept;
+      case PURGED -> Deletion.PURGED;
+      case ERASED -> Deletion.ERASED;
+    };
+  }
+
+  @Override
+  public boolean missedErasure(Uuid topicId) {
+    return missed.isCatchingUp(topicId);
+  }
+
+  @Override
+  public long missedPurgeMs(Uuid topicId) {
+    return missed.purgeMs(topicId);
   }
 
   @Override
   public int uncleanEpoch(TopicIdPartition partition) {
-    return UncleanElections.lastEpoch(broker.quorum().image(), partition);
+    return UncleanElections.lastEpoch(latest(), partition);
   }
 }

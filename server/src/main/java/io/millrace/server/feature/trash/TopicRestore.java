@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The decision how to restore records as a topic. Pure.
@@ -26,6 +28,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// @param keepsId whether a deleted tiered topic returns with its id, which its objects are named
 ///   by
 /// @param lastEpoch the highest leader epoch that the source is known to have had
+/// @param commits by partition, the producers whose open transactions are committed
+/// @param keepsEntry whether the new topic may lack records of the entry, now or soon
 record TopicRestore(
     Survey.Found source,
     String target,
@@ -33,10 +37,17 @@ record TopicRestore(
     int lastEpoch,
     List<PartitionSource> partitions,
     List<SavedOffsets.Offset> offsets,
+    Map<Integer, List<Long>> commits,
+    boolean keepsEntry,
     Review review) {
 
+  /// @param unusable the brokers that have failed to stage their copies
   static TopicRestore decide(
-      Survey survey, Survey.Found found, String target, MetadataImage image) {
+      Survey survey,
+      Survey.Found found,
+      String target,
+      MetadataImage image,
+      Set<Integer> unusable) {
     List<LogCopy> related =
         survey
             .all(LocalTrash.Report::copies)
@@ -61,7 +72,9 @@ record TopicRestore(
                 PartitionSource.choose(
                     index,
                     own.getOrDefault(index, untouched.getOrDefault(index, List.of())),
-                    found.part()))
+                    found.part(),
+                    unusable,
+                    survey.unreached().isEmpty()))
             .toList();
     int lastEpoch =
         IntStream.concat(
@@ -77,6 +90,17 @@ record TopicRestore(
             && found.topic().isTiered()
             && target.equals(found.entry().name())
             && LinkStore.get(image, LinkedTopic.TABLE, target) == null;
+    List<Long> producers =
+        found.part() == Survey.Part.WHOLE ? committedProducers(survey) : List.of();
+    // In an incomplete copy, the open transaction of a producer may be an earlier one.
+    Map<Integer, List<Long>> commits =
+        partitions.stream()
+            .filter(PartitionSource::complete)
+            .collect(Collectors.toMap(PartitionSource::index, _ -> producers));
+    Review review =
+        refusals(found, target, image)
+            .and(risks(survey, found, target, partitions))
+            .and(unknownOutcomes(survey, found, image));
     return new TopicRestore(
         found,
         target,
@@ -84,7 +108,52 @@ record TopicRestore(
         lastEpoch,
         partitions,
         offsets(survey, found, count),
-        refusals(found, target, image).and(risks(survey, found, target, partitions)));
+        commits,
+        !survey.isComplete() || !unusable.isEmpty() || !review.requiredConsent().isEmpty(),
+        review);
+  }
+
+  /// A topic whose cleanup removes records must not share its objects with the entry.
+  TopicRestore withCleanup(Review cleanup) {
+    return cleanup.risks().isEmpty()
+        ? this
+        : new TopicRestore(
+            source,
+            target,
+            false,
+            lastEpoch,
+            partitions,
+            offsets,
+            commits,
+            true,
+            review.and(cleanup));
+  }
+
+  private static List<Long> committedProducers(Survey survey) {
+    return survey
+        .all(it -> it.commits() == null ? List.<Long>of() : it.commits().producers())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Review unknownOutcomes(Survey survey, Survey.Found found, MetadataImage image) {
+    boolean unknown =
+        found.copies().stream().anyMatch(LogCopy::openTransactions)
+            && image.topics().getTopic(Topic.TRANSACTION_STATE_TOPIC_NAME)
+                instanceof TopicImage state
+            && !state.partitions().values().stream()
+                .allMatch(it ->
+                    survey.reports().brokers().get(it.leader) instanceof LocalTrash.Report report
+                        && report.commits() != null);
+    return unknown
+        ? Review.of(
+            Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    found.entry().resource(),
+                    "Transactions were open at the deletion, and a coordinator is unavailable. They are aborted in this topic, even if their commit was decided.")
+                .requiringConsent())
+        : Review.SAFE;
   }
 
   private static Map<Integer, List<LogCopy>> byPartition(Stream<LogCopy> copies) {
@@ -127,13 +196,7 @@ record TopicRestore(
     List<Risk> risks = new ArrayList<>();
     String resource = found.entry().resource();
     List<Integer> incomplete =
-        partitions.stream()
-            .filter(it ->
-                found.part() != Survey.Part.TAIL
-                    && (it.copies().isEmpty()
-                        || !isComplete(it.copies().getFirst(), it.committed())))
-            .map(PartitionSource::index)
-            .toList();
+        partitions.stream().filter(it -> !it.complete()).map(PartitionSource::index).toList();
     if (!incomplete.isEmpty()) {
       risks.add(
           Risk.of(
@@ -163,14 +226,8 @@ record TopicRestore(
     return Review.of(risks);
   }
 
-  private static boolean isComplete(LogCopy copy, long committed) {
-    return copy.extent().end() >= committed
-        && copy.skippedOffsets() == 0
-        && (copy.inSync() || copy.cause().isHead() || copy.topic().replicas() == 1);
-  }
-
   /// The former settings, without those that name replicas or can no longer be set.
-  Map<String, String> settings() {
+  static Map<String, String> settings(Survey.Found source) {
     Map<String, String> settings = new TreeMap<>(source.topic().settings());
     settings.keySet().removeAll(OutdatedSettings.of(settings).keySet());
     settings.keySet().removeIf(key -> key.endsWith(".replication.throttled.replicas"));

@@ -73,9 +73,8 @@ record TopicState(
     return all;
   }
 
-  TopicState toDeleted(long nowMs, int lastEpoch) {
-    return new TopicState(
-        id, name, definition, cleanup, former, changedMs, enabled, nowMs, lastEpoch);
+  TopicState toDeleted(long nowMs, int lastEpoch, boolean kept) {
+    return new TopicState(id, name, definition, cleanup, former, changedMs, kept, nowMs, lastEpoch);
   }
 
   /// The last change or the deletion is final.
@@ -96,8 +95,8 @@ record TopicState(
     return deletedMs != 0;
   }
 
-  TopicPolicy policy() {
-    return new TopicPolicy(enabled, LogConfig.of(established()), former, definition);
+  TopicPolicy policy(boolean enabledNow) {
+    return new TopicPolicy(enabledNow, LogConfig.of(established()), former, definition);
   }
 
   Map<String, ?> fields() {

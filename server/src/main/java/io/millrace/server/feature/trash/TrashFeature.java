@@ -4,6 +4,8 @@ import io.millrace.admin.trash.TrashOperations;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.trash.Trash;
 import io.millrace.log.trash.TrashItem;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.link.LinkStore;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.connection.ApiTable;
@@ -16,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 
 /// The trash. It must receive images before tiered storage, which asks it about deleted topics.
@@ -56,6 +60,7 @@ public final class TrashFeature implements Feature {
     private final TopicHistory history;
     private final OffsetTrash offsets;
     private final TrashCalls calls;
+    private final MetadataRows rows;
 
     /// The directories whose maintenance is under way.
     private final Set<LogDirectory> busy = ConcurrentHashMap.newKeySet();
@@ -69,9 +74,13 @@ public final class TrashFeature implements Feature {
           broker.partitions().directories().installTrash(host -> new Trash(broker.world(), host));
       this.history = new TopicHistory(broker, retentionMs);
       this.offsets = new OffsetTrash(broker);
+      this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
       this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);
       trash.configure(history);
       if (retentionMs > 0) {
+        broker
+            .transactions()
+            .protect(new InterruptedTransactions(broker.quorum()::image, history::effectOf, rows));
         broker
             .groups()
             .beforeOffsetsDeleted((id, all) ->
@@ -108,7 +117,9 @@ public final class TrashFeature implements Feature {
           TrashOperations.RESTORE,
           new RestoreHandler(
               broker, calls, new ShareStartRestore(broker.dutyLoop(), calls, offsets), running));
-      registry.change(TrashOperations.PURGE, new PurgeHandler(calls, history, running));
+      registry.change(
+          TrashOperations.PURGE,
+          new PurgeHandler(calls, history, rows, broker.world().clock(), running));
     }
 
     private static TrashOperations.Listing listing(OperationContext context, Survey survey) {
@@ -147,13 +158,45 @@ public final class TrashFeature implements Feature {
     @Override
     public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
       boolean first = history.image().isEmpty();
-      history.onImage(delta, image);
+      recordMissedTrims(history.onImage(delta, image));
+      applyErasures(delta);
       if (retentionMs > 0 && delta.topicsDelta() != null) {
-        UncleanElections.record(broker, delta.topicsDelta(), image);
+        UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
       }
       // Only now have staged logs had their chance to be adopted.
       if (first && (retentionMs > 0 || !trash.isIdle() || !offsets.all().isEmpty())) {
         broker.dutyLoop().schedule(TICK_NANOS, this::tick);
+      }
+    }
+
+    /// A replica that has not seen the final trims would keep their records when it follows them.
+    private void recordMissedTrims(List<TopicImage> enabled) {
+      var _ =
+          rows.write(
+              enabled.stream()
+                  .flatMap(topic ->
+                      history
+                          .missed
+                          .record(
+                              MissedErasures.outOfSync(topic),
+                              topic.id(),
+                              new MissedErasures.Erasure(-1, history.cleanup(topic.id())))
+                          .stream())
+                  .toList());
+    }
+
+    private void applyErasures(MetadataDelta delta) {
+      if (LinkStore.isChanged(delta, TopicDeletion.TABLE)
+          || LinkStore.isChanged(delta, MissedErasures.TABLE)) {
+        trash.onErasure();
+      }
+      if (delta.topicsDelta() != null) {
+        for (Uuid id : new TreeSet<>(delta.topicsDelta().deletedTopicIds())) {
+          if (!history.keepsDeleted(id)
+              && delta.image().topics().getTopic(id) instanceof TopicImage topic) {
+            trash.eraseRemains(topic.name());
+          }
+        }
       }
     }
 
@@ -166,6 +209,8 @@ public final class TrashFeature implements Feature {
       offsets.expireBefore(oldestMs);
       history.file.flush();
       offsets.file.flush();
+      var _ =
+          rows.write(history.missed.tick(trash, broker.partitions().directories().directories()));
       for (LogDirectory directory : broker.partitions().directories().directories()) {
         if (directory.isOnline() && !trash.isIdle() && busy.add(directory)) {
           broker

@@ -2,13 +2,10 @@ package io.millrace.server.feature.trash;
 
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.server.feature.BrokerContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.metadata.LeaderRecoveryState;
@@ -19,7 +16,6 @@ import org.apache.kafka.metadata.Replicas;
 /// replica that returns later could not tell why it must truncate.
 final class UncleanElections {
   private static final String TABLE = "unclean-elections";
-  private static final int PUTS_PER_UPDATE = 1_000;
 
   private UncleanElections() {}
 
@@ -36,7 +32,7 @@ final class UncleanElections {
 
   /// Records the elections of this broker, and drops those of deleted topics. If that fails,
   /// returning replicas report a conflict instead.
-  static void record(BrokerContext broker, TopicsDelta delta, MetadataImage image) {
+  static void record(int nodeId, MetadataRows rows, TopicsDelta delta, MetadataImage image) {
     List<LinkUpdate.Put> puts = new ArrayList<>();
     delta
         .changedTopics()
@@ -44,7 +40,7 @@ final class UncleanElections {
             topic
                 .partitionChanges()
                 .forEach((index, now) -> {
-                  if (now.leader == broker.nodeId()
+                  if (now.leader == nodeId
                       && now.leaderRecoveryState == LeaderRecoveryState.RECOVERING
                       && now.replicas.length > 1
                       && delta.image().getPartition(id, index)
@@ -63,16 +59,6 @@ final class UncleanElections {
         .filter(key ->
             image.topics().getTopic(Uuid.fromString(key.substring(0, key.indexOf(' ')))) == null)
         .forEach(key -> puts.add(LinkUpdate.Put.of(image, TABLE, key, null)));
-    puts.stream()
-        .gather(Gatherers.windowFixed(PUTS_PER_UPDATE))
-        .forEach(batch ->
-            broker
-                .quorum()
-                .controllerChannel()
-                .send(
-                    LinkUpdate.of(batch.toArray(LinkUpdate.Put[]::new)).toRequest(),
-                    ApiKeys.INCREMENTAL_ALTER_CONFIGS.latestVersion(),
-                    broker.dutyLoop(),
-                    _ -> {}));
+    var _ = rows.write(puts);
   }
 }
