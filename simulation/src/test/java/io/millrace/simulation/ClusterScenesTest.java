@@ -8,12 +8,16 @@ import io.millrace.simulation.identity.CopyScenes;
 import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
+import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
+import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
+import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
+import io.millrace.simulation.scene.TrashTransactionScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +48,13 @@ class ClusterScenesTest {
 
   @TestFactory
   Stream<DynamicTest> trash() {
-    return SharedLoader.scenes(TrashScenes.class, TrashLimitScenes.class);
+    return SharedLoader.scenes(
+        TrashScenes.class,
+        TrashLimitScenes.class,
+        ErasureScenes.class,
+        MissedDeletionScenes.class,
+        SafeRestoreScenes.class,
+        TrashTransactionScenes.class);
   }
 
   @TestFactory

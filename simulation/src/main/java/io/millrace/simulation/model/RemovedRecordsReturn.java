@@ -47,13 +47,26 @@ public final class RemovedRecordsReturn {
         || end.mayBeCleanedUp(item)
         // Side topics have other offsets, and their own retention.
         || !end.operator.failoversAffecting(write).isEmpty()
-        // A commit is acknowledged before its markers are written, and a restore aborts open
+        // A commit is acknowledged before its markers are written, and a second topic aborts open
         // transactions.
         || (write.producer.kind().isTransactional()
             && end.operator.any(it ->
                 it.has("topic", write.topic())
-                    && (it.is("delete-topics", "trash/restore") || it.has("type", "unclean"))
+                    && (it.is("trash/restore")
+                        || it.has("type", "unclean")
+                        || (it.is("delete-topics") && mayMissCommit(end, write.topic())))
                     && isLastBefore(end, item, it)));
+  }
+
+  /// A deleted topic gets the markers of decided commits, but its earlier entries do not. A
+  /// coordinator that lags in the metadata may send them to the next topic of that name, and
+  /// `transaction.version` 0 does not store whether a transaction predates a deletion.
+  private static boolean mayMissCommit(FinalState end, String topic) {
+    return end.operator.any(it ->
+        it.is("update-features")
+            || (it.has("topic", topic)
+                && !it.is("delete-topics")
+                && (!it.is("create-topics") || end.program.scenario().nodes() > 1)));
   }
 
   /// The producer's next commit proves that the markers were written.

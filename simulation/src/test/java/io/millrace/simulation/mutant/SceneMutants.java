@@ -43,6 +43,14 @@ final class SceneMutants {
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
             in("log.trash.LogTrash", "onOriginalsLost").isEmpty()),
         of(
+            "a transaction commits without a topic that is in the trash",
+            "TrashTransactionScenes.aCommitBeforeTheRestoreIsAborted",
+            in("coordination.transaction.TransactionShard", "hasLostTopic").returns(false)),
+        of(
+            "the journal keeps erased records",
+            "ErasureScenes.aDeletionCoversReplicasThatHaveMovedAway",
+            in("log.journal.Journal", "requestWipe").isEmpty()),
+        of(
             "connections of silent clients stay open",
             "DiskScenes.replicasConvergeWhenClientsFallSilent",
             in("network.request.connection.Activity", "closeIfIdle").isEmpty()),

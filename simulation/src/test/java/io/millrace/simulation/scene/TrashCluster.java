@@ -3,14 +3,18 @@ package io.millrace.simulation.scene;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.bucket.Bucket;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -103,8 +107,8 @@ final class TrashCluster {
     run(1);
   }
 
-  void purge(String name) {
-    site.apply(TrashOperations.PURGE, new TrashOperations.Purge(name, null, List.of()));
+  void purge(String name, String... accept) {
+    site.apply(TrashOperations.PURGE, new TrashOperations.Purge(name, null, List.of(accept)));
     run(2);
   }
 
@@ -118,6 +122,11 @@ final class TrashCluster {
     startStoppedNodes();
   }
 
+  void killAndRestart() {
+    site.cluster.nodes().stream().filter(SimulatedNode::isUp).forEach(SimulatedNode::kill);
+    startStoppedNodes();
+  }
+
   void startStoppedNodes() {
     clusters.start();
     clusters.await("all replicas are in sync", site.cluster::isWhole);
@@ -128,6 +137,48 @@ final class TrashCluster {
         .forEach(node -> {
           var _ = catchThrowable(() -> site.send(node, new ListGroupsRequestData()));
         });
+  }
+
+  SimulatedNode node(int id) {
+    return site.cluster.nodes().get(id - 1);
+  }
+
+  void stop(int id) {
+    node(id).stop();
+    run(3);
+  }
+
+  /// Moves a partition, and waits for that.
+  void place(TopicPartition partition, Integer... replicas) {
+    site.send(AdminRequests.reassign(partition.topic(), partition.partition(), List.of(replicas)));
+    run(3);
+  }
+
+  List<HealthReport.Entry> problems() {
+    return site.read(HealthReport.OPERATION, new NoParameters()).problems();
+  }
+
+  /// The files of all nodes, and the objects, that contain this text.
+  List<String> search(String text) {
+    List<String> found = new ArrayList<>();
+    for (SimulatedNode node : site.cluster.nodes()) {
+      VirtualDisk disk = node.machine().disk();
+      disk.filesBelow(Path.of("/")).stream()
+          .filter(file -> contains(disk.peek(file), text))
+          .forEach(file -> found.add(node.id() + ":" + file));
+    }
+    bucket
+        .below("")
+        .forEach((key, object) -> {
+          if (contains(Utils.toArray(object.content().duplicate()), text)) {
+            found.add("store:" + key);
+          }
+        });
+    return found;
+  }
+
+  private static boolean contains(byte[] content, String text) {
+    return new String(content, StandardCharsets.ISO_8859_1).contains(text);
   }
 
   VirtualDisk disk() {

@@ -346,7 +346,12 @@ public final class TransactionalProducer {
           if (!repeated) {
             owner.ledger().ended(transaction, false);
           }
-          fenced(error, repeated);
+          if (commit && error == Errors.TRANSACTION_ABORTABLE) {
+            // A topic has gone to the trash, and the coordinator has aborted the transaction.
+            owner.onFenced().run();
+          } else {
+            fenced(error, repeated);
+          }
         });
   }
 }

@@ -1,0 +1,127 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.TrashCluster.COPY;
+import static io.millrace.simulation.scene.TrashCluster.ORDERS;
+import static io.millrace.simulation.scene.TrashCluster.list;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.report.CapacityStatus;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.runtime.virtual.VirtualDisk;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The copies of brokers that were down during a deletion or a reassignment, and their space.
+public final class MissedDeletionScenes {
+  private static final Path ROOT = Path.of("/");
+  private static final String LARGE = "x".repeat(500_000);
+
+  private MissedDeletionScenes() {}
+
+  private static TrashCluster deleteWithoutItsOnlyBroker(
+      Map<String, String> properties, int records) {
+    var c = new TrashCluster(3, properties, Map.of());
+    c.place(ORDERS, 3);
+    for (int i = 0; i < records; i++) {
+      c.site.produce(ORDERS, LARGE).maybeThrow();
+    }
+    c.stop(3);
+    c.delete("orders");
+    return c;
+  }
+
+  private static List<Path> copies(TrashCluster c) {
+    return c.node(3).machine().disk().filesBelow(ROOT).stream()
+        .filter(it -> it.toString().contains("orders-0"))
+        .toList();
+  }
+
+  private static long unusedBytes(TrashCluster c, String kind) {
+    return c
+        .site
+        .read(CapacityStatus.OPERATION, new NoParameters())
+        .brokers()
+        .get(3)
+        .directories()
+        .stream()
+        .flatMap(it -> it.unused().stream())
+        .filter(it -> it.kind().equals(kind) && "orders".equals(it.topic()))
+        .mapToLong(CapacityStatus.Unused::bytes)
+        .sum();
+  }
+
+  public static void aMissedDeletionYieldsToProducers() {
+    for (long freeBytes : List.of(0L, 200_000L)) {
+      var c = deleteWithoutItsOnlyBroker(Map.of(), 40);
+      VirtualDisk disk = c.node(3).machine().disk();
+      long usedBytes =
+          disk.filesBelow(ROOT).stream().mapToLong(file -> disk.peek(file).length).sum();
+      disk.faults().capacity(usedBytes + freeBytes);
+
+      c.startStoppedNodes();
+      c.site.createTopic("copy", 1, Map.of());
+      c.place(COPY, 3);
+
+      assertThat(c.site.produce(COPY, LARGE)).isEqualTo(Errors.NONE);
+      assertThat(copies(c)).isEmpty();
+      assertThat(c.problems()).anyMatch(it -> it.kind().equals("trash_evicted"));
+    }
+  }
+
+  public static void aMissedDeletionExpires() {
+    var c = deleteWithoutItsOnlyBroker(Map.of("trash.retention.ms", "20000"), 2);
+    c.startStoppedNodes();
+    c.run(2);
+    assertThat(unusedBytes(c, "trash")).isGreaterThan(1_000_000);
+    c.run(20);
+    assertThat(copies(c)).isEmpty();
+    assertThat(c.causes()).isEmpty();
+  }
+
+  public static void aMissedDeletionIsDueAfterADayWithDefaultTimers() {
+    var c = deleteWithoutItsOnlyBroker(Map.of(), 2);
+    c.startStoppedNodes();
+    var entry = list(c.site).entries().getFirst();
+    assertThat(entry.cause()).isEqualTo("topic_deletion");
+    assertThat(entry.expiresMs() - entry.removedMs()).isBetween(86_000_000L, 86_400_000L);
+  }
+
+  public static void aDeletionThatTheMetadataDoesNotRecordStaysAndIsReported() {
+    var c = deleteWithoutItsOnlyBroker(Map.of("trash.retention.ms", "5000"), 2);
+    var image = c.site.cluster.image();
+    String id = LinkStore.table(image, TopicDeletion.TABLE).firstKey();
+    var forget = LinkUpdate.of(LinkUpdate.Put.of(image, TopicDeletion.TABLE, id, null)).toRequest();
+    List.of("east1", "east2").forEach(host -> c.admin.sendToController(host, forget));
+    c.startStoppedNodes();
+    c.run(15);
+
+    assertThat(c.causes()).containsExactly("missed_deletion");
+    assertThat(unusedBytes(c, "missed_deletion")).isGreaterThan(1_000_000);
+    assertThat(c.problems().toString()).contains("space_unused", "orders-0", "restore or purge");
+
+    c.purge("orders");
+    assertThat(copies(c)).isEmpty();
+    assertThat(c.problems()).noneMatch(it -> it.kind().equals("space_unused"));
+  }
+
+  public static void aStrayReplicaIsReportedAndExpiresWithItsTopic() {
+    var c = new TrashCluster(3, Map.of("trash.retention.ms", "10000"), Map.of());
+    c.write(5);
+    c.stop(3);
+    c.place(ORDERS, 1, 2);
+    c.startStoppedNodes();
+    c.run(15);
+    assertThat(unusedBytes(c, "stray")).isPositive();
+    assertThat(c.problems().toString()).contains("space_unused", "-stray");
+
+    c.delete("orders");
+    assertThat(copies(c)).isNotEmpty();
+    c.run(12);
+    assertThat(copies(c)).isEmpty();
+  }
+}

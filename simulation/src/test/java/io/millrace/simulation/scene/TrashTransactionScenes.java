@@ -1,0 +1,143 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.TrashCluster.COPY;
+import static io.millrace.simulation.scene.TrashCluster.ORDERS;
+import static io.millrace.simulation.scene.TrashCluster.QUICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/// A transaction writes to `orders` and `payments`, and `orders` is deleted before its markers are
+/// written.
+public final class TrashTransactionScenes {
+  private static final TopicPartition PAYMENTS = new TopicPartition("payments", 0);
+
+  private final TrashCluster c;
+  private final InitProducerIdResponseData producer;
+
+  private TrashTransactionScenes(int nodes, Map<String, String> settings) {
+    c = new TrashCluster(nodes, QUICK, settings);
+    c.site.createTopic("payments", 1, Map.of());
+    producer = c.admin.initProducer("shop");
+    write(ORDERS);
+    write(PAYMENTS);
+  }
+
+  private void write(TopicPartition partition) {
+    var batch =
+        MemoryRecords.withTransactionalRecords(
+            Compression.NONE,
+            producer.producerId(),
+            producer.producerEpoch(),
+            0,
+            new SimpleRecord(c.clusters.world.clock().wallMs(), Utils.utf8("half")));
+    c.site.produce(partition, batch, "shop").maybeThrow();
+  }
+
+  private Errors commit() {
+    var request =
+        new EndTxnRequestData()
+            .setTransactionalId("shop")
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(true);
+    Errors[] result = new Errors[1];
+    c.clusters.await(
+        "the coordinator",
+        () -> {
+          result[0] = Errors.forCode(((EndTxnResponseData) c.site.send(request)).errorCode());
+          return !(result[0].exception() instanceof RetriableException);
+        });
+    c.run(1);
+    return result[0];
+  }
+
+  /// A later record is visible only if the transaction has ended.
+  private void expect(TopicPartition restored, String... values) {
+    for (TopicPartition partition : List.of(restored, PAYMENTS)) {
+      c.site.produce(partition, "later").maybeThrow();
+      assertThat(c.site.values(partition)).as("%s", partition).containsExactly(values);
+    }
+  }
+
+  public static void aCommitAfterTheRestoreIsAborted() {
+    var scene = new TrashTransactionScenes(3, Map.of());
+    scene.c.delete("orders");
+    scene.c.restore("orders", null);
+    assertThat(scene.commit()).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+    scene.expect(ORDERS, "later");
+  }
+
+  public static void aCommitBeforeTheRestoreIsAborted() {
+    var scene = new TrashTransactionScenes(1, Map.of());
+    scene.c.delete("orders");
+    assertThat(scene.commit()).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+    scene.c.restore("orders", null);
+    scene.expect(ORDERS, "later");
+  }
+
+  public static void aNewCoordinatorAbortsAlthoughTheNameExistsAgain() {
+    var scene = new TrashTransactionScenes(1, Map.of());
+    scene.c.delete("orders");
+    scene.c.site.createTopic("orders", 1, Map.of());
+    scene.c.killAndRestart();
+    assertThat(scene.commit()).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+    scene.c.restore("orders", "copy");
+    scene.expect(COPY, "later");
+  }
+
+  public static void withoutATrashTheCommitSucceedsAsOnKafka() {
+    var scene = new TrashTransactionScenes(1, Map.of("trash.enable", "false"));
+    scene.c.delete("orders");
+    assertThat(scene.commit()).isEqualTo(Errors.NONE);
+    assertThat(scene.c.site.values(PAYMENTS)).containsExactly("half");
+  }
+
+  public static void aCommitThatWasDecidedStaysWhole() {
+    var scene = new TrashTransactionScenes(3, Map.of());
+    TrashCluster c = scene.c;
+    c.place(ORDERS, 3);
+    c.place(new TopicPartition("orders", 1), 3);
+    c.place(PAYMENTS, 1, 2);
+    c.run(1);
+    c.stop(3);
+    assertThat(scene.commit()).isEqualTo(Errors.NONE);
+    c.delete("orders");
+    // The coordinator has forgotten the transaction.
+    c.admin.initProducer("shop");
+    c.killAndRestart();
+    c.run(2);
+
+    c.restore("orders", null);
+
+    scene.expect(ORDERS, "half", "later");
+  }
+
+  public static void aCommitThatStillWaitsForAnotherTopicStaysWhole() {
+    var scene = new TrashTransactionScenes(3, Map.of());
+    TrashCluster c = scene.c;
+    c.place(ORDERS, 2, 3);
+    c.place(PAYMENTS, 3);
+    // Without enough replicas in sync, the marker is refused.
+    c.admin.set("orders", "min.insync.replicas", "2").maybeThrow();
+    c.stop(3);
+    assertThat(scene.commit()).isEqualTo(Errors.NONE);
+    c.delete("orders");
+
+    c.restore("orders", "copy");
+    c.startStoppedNodes();
+
+    scene.expect(COPY, "half", "later");
+  }
+}
