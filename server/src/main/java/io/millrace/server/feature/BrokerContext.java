@@ -25,7 +25,7 @@ import org.apache.kafka.image.MetadataImage;
 /// @param properties the node's static configuration
 /// @param settings the current settings, including dynamic changes
 /// @param onSettingsChange registers a listener, which runs on the `metadata` loop
-/// @param brokers opens connections to brokers, usually for a `BrokerConnections`
+/// @param brokers opens connections to brokers, usually for a `BrokerClient`
 /// @param clientImage the metadata that clients see
 /// @param localApis calls this broker's Kafka API handlers with the node's own identity
 public record BrokerContext(
