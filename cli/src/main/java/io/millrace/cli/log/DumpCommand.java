@@ -77,7 +77,8 @@ final class DumpCommand implements Callable<Integer> {
     if (damaged > 0) {
       throw CommandFailure.failed(
           damaged + (damaged == 1 ? " file is" : " files are") + " damaged",
-          "the next start truncates an incomplete last batch and rebuilds indexes; see docs/operate/recovery.md");
+          "the next start truncates an incomplete last batch and rebuilds indexes; consumers must"
+              + " skip an unreadable batch; see docs/operate/recovery.md");
     }
     return ExitCode.OK;
   }
