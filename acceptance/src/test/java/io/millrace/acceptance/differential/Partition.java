@@ -1,0 +1,66 @@
+package io.millrace.acceptance.differential;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/// A partition in both clusters, as of the last step.
+final class Partition {
+  final String topic;
+  final int index;
+  List<Integer> replicas = List.of();
+  int leader;
+  int leaderEpoch;
+  long startOffset;
+  long endOffset;
+
+  Partition(String topic, int index) {
+    this.topic = topic;
+    this.index = index;
+  }
+
+  /// Compares the leader and the replicas, and remembers them.
+  void refresh(Comparison comparison) {
+    JsonNode metadata =
+        comparison.check("metadata " + this, c -> c.send(1, Requests.metadata(topic), 12));
+    for (JsonNode partition : metadata.findPath("partitions")) {
+      if (partition.path("partitionIndex").asInt() == index) {
+        replicas = partition.path("replicaNodes").valueStream().map(JsonNode::asInt).toList();
+        leader = partition.path("leaderId").asInt();
+        leaderEpoch = partition.path("leaderEpoch").asInt();
+      }
+    }
+    awaitReplication(comparison);
+  }
+
+  /// Waits until the high watermark is at the log end.
+  void awaitReplication(Comparison comparison) {
+    comparison.onBoth(cluster -> {
+      endOffset = latest(cluster, ListOffsetsRequest.DEBUGGING_REPLICA_ID);
+      Cluster.await(
+          this + " is replicated up to " + endOffset,
+          () -> latest(cluster, ListOffsetsRequest.CONSUMER_REPLICA_ID),
+          highWatermark -> highWatermark == endOffset);
+    });
+  }
+
+  private long latest(Cluster cluster, int replicaId) {
+    var request =
+        Requests.listOffsets(
+                this, ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED, -1)
+            .setReplicaId(replicaId);
+    return Cluster.await(
+            this + " has a leader",
+            () -> cluster.send(leader, request, 7),
+            response -> Normalizer.error(response) == Errors.NONE)
+        .findPath("offset")
+        .asLong();
+  }
+
+  @Override
+  public String toString() {
+    return topic + "-" + index;
+  }
+}
