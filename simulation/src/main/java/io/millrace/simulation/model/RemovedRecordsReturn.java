@@ -65,8 +65,8 @@ public final class RemovedRecordsReturn {
     return end.operator.any(it ->
         it.is("update-features")
             || (it.has("topic", topic)
-                && !it.is("delete-topics")
-                && (!it.is("create-topics") || end.program.scenario().nodes() > 1)));
+                && (it.is("delete-records", "alter-configs", "incremental-alter-configs")
+                    || (it.is("create-topics") && end.program.scenario().nodes() > 1))));
   }
 
   /// The producer's next commit proves that the markers were written.

@@ -63,8 +63,11 @@ record RandomSearch(String bug, String options, List<String> needs) {
           single(
               "a transaction commits without a topic that is in the trash",
               "nodes=1 faults=none workloads=mixed,operator",
-              "transactional",
-              "delete-topics"),
+              "client transactional payments",
+              "east delete-topics topic=payments",
+              "!trash/",
+              "!" + COMPACTED,
+              "!retention"),
           single(
               "tiering lets a deposed leader delete its successor's manifest",
               "durability=page-cache seconds=24 faults=lost-catalog,cut-pair workloads=mixed,tiered",

@@ -60,8 +60,10 @@ record CleanupForecast(long oldestMs, long bytes) {
                 remote.oldestMs(), Math.max(remote.bytes(), remote.bytes() + local.bytes())));
   }
 
+  /// @param keepsSuperseded whether compaction counts as a loss
   /// @param horizonMs until when the trash keeps an entry that is made now
-  Review review(LogConfig config, String target, long nowMs, long horizonMs) {
+  Review review(
+      LogConfig config, boolean keepsSuperseded, String target, long nowMs, long horizonMs) {
     List<String> effects = new ArrayList<>();
     List<String> overrides = new ArrayList<>();
     if (config.delete()
@@ -83,7 +85,10 @@ record CleanupForecast(long oldestMs, long bytes) {
           "retention.bytes=" + config.retentionBytes() + " may delete restored records at once");
       overrides.add("retention.bytes=-1");
     }
-    if (config.compact() && bytes > 0 && horizonMs - oldestMs > config.compaction().minLagMs()) {
+    if (keepsSuperseded
+        && config.compact()
+        && bytes > 0
+        && horizonMs - oldestMs > config.compaction().minLagMs()) {
       effects.add("compaction removes superseded values and old tombstones");
       overrides.add("min.compaction.lag.ms=" + Long.MAX_VALUE);
     }

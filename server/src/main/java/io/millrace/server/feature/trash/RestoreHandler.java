@@ -118,6 +118,8 @@ record RestoreHandler(
     TopicRestore restore =
         TopicRestore.decide(survey, found, target, broker.quorum().image(), unusable);
     LogConfig config = LogConfig.of(broker.settings().get().topicDefaults()).with(settings);
+    // A conflict is reported while its entry exists, and its remedy needs only the latest values.
+    boolean keepsSuperseded = found.copies().stream().noneMatch(it -> it.cause().isConflict());
     long nowMs = broker.world().clock().wallMs();
     return CleanupForecast.of(
             restore.partitions(),
@@ -125,7 +127,8 @@ record RestoreHandler(
             broker.dutyLoop())
         .thenApply(forecast ->
             restore.withCleanup(
-                forecast.review(config, target, nowMs, nowMs + survey.retentionMs())));
+                forecast.review(
+                    config, keepsSuperseded, target, nowMs, nowMs + survey.retentionMs())));
   }
 
   private static RestorePlan describe(
