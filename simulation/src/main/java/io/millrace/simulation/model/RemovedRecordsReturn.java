@@ -65,7 +65,7 @@ public final class RemovedRecordsReturn {
     return end.operator.any(it ->
         it.is("update-features")
             || (it.has("topic", topic)
-                && (it.is("delete-records", "alter-configs", "incremental-alter-configs")
+                && (it.is("delete-records", "alter-configs", "incremental-alter-configs", "change")
                     || (it.is("create-topics") && end.program.scenario().nodes() > 1))));
   }
 

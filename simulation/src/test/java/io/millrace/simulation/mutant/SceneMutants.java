@@ -45,7 +45,7 @@ final class SceneMutants {
         of(
             "a transaction commits without a topic that is in the trash",
             "TrashTransactionScenes.aCommitBeforeTheRestoreIsAborted",
-            in("coordination.transaction.TransactionShard", "hasLostTopic").returns(false)),
+            in("coordination.transaction.TransactionCoordinator", "protect").isEmpty()),
         of(
             "the journal keeps erased records",
             "ErasureScenes.aDeletionCoversReplicasThatHaveMovedAway",
