@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -22,6 +23,12 @@ import java.util.zip.ZipOutputStream;
 final class Archive {
   /// The only file with absolute paths. In an archive they are `/data/0`, `/data/1` and so on.
   private static final String INVENTORY = ".millrace_replicas";
+
+  private static final Set<String> TRASH_NOTES =
+      Set.of("trash-note", ".millrace_trash_topics", ".millrace_trash_offsets");
+
+  /// Milliseconds since 1970. The timestamps of records are beyond this range.
+  private static final String TIME = "[12]\\d{12}(?!\\d)";
 
   private Archive() {}
 
@@ -46,6 +53,7 @@ final class Archive {
   }
 
   static void unpack(Path archive, List<Path> directories) throws IOException {
+    long nowMs = System.currentTimeMillis();
     try (InputStream in = Files.newInputStream(archive);
         ZipInputStream zip = new ZipInputStream(in)) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -55,6 +63,8 @@ final class Archive {
         Files.copy(zip, file);
         if (file.endsWith(INVENTORY)) {
           Files.write(file, relocate(Files.readString(file), neutral(directories), directories));
+        } else if (TRASH_NOTES.contains(file.getFileName().toString())) {
+          Files.writeString(file, redate(Files.readString(file), nowMs));
         }
       }
     }
@@ -71,8 +81,23 @@ final class Archive {
     for (int i = 0; i < from.size(); i++) {
       body = body.replace(" " + from.get(i) + "\n", " " + to.get(i) + "\n");
     }
+    return "1 %08x\n%s".formatted(checksum(body), body).getBytes(UTF_8);
+  }
+
+  /// Replaces the times in lines of `CHECKSUM FIELDS`, because no setting keeps a trash for more
+  /// than a year.
+  private static String redate(String notes, long nowMs) {
+    var redated = new StringBuilder();
+    for (String line : notes.strip().lines().toList()) {
+      String fields = line.substring(line.indexOf(' ') + 1).replaceAll(TIME, Long.toString(nowMs));
+      redated.append("\n%x %s".formatted(checksum(fields), fields));
+    }
+    return redated.toString();
+  }
+
+  private static long checksum(String text) {
     var checksum = new CRC32C();
-    checksum.update(body.getBytes(UTF_8));
-    return "1 %08x\n%s".formatted(checksum.getValue(), body).getBytes(UTF_8);
+    checksum.update(text.getBytes(UTF_8));
+    return checksum.getValue();
   }
 }

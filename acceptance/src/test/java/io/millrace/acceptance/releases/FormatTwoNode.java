@@ -1,6 +1,7 @@
 package io.millrace.acceptance.releases;
 
 import static io.millrace.acceptance.harness.Clients.get;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
@@ -133,6 +134,11 @@ final class FormatTwoNode implements AutoCloseable {
   /// without the bytes that were only in the page cache.
   void cutPower(long durableBytes) throws IOException {
     cluster.node(1).kill();
+    Path checkpoint =
+        syncedSegment().getParent().resolveSibling("recovery-point-offset-checkpoint");
+    assertThat(Files.exists(checkpoint) ? Files.readString(checkpoint) : "")
+        .as("a background flush has made the segment durable; record again")
+        .doesNotContainPattern("synced 0 (?!10\\b)\\d\\d");
     try (FileChannel segment = FileChannel.open(syncedSegment(), StandardOpenOption.WRITE)) {
       segment.truncate(durableBytes);
     }

@@ -16,12 +16,14 @@ final class LinkedClusters implements AutoCloseable {
   static final String EAST = "links-east";
   static final String WEST = "links-west";
   static final String WITNESS = "links-witness";
+  static final String SWITCHES = "links-switches.txt";
 
   /// The fields of `link status` that depend on the time or on the remote cluster.
   private static final List<String> VOLATILE =
       List.of(
           "lag",
           "rpo_ms",
+          "source_end_offset",
           "atomicity",
           "waiting_for",
           "problems",
@@ -66,7 +68,8 @@ final class LinkedClusters implements AutoCloseable {
             "promoted",
             "deleted",
             "healed",
-            "unhealed")) {
+            "unhealed",
+            "gapped")) {
       writing.topic(topic, 1);
       writing.records(topic, 1, 0, 3);
     }
@@ -84,6 +87,14 @@ final class LinkedClusters implements AutoCloseable {
     west.awaitOutput("acl list", "alice");
     west.awaitOutput("quota list", "alice");
 
+    link("gapped", "");
+    west.run("link pause gapped --execute");
+    writing.records("gapped", 1, 3, 8);
+    east.run("topic trim gapped --to-offset 5 --execute");
+    west.run("link resume gapped --execute");
+    west.awaitOutput("link status gapped", "gap:");
+    Await.untilTrue("the rest is mirrored", () -> west.read("gapped").size() == 3);
+
     west.run("link reverse reversed --execute");
     west.run("link promote promoted --execute");
     west.run("link delete deleted --execute");
@@ -98,6 +109,7 @@ final class LinkedClusters implements AutoCloseable {
     }
     west.awaitOutput("link report healed", "healed.diverged");
 
+    Files.write(release.file(SWITCHES), switches());
     save(release, EAST, east);
     west.run("link failover unhealed --execute");
     west.append("unhealed");
@@ -115,7 +127,8 @@ final class LinkedClusters implements AutoCloseable {
     cluster.save(release, name, () -> cluster.node(1).kill());
   }
 
-  /// The stored part of each link's status, as lines `LINK/PATH=VALUE`.
+  /// The stored part of each link's status, with the ledger's history and gaps, as lines
+  /// `LINK/PATH=VALUE`.
   static List<String> status(Cluster cluster) throws IOException {
     List<String> lines = new ArrayList<>();
     for (String json : cluster.run("link status --json").lines().toList()) {
@@ -123,6 +136,16 @@ final class LinkedClusters implements AutoCloseable {
       Leaves.of(link.at("/link/name").asText(), link)
           .filter(line -> VOLATILE.stream().noneMatch(field -> line.contains("/" + field)))
           .forEach(lines::add);
+    }
+    return lines;
+  }
+
+  /// The ledger's offsets of a planned switch and of a failover, as lines `LINK/PATH=VALUE`.
+  List<String> switches() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String link : List.of("reversed", "healed")) {
+      JsonNode report = new ObjectMapper().readTree(west.run("link report --json", link));
+      Leaves.of(link, report.path("switches")).forEach(lines::add);
     }
     return lines;
   }

@@ -230,6 +230,13 @@ class Recording {
   }
 
   @Test
+  void recovery() throws IOException {
+    try (var node = new RecoveryNode(release)) {
+      node.record();
+    }
+  }
+
+  @Test
   void links() throws IOException {
     try (var clusters = new LinkedClusters()) {
       clusters.record(release);

@@ -51,6 +51,9 @@ class StoredLinksTest {
 
     mirrorsContinue();
     divergedRecordsAreReported();
+    if (Files.exists(release.file(LinkedClusters.SWITCHES))) {
+      theLedgerContinues(release);
+    }
     copiesFollowTheSource();
     switchesComplete();
   }
@@ -73,6 +76,18 @@ class StoredLinksTest {
           .extracting(ConsumerRecord::value)
           .containsExactly("value 3 of 5", "value 4 of 5");
     }
+  }
+
+  private void theLedgerContinues(Release release) throws IOException {
+    assertThat(Files.readAllLines(release.file(LinkedClusters.SWITCHES)))
+        .isNotEmpty()
+        .isSubsetOf(clusters.switches());
+    west.run("link resume gapped --accept loses-records --execute");
+    assertThat(LinkedClusters.status(west))
+        .contains(
+            "gapped/gaps/0/from_offset=3",
+            "gapped/gaps/0/offsets=2",
+            "gapped/gaps/0/acknowledged=true");
   }
 
   /// A link removes only the ACLs and quotas that it has stored as its own copies.
