@@ -2,11 +2,17 @@ package io.millrace.acceptance.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -43,7 +49,45 @@ class QueueCommandTest {
     assertThat(queue.accept(1)).singleElement().asString().startsWith("unread#");
   }
 
+  @Test
+  void everyJobOfACompactedTopicReachesAPipe() {
+    var run = consume(compacted(), "-n 5 --idle-timeout 60 -f '%o\\n' | cat");
+    assertThat(run.expectSuccess().lines()).containsExactly("0", "300", "598", "599", "600");
+  }
+
+  /// After a response that has only gaps, Kafka's client fetches no more until its next poll.
+  @Test
+  void everyPollForOneJobOfACompactedTopicGetsOne() {
+    JobQueue compacted = compacted();
+    try (var worker =
+        compacted.worker("share.acquire.mode", "record_limit", "max.poll.records", 1)) {
+      for (long offset : List.of(0L, 300L, 598L, 599L, 600L)) {
+        var jobs = worker.poll(Duration.ofSeconds(60));
+        assertThat(jobs).extracting(ConsumerRecord::offset).containsExactly(offset);
+        jobs.forEach(worker::acknowledge);
+        JobQueue.commit(worker);
+      }
+    }
+    compacted.awaitLag(0);
+  }
+
+  /// A batch of 600 offsets with four records, and one more record.
+  private static JobQueue compacted() {
+    var settings =
+        Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0");
+    String topic = broker.clients().topic("compacted", 1, settings);
+    String[] values = new String[600];
+    Arrays.setAll(values, i -> i % 300 == 0 ? "single-" + i : "repeated-" + i % 2);
+    JobQueue queue = JobQueue.on(broker.clients(), topic).send(values).send("last");
+    Await.untilTrue("compaction", () -> broker.clients().readAll(topic).size() == 5);
+    return queue;
+  }
+
   private Program.Ended consume(String rest) {
+    return consume(queue, rest);
+  }
+
+  private static Program.Ended consume(JobQueue queue, String rest) {
     return Program.of(
             Path.of("/bin/sh"),
             "-c",

@@ -85,6 +85,16 @@ final class BatchCursor {
     return lastOffset;
   }
 
+  /// Not for formats before magic 2.
+  int recordCount() {
+    return BatchHeader.recordCount(buffer, at);
+  }
+
+  /// Whether compaction has removed records from the batch.
+  boolean hasGaps() {
+    return !isLegacy() && recordCount() <= lastOffset - firstOffset;
+  }
+
   long maxTimestamp() {
     return BatchHeader.maxTimestamp(buffer, at);
   }
@@ -104,7 +114,7 @@ final class BatchCursor {
         }
       }
     }
-    return !BatchHeader.isControl(buffer, at) && BatchHeader.recordCount(buffer, at) > 0;
+    return !BatchHeader.isControl(buffer, at) && recordCount() > 0;
   }
 
   private boolean isLegacy() {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the batches at a window's deliverable offsets, and locks their records. Reads only batch
-/// headers.
+/// headers on the loop.
 final class RecordAcquirer {
   private static final int READ_BYTES = 128 << 10;
 
@@ -34,6 +34,7 @@ final class RecordAcquirer {
   private final Supplier<ShareSettings> settings;
   private final LongConsumer retryAfterMs;
   private final Prefetcher prefetcher;
+  private final CompactionGaps gaps;
   private final ReadRequest request = new ReadRequest();
   private final ReadAnswer result = new ReadAnswer();
 
@@ -53,6 +54,7 @@ final class RecordAcquirer {
     this.settings = settings;
     this.retryAfterMs = retryAfterMs;
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));
+    this.gaps = new CompactionGaps(loop, () -> retryAfterMs.accept(0));
     request.currentLeaderEpoch = leaderEpoch;
     request.minOneBatch = true;
     request.cachedOnly = true;
@@ -135,6 +137,8 @@ final class RecordAcquirer {
       if (!batch.isDeliverable(result.aborted())) {
         window.skip(offset, last);
       } else if (!budget.fits(batch.size()) || isDelayed(batch, window)) {
+        return STOP;
+      } else if (!budget.isUsed() && !gaps.skip(slice, batch, offset, window)) {
         return STOP;
       } else if (window.acquire(offset, last, budget, nowNanos, into.ranges())) {
         budget.takeBytes(batch.size());
