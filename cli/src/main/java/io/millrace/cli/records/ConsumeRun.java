@@ -122,13 +122,13 @@ final class ConsumeRun {
           commits.onWritten(printing.offsets());
         }
         boolean joining = commits != null && !commits.hasJoined();
-        lastNs = count > 0 || joining ? System.nanoTime() : lastNs;
+        lastNs = count > 0 || advanced || joining ? System.nanoTime() : lastNs;
         double idle = (System.nanoTime() - lastNs) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean tired = extent.idleSeconds != null && idle > extent.idleSeconds;
-        if (tired || printing.isFull() || reach.isReached()) {
+        if (printing.isFull() || reach.isReached() || tired && hasNothingLeft()) {
           return printing.printed();
         }
-        if (!joining) {
+        if (!joining && !tired) {
           allowIdling();
         }
       }
@@ -161,14 +161,22 @@ final class ConsumeRun {
   /// Waiting for records that do not exist yet is no time-out, as long as the leaders confirm it. A
   /// command without an end outlasts any outage.
   private void allowIdling() {
-    if (extent.end() == null && extent.maxMessages == null) {
+    boolean unlimited = extent.end() == null && extent.maxMessages == null;
+    if (unlimited && extent.idleSeconds == null) {
       deadline.lift();
+    } else if (unlimited) {
+      deadline.renew();
     } else if (System.nanoTime() - probedNs > PROBE_INTERVAL_NS) {
       if (isCaughtUp()) {
         deadline.renew();
       }
       probedNs = System.nanoTime();
     }
+  }
+
+  /// A slow fetch or an outage is not idleness. The deadline limits the wait for this confirmation.
+  private boolean hasNothingLeft() {
+    return consumer.assignment().isEmpty() || isCaughtUp();
   }
 
   private boolean isCaughtUp() {

@@ -17,12 +17,19 @@ import org.jspecify.annotations.Nullable;
 /// One call of `consume --share-group`. Polls until a limit is reached.
 ///
 /// Each poll of Kafka's client requests a fetch. If a record is just arriving, that fetch acquires
-/// the next one, whose lock cannot be renewed until the first is finished. So one long poll waits
-/// for each record, and another thread watches the progress and the output.
+/// the next one, whose lock cannot be renewed until the first is finished. So polls are long, and
+/// another thread watches the progress and the output.
+///
+/// Kafka and earlier releases may answer with nothing but gaps: offsets that are compacted, aborted
+/// or markers. The client acknowledges those, and then waits for the end of the poll. Gaps count as
+/// progress, and make the next polls short.
 final class ShareConsumeRun {
   private static final long WATCH_INTERVAL_MS = 200;
-  private static final Duration MAX_POLL = Duration.ofDays(1);
+  private static final Duration MAX_POLL = Duration.ofSeconds(5);
+  private static final Duration GAP_POLL = Duration.ofMillis(20);
+  private static final long GAP_POLLING_NS = TimeUnit.SECONDS.toNanos(2);
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(200);
+  private static final String ACKNOWLEDGEMENTS = "acknowledgements-send-total";
 
   private final ShareConsumer<byte[], byte[]> consumer;
   private final Extent extent;
@@ -32,6 +39,12 @@ final class ShareConsumeRun {
 
   /// Null until the first fetch has completed.
   private volatile @Nullable Long idleSinceNs;
+
+  /// The number of acknowledgements that had been sent after the last record or gap.
+  private double acknowledgements;
+
+  /// Null unless gaps and records have alternated without a pause since the last gap.
+  private @Nullable Long gapPollingSinceNs;
 
   /// On the watching thread.
   private double fetches;
@@ -74,13 +87,30 @@ final class ShareConsumeRun {
         if (!taken.isEmpty()) {
           onProgress();
           jobs.run(taken);
-          idleSinceNs = System.nanoTime();
+          onHandled(gapPollingSinceNs != null);
+        } else if (metric(ACKNOWLEDGEMENTS) > acknowledgements) {
+          onHandled(true);
         } else if (idleTimeLeft().isNegative()) {
           break;
         }
       }
     }
     return handled;
+  }
+
+  private void onHandled(boolean amongGaps) {
+    acknowledgements = metric(ACKNOWLEDGEMENTS);
+    idleSinceNs = System.nanoTime();
+    gapPollingSinceNs = amongGaps ? idleSinceNs : null;
+  }
+
+  private Duration pollTimeout() {
+    if (gapPollingSinceNs != null && System.nanoTime() - gapPollingSinceNs < GAP_POLLING_NS) {
+      return GAP_POLL;
+    }
+    gapPollingSinceNs = null;
+    return Duration.ofMillis(
+        Math.clamp(idleTimeLeft().toMillis(), WATCH_INTERVAL_MS, MAX_POLL.toMillis()));
   }
 
   private Duration idleTimeLeft() {
@@ -92,7 +122,7 @@ final class ShareConsumeRun {
 
   private void watch() {
     double before = fetches;
-    fetches = completedFetches();
+    fetches = metric("fetch-total");
     if (fetches != before) {
       onProgress();
       if (before == 0) {
@@ -110,9 +140,7 @@ final class ShareConsumeRun {
   private Iterable<ConsumerRecord<byte[], byte[]>> poll() {
     polling = true;
     try {
-      return consumer.poll(
-          Duration.ofMillis(
-              Math.clamp(idleTimeLeft().toMillis(), WATCH_INTERVAL_MS, MAX_POLL.toMillis())));
+      return consumer.poll(pollTimeout());
     } catch (WakeupException e) {
       if (!out.isBroken(0)) {
         throw e;
@@ -135,10 +163,10 @@ final class ShareConsumeRun {
     }
   }
 
-  /// The consumer has no other way to show that it has an assignment and that leaders respond.
-  private double completedFetches() {
+  /// The consumer has no other way to show that leaders respond, or that it has skipped gaps.
+  private double metric(String name) {
     return consumer.metrics().entrySet().stream()
-        .filter(it -> it.getKey().name().equals("fetch-total"))
+        .filter(it -> it.getKey().name().equals(name))
         .mapToDouble(it -> ((Number) it.getValue().metricValue()).doubleValue())
         .sum();
   }
