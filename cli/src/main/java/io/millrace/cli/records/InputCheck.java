@@ -39,7 +39,7 @@ final class InputCheck {
       throws IOException {
     boolean whole = input.isWhole();
     try {
-      RecordReader reader = options.read(input.preview());
+      RecordReader reader = options.read(input.preview(), _ -> {});
       whole = input.isWhole();
       while (next(reader, also, whole)) {}
       add(doubts.isEmpty() ? reader.unmet() : null);

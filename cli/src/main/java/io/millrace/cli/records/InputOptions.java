@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -173,7 +174,9 @@ final class InputOptions {
   }
 
   /// The records in these bytes.
-  RecordReader read(InputStream bytes) throws IOException {
+  ///
+  /// @param notes receives messages for the user
+  RecordReader read(InputStream bytes, Consumer<String> notes) throws IOException {
     boolean binary = BINARY.equals(encoding);
     var in = new BufferedInputStream(binary ? bytes : TextInput.utf8(bytes, charset), SAMPLE_BYTES);
     in.mark(SAMPLE_BYTES);
@@ -196,7 +199,8 @@ final class InputOptions {
               rules,
               keySeparator == null ? null : keySeparator.getBytes(StandardCharsets.UTF_8));
       case JSON -> new JsonRecords(in, keyField, keyOptional);
-      case CSV -> new CsvRecords(in, delimiter == null ? null : delimiter.charAt(0), keyField);
+      case CSV ->
+          new CsvRecords(in, delimiter == null ? null : delimiter.charAt(0), keyField, notes);
       case DUMP -> new DumpRecords(in);
     };
   }

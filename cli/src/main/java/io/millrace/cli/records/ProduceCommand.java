@@ -147,7 +147,7 @@ public final class ProduceCommand implements Callable<Integer> {
             ? null
             : Progress.show(
                 console, () -> delivery.acknowledged() + " records to " + delivery.topics())) {
-      run.send(source);
+      run.send(source, this::tell);
     } catch (CommandFailure e) {
       failure = e;
     }

@@ -8,6 +8,7 @@ import io.millrace.toolkit.input.DoubtfulInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One call of `produce`: first the whole input is looked at, then it is sent.
@@ -97,13 +98,19 @@ final class ProduceRun {
   /// Sends all records of the input.
   ///
   /// @throws CommandFailure if a line is doubtful that came too late for [#check]
-  void send(Input input) throws IOException {
+  void send(Input input, Consumer<String> notes) throws IOException {
     if (input instanceof StreamInput stream) {
       stream.whileWaiting(delivery::requireSound);
     }
-    RecordReader reader = options.read(input.all());
-    while (sendNext(reader)) {
-      delivery.requireSound();
+    try {
+      RecordReader reader = options.read(input.all(), note -> notes.accept("millrace: " + note));
+      while (sendNext(reader)) {
+        delivery.requireSound();
+      }
+    } catch (DoubtfulInput doubt) {
+      throw CommandFailure.failed(
+          "line " + doubt.line() + ": " + doubt.message() + "; the records before it were written",
+          doubt.remedy());
     }
   }
 
@@ -115,11 +122,10 @@ final class ProduceRun {
       }
       return record != null;
     } catch (DoubtfulInput doubt) {
-      String where = "line " + doubt.line() + ": " + doubt.message();
       if (!console.typed() || doubt.isLast()) {
-        throw CommandFailure.failed(where + "; the records before it were written", doubt.remedy());
+        throw doubt;
       }
-      console.note("millrace: not sent: " + where);
+      console.note("millrace: not sent: line " + doubt.line() + ": " + doubt.message());
       return true;
     }
   }

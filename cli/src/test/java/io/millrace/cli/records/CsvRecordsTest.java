@@ -54,8 +54,20 @@ class CsvRecordsTest {
         "id,name\\na,b\\nc|3|1 cells",
         "id,name\\na,b\\nc,d,e|3|3 cells",
         "id,id\\na,b|1|two columns named id",
-        ",name\\na,b\\nc,d|1|without a name",
-        "id,\\na,b\\nc,d|1|without a name",
+        "id,\\na,b\\nc,d|1|column 2 has no name",
+        "Details,,Values,\\nid,name,a,b\\n1,x,2,3|1|column 2 has no name",
+        "id,text\\n1,\"a\\nb\"\\n\\n2,c,d|5|3 cells",
+        "id,a;b\\nx,y;z|1|both ',' and ';'",
+        "name\\nSmith, John\\nDoe, Jane|1|the only column",
+        "1,tea,2.50\\n2,coffee,3.10|1|the header is missing",
+        "id/item/price\\n1/tea/2,50|1|several with '/'",
+        "id item\\n1 tea\\n2 milk|1|several with ' '",
+        "id,price\\n1,2,50\\n2,3,10|1|quote the cells",
+        "id;item;price\\n1;tea;2,50\\n2;coffee;3,10;large|3|4 cells",
+        "id;item;price;note\\n1;tea;2,50\\n2;coffee;3,10|2|3 cells",
+        "id;item;price;note\\n1;tea;2,50;\\n2;3,10;large|3|3 cells",
+        "id,tags\\nbroken\\n1,a;b\\n2,c;d|2|1 cells",
+        "id;name\\na\\nb|2|1 cells",
         "by,me\\nid,name,n\\na,b,1\\nc,d,2|1|remove the lines above"
       },
       delimiter = '|')
@@ -67,6 +79,12 @@ class CsvRecordsTest {
               assertThat(doubt.message() + "; " + doubt.remedy()).contains(why);
               assertThat(doubt.line()).isEqualTo(line);
             });
+  }
+
+  @Test
+  void aCharacterThatEndsLikeTheMarkOfInvalidBytesIsText() throws IOException {
+    assertThat(read("id,text\na,\uD83C\uDFFF\n", "-i", "csv"))
+        .containsExactly("-={\"id\":\"a\",\"text\":\"\uD83C\uDFFF\"}");
   }
 
   @Test

@@ -110,6 +110,19 @@ class DumpTest {
     }
   }
 
+  @Test
+  void headersMayBeOneObjectAndTheTopicNull() throws IOException {
+    String line = "{\"topic\":null,\"headers\":{\"key\":\"header\"},\"value\":\"v\"}";
+
+    var record = Reading.records(line.getBytes(StandardCharsets.UTF_8), "-i", "dump").getFirst();
+
+    assertThat(record.topic()).isNull();
+    assertThat(record.key()).isNull();
+    assertThat(record.headers())
+        .extracting(header -> header.name() + "=" + Reading.text(header.value()))
+        .containsExactly("key=header");
+  }
+
   private static ConsumerRecord<byte[], byte[]> record(
       long timestamp, byte @Nullable [] key, byte @Nullable [] value) {
     return new ConsumerRecord<>(

@@ -85,7 +85,8 @@ class JsonRecordsTest {
         Reading.options("-i", "json")
             .read(
                 new ByteArrayInputStream(
-                    "{\"a\":1}\n{\"a\":\n{\"a\":3}".getBytes(StandardCharsets.UTF_8)));
+                    "{\"a\":1}\n{\"a\":\n{\"a\":3}".getBytes(StandardCharsets.UTF_8)),
+                _ -> {});
 
     assertThat(reader.next()).isNotNull();
     assertThatThrownBy(reader::next)
@@ -99,9 +100,17 @@ class JsonRecordsTest {
   void aFieldThatNoRecordHasIsNamedWithThoseThatItHas() throws IOException {
     RecordReader reader =
         Reading.options("--key-field", "orgin")
-            .read(new ByteArrayInputStream("{\"origin\":1}".getBytes(StandardCharsets.UTF_8)));
+            .read(
+                new ByteArrayInputStream("{\"origin\":1}".getBytes(StandardCharsets.UTF_8)),
+                _ -> {});
     reader.next();
 
     assertThat(reader.unmet()).hasMessageContaining("orgin").hasMessageContaining("origin");
+  }
+
+  @Test
+  void aMissingElementIsNoRecord() {
+    assertThatThrownBy(() -> Reading.read("[1,,2]", "-i", "json"))
+        .hasMessageContaining("an element of the array is missing");
   }
 }

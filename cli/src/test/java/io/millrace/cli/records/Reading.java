@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +24,12 @@ final class Reading {
   }
 
   static List<InputRecord> records(byte[] input, String... options) throws IOException {
-    RecordReader reader = options(options).read(new ByteArrayInputStream(input));
+    return records(input, _ -> {}, options);
+  }
+
+  static List<InputRecord> records(byte[] input, Consumer<String> notes, String... options)
+      throws IOException {
+    RecordReader reader = options(options).read(new ByteArrayInputStream(input), notes);
     List<InputRecord> records = new ArrayList<>();
     for (InputRecord next = reader.next(); next != null; next = reader.next()) {
       records.add(next);

@@ -56,6 +56,11 @@ final class RecodedStream extends ChunkStream {
   }
 
   @Override
+  public int available() throws IOException {
+    return left() == 0 && reader.ready() ? 1 : left();
+  }
+
+  @Override
   public void close() throws IOException {
     reader.close();
   }

@@ -3,10 +3,9 @@ package io.millrace.toolkit.input;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.TerminalText;
 import io.millrace.toolkit.input.TextEncoding.Told;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -70,8 +69,9 @@ public final class TextInput {
     byte[] start = Arrays.copyOf(sample, count);
     Told told = TextEncoding.of(start, count).filter(each -> isText(start, each)).orElse(null);
     int marked = told == null ? 0 : told.markBytes();
-    InputStream text =
-        new SequenceInputStream(new ByteArrayInputStream(start, marked, count - marked), in);
+    // Unlike a SequenceInputStream, it counts the rest as available, so samples do not end here.
+    var text = new PushbackInputStream(in, SAMPLE_BYTES);
+    text.unread(start, marked, count - marked);
     Charset encoding = told == null ? declared : told.encoding().charset();
     return encoding == null || encoding.equals(StandardCharsets.UTF_8)
         ? text

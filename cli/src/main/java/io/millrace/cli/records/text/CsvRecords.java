@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Each row of a table is a JSON object; the header gives the names. Every cell stays the text that
@@ -22,9 +23,14 @@ public final class CsvRecords implements RecordReader {
 
   /// @param delimiter what separates cells; null to go by the table
   /// @param keyField the column with the keys; null for records without keys
-  public CsvRecords(InputStream in, @Nullable Character delimiter, @Nullable String keyField)
+  /// @param notes receives the skipped lines and other messages for the user
+  public CsvRecords(
+      InputStream in,
+      @Nullable Character delimiter,
+      @Nullable String keyField,
+      Consumer<String> notes)
       throws IOException {
-    table = CsvTable.of(in, delimiter);
+    table = CsvTable.of(in, delimiter, notes);
     keyColumn = keyField == null ? -1 : column(table.names(), keyField);
     unmet =
         keyField == null || keyColumn >= 0 || table.names().isEmpty()

@@ -57,7 +57,7 @@ public final class DumpRecords implements RecordReader {
       String name = parser.currentName();
       parser.nextToken();
       switch (name) {
-        case "topic" -> topic = parser.getText();
+        case "topic" -> topic = parser.getValueAsString();
         case "partition" -> partition = parser.getIntValue();
         case "timestamp", "ts" -> timestamp = parser.getLongValue();
         case "key", "key_base64" -> key = bytes(parser, name);
@@ -98,13 +98,19 @@ public final class DumpRecords implements RecordReader {
     return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Objects with a name and a value; or, of kcat, names and values by turns.
+  /// Objects with a name and a value, kcat's alternating names and values, or one object.
   private List<InputRecord.Header> headers(JsonParser parser, byte[] json) throws IOException {
     List<InputRecord.Header> headers = new ArrayList<>();
     if (parser.currentToken() == JsonToken.START_ARRAY) {
       while (parser.nextToken() != JsonToken.END_ARRAY) {
         headers.add(header(parser, json));
       }
+    } else if (parser.currentToken() == JsonToken.START_OBJECT) {
+      while (parser.nextToken() != JsonToken.END_OBJECT) {
+        headers.add(header(parser, json));
+      }
+    } else if (parser.currentToken() != JsonToken.VALUE_NULL) {
+      throw values.damaged(json, ": \"headers\" must be an array or an object");
     }
     return headers;
   }

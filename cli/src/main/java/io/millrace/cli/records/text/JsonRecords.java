@@ -52,6 +52,9 @@ public final class JsonRecords implements RecordReader {
   /// Reads the whole value.
   private byte @Nullable [] key(JsonParser parser, byte[] value) throws IOException {
     JsonToken first = parser.nextToken();
+    if (first == null) {
+      throw values.damaged(value, ": an element of the array is missing");
+    }
     if (keyField == null || first != JsonToken.START_OBJECT) {
       if (keyField != null) {
         throw values.damaged(value, ": --key-field " + keyField + " needs objects");
