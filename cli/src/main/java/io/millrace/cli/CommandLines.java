@@ -36,6 +36,7 @@ import io.millrace.toolkit.ExitCode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -108,22 +109,35 @@ final class CommandLines {
     root.setUsageHelpAutoWidth(console.terminal());
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExecutionStrategy(parsed -> execute(console, parsed));
-    root.setExecutionExceptionHandler((thrown, _, _) -> Main.failed(console, thrown));
+    root.setExecutionExceptionHandler((thrown, _, parsed) -> failed(console, parsed, thrown));
     root.setParameterExceptionHandler((wrong, _) -> misused(console, wrong));
     return root;
   }
 
   /// Every command that connects to a cluster runs under a [Deadline].
   private static int execute(Console console, ParseResult parsed) {
-    boolean connects =
-        parsed.asCommandLineList().getLast().getMixins().values().stream()
-            .anyMatch(ClientOptions.class::isInstance);
+    boolean connects = client(parsed).isPresent();
     IntSupplier command = () -> new RunLast().execute(parsed);
     try {
       return connects ? new Deadline(System::nanoTime).enforce(command) : command.getAsInt();
     } catch (CommandFailure expired) {
-      return Main.failed(console, expired);
+      return failed(console, parsed, expired);
     }
+  }
+
+  private static int failed(Console console, ParseResult parsed, Exception thrown) {
+    return Main.failed(
+        console,
+        thrown instanceof CommandFailure failure
+            ? client(parsed).map(client -> client.explain(failure)).orElse(failure)
+            : thrown);
+  }
+
+  private static Optional<ClientOptions> client(ParseResult parsed) {
+    return parsed.asCommandLineList().getLast().getMixins().values().stream()
+        .filter(ClientOptions.class::isInstance)
+        .map(ClientOptions.class::cast)
+        .findFirst();
   }
 
   private static List<String> needed(String first) {

@@ -24,6 +24,7 @@ public final class Deadline {
   /// Lets a request that times out at the deadline report its own, more specific error.
   static final Duration GRACE = Duration.ofSeconds(1);
 
+  private static final Duration MAX_STALL = Duration.ofSeconds(2);
   private static final long CHECK_INTERVAL_MS = 50;
   private static final ScopedValue<Deadline> CURRENT = ScopedValue.newInstance();
 
@@ -43,6 +44,7 @@ public final class Deadline {
   private Supplier<?> progress = () -> "";
   private Object lastProgress = "";
   private BooleanSupplier waiting = () -> true;
+  private volatile Runnable onStall = () -> {};
   private volatile Supplier<CommandFailure> failure =
       () -> new CommandFailure(ExitCode.UNREACHABLE, "timed out", "");
 
@@ -70,6 +72,9 @@ public final class Deadline {
           if (hasExpired()) {
             throw failure.get();
           }
+          if (isStalled()) {
+            onStall.run();
+          }
         }
       }
     } catch (ExecutionException e) {
@@ -96,6 +101,20 @@ public final class Deadline {
   /// Replaces the failure that an expiry reports. `onExpiry` runs on the main thread.
   public void explain(Supplier<CommandFailure> onExpiry) {
     failure = onExpiry;
+  }
+
+  /// Runs `action` repeatedly on the main thread while the command is stalled. It must not block.
+  public void whileStalled(Runnable action) {
+    onStall = action;
+  }
+
+  /// Whether there has been no progress for two seconds, or for a quarter of a short time-out.
+  synchronized boolean isStalled() {
+    update();
+    return limit != null
+        && !lifted
+        && pauses == 0
+        && spentNs > Math.min(MAX_STALL.toNanos(), limit.toNanos() / 4);
   }
 
   /// The command has made progress and gets the full time-out again.

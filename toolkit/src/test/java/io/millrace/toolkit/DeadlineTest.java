@@ -34,6 +34,19 @@ class DeadlineTest {
   }
 
   @Test
+  void aCommandIsStalledOnlyWhileItWaitsWithoutProgress() {
+    expiresAfter(1);
+    assertThat(deadline.isStalled()).isFalse();
+    expiresAfter(2);
+    assertThat(deadline.isStalled()).isTrue();
+    try (var _ = deadline.pause()) {
+      assertThat(deadline.isStalled()).isFalse();
+    }
+    deadline.renew();
+    assertThat(deadline.isStalled()).isFalse();
+  }
+
+  @Test
   void waitsAddUpAcrossPausesAndFurtherConnections() {
     assertThat(expiresAfter(6)).isFalse();
     try (var _ = deadline.pause()) {

@@ -3,6 +3,7 @@ package io.millrace.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -53,7 +56,7 @@ class MissingBrokersTest {
       assertThat(refused.exitCode()).as(refused.err()).isEqualTo(1);
       assertThat(refused.err())
           .contains("line 1 was not written: strict-0: NOT_ENOUGH_REPLICAS")
-          .doesNotContain("is the node running", "\tat ");
+          .doesNotContain("is the node running", "quorum", "\tat ");
     }
 
     CLUSTER.kill(2);
@@ -68,6 +71,31 @@ class MissingBrokersTest {
         .contains("no controller responded in time", "start broker")
         .contains("127.0.0.1:" + CLUSTER.nodes().get(1).path("port").asInt());
     assertThat(CLUSTER.run("cluster", "status", "--timeout", "8").exitCode()).isEqualTo(1);
+    commandsNameTheQuorum();
+  }
+
+  private static void commandsNameTheQuorum() {
+    List<List<String>> commands =
+        Stream.of(
+                "produce orders",
+                "produce unknown",
+                "consume single --from-beginning -e",
+                "consume orders -g readers -e",
+                "consume orders --share-group workers -n 1",
+                "topic create one",
+                "topic create two three",
+                "config set topic orders retention.ms=1000000000",
+                "group list",
+                "quorum describe")
+            .map(command -> List.of((command + " --timeout 15").split(" ")))
+            .toList();
+    try (var process = new Commands(CLUSTER.bootstrap())) {
+      assertThat(process.runConcurrently(commands, "one\n"))
+          .allSatisfy(ended -> {
+            assertThat(ended.exitCode()).isIn(1, 3);
+            assertThat(ended.err()).contains("quorum is down").doesNotContain("another server");
+          });
+    }
   }
 
   /// Beside the test, as a process of its own.

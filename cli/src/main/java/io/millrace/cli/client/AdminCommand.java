@@ -68,7 +68,7 @@ public abstract class AdminCommand implements Callable<Integer> {
           throw failure;
         }
         console.flush();
-        console.failure(failure);
+        console.failure(client.explain(failure));
         status = ExitCode.FAILED;
       }
     }

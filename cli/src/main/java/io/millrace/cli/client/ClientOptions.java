@@ -72,6 +72,7 @@ public final class ClientOptions {
   @Nullable CommandSpec command;
 
   private Profile profiled = new Profile("", "", Map.of());
+  private volatile @Nullable QuorumWatch quorum;
 
   /// Properties for a client of Kafka's, once at least one bootstrap server accepts a connection: a
   /// client of Kafka's would retry for its whole timeout where nobody listens.
@@ -110,10 +111,20 @@ public final class ClientOptions {
     Deadline.current().start(limit, () -> timedOut(limit));
     requireListener();
     try {
-      return TlsProperties.forKafka(config);
+      Map<String, Object> complete = TlsProperties.forKafka(config);
+      var watch = new QuorumWatch(complete, limit);
+      Deadline.current().whileStalled(watch::onStall);
+      quorum = watch;
+      return complete;
     } catch (ConfigException e) {
       throw Failures.of("client properties", e);
     }
+  }
+
+  /// The same failure, with its cause in the cluster if that is known.
+  public CommandFailure explain(CommandFailure failure) {
+    QuorumWatch watch = quorum;
+    return watch == null ? failure : watch.explain(failure);
   }
 
   /// The command's `--accept`, which brokers check again when they apply a change.

@@ -69,7 +69,7 @@ public final class ClientWarnings implements AutoCloseable {
   }
 
   void hear(String message) {
-    Warning warning = read(message);
+    Warning warning = message.contains(QuorumWatch.CLIENT_ID) ? null : read(message);
     Warning before = latest;
     // Clients go on calling brokers that are away. That is not why another one refuses.
     boolean lesser =

@@ -263,7 +263,10 @@ public final class ConsumeCommand implements Callable<Integer> {
             "timed out " + step,
             "check the cluster with millrace health, or raise --timeout")
         : new CommandFailure(
-            cause.exitCode(), "timed out " + step + ": " + cause.text(), cause.remedy());
+            cause.exitCode(),
+            "timed out " + step + ": " + cause.text(),
+            cause.remedy(),
+            new TimeoutException());
   }
 
   private void requireOptions() {

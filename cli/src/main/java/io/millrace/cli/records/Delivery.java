@@ -111,7 +111,7 @@ final class Delivery {
     CommandFailure why = warnings.failure("records", new TimeoutException());
     String message = (sent - acknowledged()) + " records were not acknowledged: " + why.message();
     return Objects.requireNonNullElse(
-        failure.get(), new CommandFailure(why.exitCode(), message, why.remedy()));
+        failure.get(), new CommandFailure(why.exitCode(), message, why.remedy(), why.getCause()));
   }
 
   /// How many records the cluster has.
