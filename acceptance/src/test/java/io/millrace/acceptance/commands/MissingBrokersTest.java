@@ -79,7 +79,7 @@ class MissingBrokersTest {
         Stream.of(
                 "produce orders",
                 "produce unknown",
-                "consume single --from-beginning -e",
+                "consume orders --from-beginning -e",
                 "consume orders -g readers -e",
                 "consume orders --share-group workers -n 1",
                 "topic create one",
