@@ -1,1 +1,0 @@
-../../../../../../../../server/src/test/java/io/millrace/server/rights/RequestText.java

@@ -1,0 +1,105 @@
+package io.millrace.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.CommandRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SizeCommandTest {
+
+  @Test
+  void aWeekOfOneGigabytePerSecondIsLimitedByDiskSpace() throws IOException {
+    JsonNode sizing = untiered("");
+
+    assertThat(sizing.at("/resources/disk_space/total").asDouble()).isEqualTo(1.8144e15);
+    assertThat(sizing.path("limit").asText()).isEqualTo("disk_space");
+    assertThat(sizing.path("nodes").asInt()).as("75.6 nodes of 24 TB, in 3 zones").isEqualTo(78);
+  }
+
+  @Test
+  void theRemainingZonesCanServeAllReaders() throws IOException {
+    JsonNode sizing = untiered("--retention-days 0.01 --readers 29 --network-gbit 8");
+
+    // 30 GB/s at 0.6 GB/s per node take 50 nodes in two zones.
+    assertThat(sizing.at("/resources/network_out/nodes_needed").asDouble())
+        .isCloseTo(75, withinPercentage(0.01));
+  }
+
+  @Test
+  void unbatchedMessagesAreLimitedByCpu() throws IOException {
+    assertThat(untiered("--message-bytes 10 --batch-bytes 1").path("limit").asText())
+        .isEqualTo("cpu");
+  }
+
+  @Test
+  void aYearOfASlowTopicIsSplitIntoPartitionsThatFitOnADisk() throws IOException {
+    JsonNode sizing =
+        new ObjectMapper()
+            .readTree(
+                CommandRun.of(
+                        "size", "--messages-per-second=5,000", "--retention-days=1y", "--json")
+                    .out());
+
+    assertThat(sizing.path("nodes").asInt()).isEqualTo(21);
+    assertThat(sizing.path("partitions").asInt()).as("158 TB in parts of 6 TB").isEqualTo(27);
+  }
+
+  @Test
+  void eachFurtherBatchOfARequestCostsCpuOnEveryReplica() throws IOException {
+    double onOneReplica = cores(1, 5) - cores(1, 1);
+
+    assertThat(onOneReplica).isPositive();
+    assertThat(cores(3, 9) - cores(3, 1)).isCloseTo(3 * 2 * onOneReplica, withinPercentage(0.01));
+    assertThat(cores(3, 200)).as("a request has 16.4 messages").isEqualTo(cores(3, 17));
+  }
+
+  @Test
+  void twoZonesDoNotSurviveTheLossOfOne() {
+    assertThat(size("--zones 2").out()).contains("a lost zone can stop writes");
+  }
+
+  @Test
+  void aTotalNeedsThePriceOfEachUsedItem() throws IOException {
+    assertThat(untiered("--node-price 100").path("monthly_cost")).hasToString("{\"nodes\":7800.0}");
+    assertThat(size("--node-price 100 --disk-price 10 --transfer-price 0").out())
+        .contains("total: 31,200")
+        .containsOnlyOnce("total: ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--zones 0", "--cores NaN", "--readers -1", "--disk-tb Infinity"})
+  void anImpossibleValueIsNamed(String option) {
+    CommandRun run = size(option);
+
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.err()).contains(option.split(" "));
+  }
+
+  @Test
+  void theManualShowsTheCurrentOutput() throws IOException {
+    assertThat(Files.readString(Path.of("../../docs/operate/sizing.md")))
+        .contains(size("--tls").out());
+  }
+
+  private static double cores(int replicas, int partitionsPerRequest) throws IOException {
+    return untiered("--replicas " + replicas + " --partitions-per-request " + partitionsPerRequest)
+        .at("/resources/cpu/total")
+        .asDouble();
+  }
+
+  private static JsonNode untiered(String options) throws IOException {
+    return new ObjectMapper().readTree(size("--json " + options).out());
+  }
+
+  private static CommandRun size(String options) {
+    return CommandRun.of(("size --messages-per-second 1000000 " + options).split(" "));
+  }
+}

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.millrace</groupId>
+    <artifactId>millrace</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>millrace-directories</artifactId>
+  <name>Millrace :: directories</name>
+  <description>A broker's log directories: loading, checkpoints, flushes, journals and the scrub.</description>
+  <properties>
+    <forbidden.apis.skip>false</forbidden.apis.skip>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-log</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

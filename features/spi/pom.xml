@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.millrace</groupId>
+    <artifactId>millrace</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>millrace-spi</artifactId>
+  <name>Millrace :: spi</name>
+  <description>The interfaces between a node and its features, and the registry of management operations.</description>
+  <properties>
+    <forbidden.apis.skip>false</forbidden.apis.skip>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-admin</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-coordination</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

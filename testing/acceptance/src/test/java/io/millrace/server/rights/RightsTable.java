@@ -1,0 +1,1 @@
+../../../../../../../../../node/server/src/test/java/io/millrace/server/rights/RightsTable.java
