@@ -15,7 +15,6 @@
   <properties>
     <!-- The launcher needs only target/dist; the archive takes some seconds more. -->
     <archive.skip>false</archive.skip>
-    <jdk.java>java</jdk.java>
     <build.stamp>dist/.built</build.stamp>
     <!-- The JVM detects a stale AOT cache by the jars' times, so they must differ between builds.
          A single character keeps the real times; a release uses the time of its commit. -->
@@ -221,12 +220,6 @@
         <dependency><groupId>io.millrace</groupId><artifactId>millrace-simulation</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.millrace</groupId><artifactId>millrace-benchmark</artifactId><scope>provided</scope></dependency>
       </dependencies>
-    </profile>
-    <!-- On JDK 25, Maven selects no toolchain, and the java on the PATH may be older. -->
-    <profile>
-      <id>maven-on-jdk-25</id>
-      <activation><jdk>25</jdk></activation>
-      <properties><jdk.java>${java.home}/bin/java</jdk.java></properties>
     </profile>
     <!-- The bill of materials and third-party licences. CycloneDX does not run offline. -->
     <profile>

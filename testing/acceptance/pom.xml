@@ -336,6 +336,22 @@
               <arguments><argument>aot-cache</argument></arguments>
             </configuration>
           </execution>
+          <!-- This module is the last one of a build. -->
+          <execution>
+            <id>summary</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${jdk.java}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>src/build/TestSummary.java</argument>
+                <argument>${project.basedir}/../..</argument>
+                <argument>${maven.build.timestamp}</argument>
+                <argument>${acceptance.skip}</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>browser</id>
             <phase>process-test-resources</phase>
@@ -411,6 +427,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Keeps this module, and its summary, after the optional one. -->
+      <id>concurrency</id>
+      <activation>
+        <property><name>acceptance</name><value>true</value></property>
+        <os><name>linux</name><arch>amd64</arch></os>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.millrace</groupId><artifactId>millrace-concurrency</artifactId>
+          <version>${project.version}</version><type>pom</type><scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- -Dacceptance=true: also the tests that are slow or need system programs. -->
       <id>acceptance</id>
