@@ -56,6 +56,12 @@ class CsvDialectsTest {
           `id\ta\tb/1\t\tx/\t\ty`                   => id=1 a= b=x/id= a= b=y
           ;id;;item;/;1;;tea;                       => id=1 item=tea
           region;2025;2026/north;1;2                => region=north 2025=1 2026=2
+          10,20,30/5,2,7                            => 10=5 20=2 30=7
+          2026-01-01;2026-01-02/1;2,5               => 2026-01-01=1 2026-01-02=2,5
+          item;bottle 0,5 l;n/tea;2,50;1            => item=tea bottle 0,5 l=2,50 n=1
+          `# items,time: start/a,b`                 => # items=a time: start=b
+          time (hh:mm)/10:30/11:45                  => time (hh:mm)=10:30/time (hh:mm)=11:45
+          order #/A#1/A#2                           => order #=A#1/order #=A#2
           "sep=;"/id;item/1;tea                     => id=1 item=tea
           """)
   void theHeaderDecidesTheDelimiter(String table, String records) throws IOException {
@@ -118,6 +124,12 @@ class CsvDialectsTest {
   @Test
   void aTitleWithACommaMayPrecedeQuotedCells() throws IOException {
     assertThat(read("Orders, 2026/\"id\";\"item\"/\"1\";\"tea\"")).isEqualTo("id=1 item=tea");
+  }
+
+  @Test
+  void columnsThatMayBeOneWithDecimalCommasAreReported() throws IOException {
+    assertThat(read("x, y/2,50/3,10")).isEqualTo("x=2 y=50/x=3 y=10");
+    assertThat(notes).containsExactly("line 1: the columns are \"x\", \"y\"");
   }
 
   @Test

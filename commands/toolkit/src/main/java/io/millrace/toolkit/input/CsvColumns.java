@@ -34,12 +34,18 @@ final class CsvColumns {
     for (int place = 0; place < columns; place++) {
       add(header.line(), place, place < shift ? "" : header.cell(place - shift));
     }
-    // pandas numbers the columns that have no names.
-    boolean numbered = header.cell(0).equals("0") && header.cell(1).equals("1");
-    if (header.isNumber(0) && !numbered && sample.stream().allMatch(row -> row.isNumber(0))) {
+    if (header.isNumber(0) && sample.stream().allMatch(row -> row.isNumber(0)) && !labels(header)) {
       throw DoubtfulInput.from(
           header.line(), "the header is missing: this row holds values", HEADER_REMEDY);
     }
+  }
+
+  /// pandas numbers the columns that have no names, and wide tables have a date or a step of a
+  /// series above each column.
+  private boolean labels(CsvRow header) {
+    return header.cell(0).equals("0") && header.cell(1).equals("1")
+        || header.isDates() && sample.stream().noneMatch(CsvRow::isDates)
+        || header.isSeries() && sample.stream().noneMatch(CsvRow::isSeries);
   }
 
   private void add(long line, int place, String name) {

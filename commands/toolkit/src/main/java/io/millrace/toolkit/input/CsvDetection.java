@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Finds the delimiter of a table. Values often contain another one, above all the comma, so the
 /// most regular rows prove nothing. The header decides:
@@ -22,6 +23,9 @@ final class CsvDetection {
   private static final String PARTS_OF_NAMES = "[-\\p{L}\\p{M}\\p{N}_.()\"\\r\\n]";
   private static final Pattern DECIMAL_COMMA = Pattern.compile("[^,]*\\d,\\d[^,]*");
 
+  /// As in `price, EUR` or `bottle 0,5 l`.
+  private static final Pattern COMMA_IN_NAME = Pattern.compile(", | \\d+,\\d");
+
   private static final Comparator<CsvLayout> BEST_FIRST =
       Comparator.<CsvLayout>comparingLong(layout -> layout.header().line())
           .thenComparing(layout -> !isCommon(layout.delimiter()))
@@ -30,7 +34,16 @@ final class CsvDetection {
 
   private CsvDetection() {}
 
-  static boolean isCommon(char delimiter) {
+  /// Whether the user should see the columns. Two of them, split between digits in each row, may be
+  /// one with decimal commas below `price, EUR`.
+  static boolean isUnusual(CsvLayout layout) {
+    return !isCommon(layout.delimiter())
+        || layout.delimiter() == ','
+            && layout.text(layout.header()).contains(", ")
+            && layout.body().stream().map(layout::text).allMatch(DECIMAL_COMMA.asMatchPredicate());
+  }
+
+  private static boolean isCommon(char delimiter) {
     return COMMON.indexOf(delimiter) >= 0;
   }
 
@@ -76,7 +89,7 @@ final class CsvDetection {
     String name = column.rows().isEmpty() ? "" : column.header().cell(0);
     for (int symbol : name.replaceAll(PARTS_OF_NAMES, "").chars().distinct().toArray()) {
       CsvLayout layout = CsvLayout.of(sample, (char) symbol);
-      if (!layout.isTable() || layout.body().isEmpty()) {
+      if (!layout.isTable() || layout.body().isEmpty() || layout.cutsAName()) {
         continue;
       }
       CsvRow first = layout.body().getFirst();
@@ -97,12 +110,20 @@ final class CsvDetection {
     }
     List<CsvRow> body = layout.body();
     boolean quoted = layout.isQuoted(layout.header());
-    if (body.isEmpty() || layout.misfits() > 0 || layout.headerIndex() > 0 && !hasGap(layout)) {
+    if (body.isEmpty()
+        || layout.misfits() > 0
+        || layout.cutsAName()
+        || layout.headerIndex() > 0 && !hasGap(layout)) {
       return false;
     }
     return layout.delimiter() != ' '
         || quoted
-        || layout.columns() > 2 && body.stream().allMatch(CsvRow::hasNumber);
+        || layout.columns() > 2 && body.stream().allMatch(CsvDetection::isMostlyNumbers);
+  }
+
+  /// One number among words is ordinary text, such as an address.
+  private static boolean isMostlyNumbers(CsvRow row) {
+    return 2 * IntStream.range(0, row.size()).filter(row::isNumber).count() >= row.size();
   }
 
   private static boolean hasGap(CsvLayout layout) {
@@ -118,7 +139,7 @@ final class CsvDetection {
     return !values.isEmpty()
         && values.stream().allMatch(DECIMAL_COMMA.asMatchPredicate())
         && withComma(List.of(layout.header())).stream()
-            .allMatch(name -> layout.isTable() && name.contains(", "));
+            .allMatch(name -> layout.isTable() && COMMA_IN_NAME.matcher(name).find());
   }
 
   private static List<String> withComma(List<CsvRow> rows) {

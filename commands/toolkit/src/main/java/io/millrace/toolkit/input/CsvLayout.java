@@ -52,7 +52,7 @@ record CsvLayout(char delimiter, List<String> lines, List<CsvRow> rows, int head
     }
     CsvRow row = header();
     CsvRow next = body().getFirst();
-    if (row.cell(0).startsWith("# ") && (row.size() != next.size() || text(row).contains(": "))) {
+    if (row.cell(0).startsWith("# ") && (row.size() != next.size() || row.cell(0).contains(": "))) {
       return true;
     }
     // Spreadsheets pad a title with empty cells.
@@ -72,7 +72,7 @@ record CsvLayout(char delimiter, List<String> lines, List<CsvRow> rows, int head
   }
 
   /// R's `write.table` starts each row with its name, and has no header cell for it. Unquoted
-  /// commas in values look the same, so a table with commas must also have R's quotes.
+  /// delimiters in values look the same, so other than tabs and spaces they need R's quotes.
   boolean hasRowNames() {
     List<CsvRow> body = body();
     int columns = header().size() + 1;
@@ -82,7 +82,7 @@ record CsvLayout(char delimiter, List<String> lines, List<CsvRow> rows, int head
         && body.stream().anyMatch(row -> row.width() == columns)
         && body.stream().map(row -> row.cell(0)).distinct().count() == body.size()
         && (isQuoted(header()) && body.stream().allMatch(this::isQuoted)
-            || delimiter != ',' && columns > 2);
+            || (delimiter == '\t' || delimiter == ' ') && columns > 2);
   }
 
   CsvRow header() {
@@ -108,6 +108,13 @@ record CsvLayout(char delimiter, List<String> lines, List<CsvRow> rows, int head
   private static boolean hasOpenQuote(CsvRow row) {
     return row.cells().stream()
         .anyMatch(cell -> cell.chars().filter(each -> each == '"').count() % 2 == 1);
+  }
+
+  /// Whether the delimiter is part of a name, as in `time (hh:mm)` or `order #`.
+  boolean cutsAName() {
+    return header().width() < 2 && !hasRowNames() && !header().cell(0).isEmpty()
+        || !isQuoted(header())
+            && header().cells().stream().anyMatch(name -> name.contains("(") != name.contains(")"));
   }
 
   /// Whether the row that includes this line has several cells.

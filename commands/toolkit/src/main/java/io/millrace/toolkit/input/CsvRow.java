@@ -2,6 +2,7 @@ package io.millrace.toolkit.input;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// A row of a table that has at least one value.
 ///
@@ -11,6 +12,8 @@ record CsvRow(long line, List<String> cells, boolean afterGap) {
   /// Numbers, dates and times in any locale. Years are left out, because they often name columns.
   private static final Pattern NUMBER =
       Pattern.compile("(?!(19|20)\\d\\d$)[-+]?\\d[-\\d.,:/'\\h]*+");
+
+  private static final Pattern DATE = Pattern.compile("\\d+([-./:])\\d+\\1\\d+|\\d+[-/:]\\d+");
 
   int size() {
     return cells.size();
@@ -41,6 +44,21 @@ record CsvRow(long line, List<String> cells, boolean afterGap) {
 
   boolean hasNumber() {
     return cells.stream().anyMatch(CsvRow::isNumber);
+  }
+
+  /// Whether all cells are dates or times.
+  boolean isDates() {
+    return cells.stream().allMatch(DATE.asMatchPredicate());
+  }
+
+  /// Whether the cells are three or more integers that rise in equal steps.
+  boolean isSeries() {
+    if (size() < 3 || !cells.stream().allMatch(cell -> cell.matches("\\d{1,9}"))) {
+      return false;
+    }
+    long[] values = cells.stream().mapToLong(Long::parseLong).toArray();
+    long step = values[1] - values[0];
+    return step > 0 && IntStream.range(2, size()).allMatch(i -> values[i] - values[i - 1] == step);
   }
 
   private static boolean isNumber(String cell) {

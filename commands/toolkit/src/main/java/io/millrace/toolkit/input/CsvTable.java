@@ -103,7 +103,7 @@ public final class CsvTable {
     }
     header = row.cells();
     columns = new CsvColumns(layout);
-    boolean unusual = !CsvDetection.isCommon(layout.delimiter()) || names().size() == 1;
+    boolean unusual = CsvDetection.isUnusual(layout) || names().size() == 1;
     if (layout.headerIndex() > 0
         || !header.containsAll(names())
         || row.hasNumber()
