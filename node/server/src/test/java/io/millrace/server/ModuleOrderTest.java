@@ -31,6 +31,14 @@ class ModuleOrderTest {
   }
 
   @Test
+  void theReadmeShowsEveryModuleInItsFolder() throws IOException {
+    String readme = Files.readString(ROOT.resolve("README.md"));
+    for (String module : modules) {
+      assertThat(readme).containsPattern("(?m)^" + module.replace("/", "/.* ") + "\\b");
+    }
+  }
+
+  @Test
   void aModuleUsesOnlyEarlierModules() throws IOException {
     List<String> violations = new ArrayList<>();
     for (String module : modules) {
