@@ -161,6 +161,11 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   }
 
   @Override
+  public @Nullable String rackOf(int broker) {
+    return links.rackOf(broker);
+  }
+
+  @Override
   public Reachability reachability(int broker) {
     return links.reachability(broker);
   }

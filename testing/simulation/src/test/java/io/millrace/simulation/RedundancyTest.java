@@ -169,6 +169,18 @@ class RedundancyTest {
     expectTakeoverBy(4);
   }
 
+  @Test
+  void aSlowReplicaReturnsWhenTheRestIsInOneZone() {
+    start("eu/a", "eu/a", "eu/b", "eu/b");
+    impair(5, "slow");
+    run(10);
+    assertThat(state().isr).containsExactlyInAnyOrder(2, 3, 4);
+
+    node(4).kill();
+    run(3);
+    expectTakeoverBy(5);
+  }
+
   private void impair(int broker, String impairment) {
     switch (impairment) {
       case "slow" -> faults(broker).syncNanos(2_000).slow(10_000);

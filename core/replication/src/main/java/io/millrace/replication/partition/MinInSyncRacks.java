@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class MinInSyncRacks {
 
   private final IntFunction<@Nullable String> regionOf;
+  private final IntFunction<@Nullable String> rackOf;
   private int configured = 1;
 
   MinInSyncRacks(ReplicaHost host) {
     this.regionOf = host::regionOf;
+    this.rackOf = host::rackOf;
   }
 
   void configure(int minInSyncRacks) {
@@ -45,7 +47,8 @@ final class MinInSyncRacks {
 
   /// Whether this ISR has [Redundancy], whatever the settings require.
   boolean survivesFailure(LeaderState state, int[] isr) {
-    return Redundancy.survivesFailure(isr, state.replicas(), regionOf);
+    return Redundancy.survivesFailure(isr, state.replicas(), rackOf)
+        && Redundancy.survivesFailure(isr, state.replicas(), regionOf);
   }
 
   /// R2.

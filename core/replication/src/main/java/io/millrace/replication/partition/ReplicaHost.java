@@ -50,6 +50,11 @@ public interface ReplicaHost {
     return null;
   }
 
+  /// A broker's `broker.rack`, or null. May be called under a guard.
+  default @Nullable String rackOf(int brokerId) {
+    return regionOf(brokerId);
+  }
+
   /// May be called under a guard.
   default Reachability reachability(int brokerId) {
     return Reachability.REACHABLE;

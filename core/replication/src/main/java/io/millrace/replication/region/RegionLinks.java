@@ -82,6 +82,12 @@ public final class RegionLinks {
     return regions.get(broker);
   }
 
+  /// Null for a broker without a rack.
+  public @Nullable String rackOf(int broker) {
+    BrokerRegistration registration = cluster.broker(broker);
+    return registration == null ? null : registration.rack().orElse(null);
+  }
+
   public Reachability reachability(int broker) {
     RegionLink link = active ? links.get(broker) : null;
     return link == null ? Reachability.REACHABLE : link.reachability();
