@@ -159,6 +159,19 @@ class BudgetsTest {
   }
 
   @Test
+  void severalFollowedTopicsBeyondTheBudgetLeaveOthersAShare() {
+    restartWithBudget(2_400);
+    for (String topic : new String[] {"first", "second"}) {
+      var followed = new TopicPartition(topic, 0);
+      on.create(followed, HostedWorld.DATA);
+      // Each is within the limit of its own leader.
+      on.run(() -> on.log(followed).usage().setProducers(1_500));
+    }
+
+    assertThat(fillWithProducers("other", 0)).isEqualTo(100);
+  }
+
+  @Test
   void refusesNewProducersUntilIdleOnesExpireAndKeepsActiveOnes() {
     for (int id = 0; id < 75; id++) {
       assertThat(produce(id, 0)).isInstanceOf(AppendOutcome.Appended.class);

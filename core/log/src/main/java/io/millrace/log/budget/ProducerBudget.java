@@ -28,10 +28,15 @@ public final class ProducerBudget {
   /// Each partition admits this many, even if followers have exceeded the budget.
   private static final int GUARANTEED_PRODUCERS = 16;
 
+  /// All topics divide this part of the budget equally, and keep it if followers have used the
+  /// rest: their leaders do not know this node's free space.
+  private static final int GUARANTEED_PART = 8;
+
   private final long limitBytes;
 
   // Changed under this object's lock.
   private final Map<String, Share> shares = new HashMap<>();
+  private volatile int topics;
   private volatile long usedBytes;
 
   /// Counts no topic beyond its limit. Followers keep whatever several leaders have accepted, and
@@ -62,6 +67,7 @@ public final class ProducerBudget {
   synchronized Share join(String topic) {
     Share share = shares.computeIfAbsent(topic, Share::new);
     share.logs++;
+    topics = shares.size();
     return share;
   }
 
@@ -77,6 +83,7 @@ public final class ProducerBudget {
 
     boolean admitsAnother(int producersOfLog) {
       return producersOfLog < GUARANTEED_PRODUCERS
+          || bytes * topics < limitBytes / GUARANTEED_PART
           || bytes < FREE_MULTIPLE * (limitBytes - chargedBytes);
     }
 
@@ -97,6 +104,7 @@ public final class ProducerBudget {
         add(-producers);
         if (--logs == 0) {
           shares.remove(topic);
+          topics = shares.size();
         }
       }
     }
