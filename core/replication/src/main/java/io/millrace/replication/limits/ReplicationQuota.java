@@ -37,8 +37,9 @@ public final class ReplicationQuota {
     return bytesPerSecond;
   }
 
-  /// Takes effect at once, for what is owed already too.
-  public void limit(long newBytesPerSecond) {
+  /// Takes effect at once, for what is owed already too. Zero is the slowest rate.
+  public void limit(long rate) {
+    long newBytesPerSecond = Math.max(1, rate);
     if (newBytesPerSecond != bytesPerSecond) {
       synchronized (this) {
         pay();

@@ -55,6 +55,14 @@ class ReplicationQuotaTest {
   }
 
   @Test
+  void aRateOfZeroIsTheSlowest() {
+    quota.limit(0);
+    quota.record(1 << 20);
+
+    assertThat(quota.delayNanos()).isEqualTo(11 * SECOND);
+  }
+
+  @Test
   void aHigherRateHoldsForWhatIsOwedAlready() {
     quota.limit(1_000);
     quota.record(10_000);
