@@ -471,6 +471,7 @@ public final class Partitions implements ImageListener {
     if (all) {
       services.quotas().follow(image, brokerId);
     }
+    services.quotas().followReassignments(configs.changes().keySet(), image.configs(), brokerId);
     for (HostedTopic topic : all ? table.topics() : possiblyAffected(configs)) {
       if (all
           || LinkedTopic.differs(before, image, topic.name())

@@ -3,9 +3,12 @@ package io.millrace.replication.limits;
 import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.runtime.Clock;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reassignments have rates of their own ([ReassignmentThrottles]). Those with the same rate share
 /// one quota, so that the rate holds for all partitions of a command together.
+///
+/// Scripts for Kafka and earlier releases change a running throttle through the broker's own rate.
+/// So a change of that rate replaces the rates of the reassignments that run at that time, unless
+/// it serves another tool's partitions ([ThrottledTopics]).
 public final class ReplicationQuotas {
 
   private final ReplicationQuota directories;
   private final Direction sending;
   private final Direction fetching;
+  private final ThrottledTopics topics = new ThrottledTopics();
 
   /// The quotas for sending, or for fetching.
   private static final class Direction {
@@ -32,6 +40,7 @@ public final class ReplicationQuotas {
     private final ReplicationQuota broker;
     private final ReplicationThrottle brokerOnly;
     private final Map<Long, ReplicationQuota> byRate = new ConcurrentHashMap<>();
+    private @Nullable String ownRate;
 
     Direction(Clock clock, int windowSeconds) {
       this.clock = clock;
@@ -48,6 +57,23 @@ public final class ReplicationQuotas {
           ? brokerOnly
           : new ReplicationThrottle(
               named ? broker : null, byRate.computeIfAbsent(rate, this::quota));
+    }
+
+    /// @param running the reassignments' rates that a new value replaces
+    void followOwnRate(@Nullable String value, Set<Long> running) {
+      if (!Objects.equals(value, ownRate)) {
+        ownRate = value;
+        if (value == null) {
+          restoreRates();
+        } else {
+          long replacement = Long.parseLong(value.trim());
+          running.forEach(rate -> byRate.computeIfAbsent(rate, this::quota).limit(replacement));
+        }
+      }
+    }
+
+    void restoreRates() {
+      byRate.forEach((rate, quota) -> quota.limit(rate));
     }
 
     private ReplicationQuota quota(long rate) {
@@ -99,6 +125,29 @@ public final class ReplicationQuotas {
     follower().limit(rate(own, all, QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));
     directories.limit(
         rate(own, all, QuotaConfig.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND_CONFIG));
+  }
+
+  /// Applies changed settings to the quotas of reassignments. On the metadata loop.
+  public void followReassignments(
+      Set<ConfigResource> changed, ConfigurationsImage configs, int brokerId) {
+    Set<Long> running = topics.rates();
+    for (ConfigResource resource : changed) {
+      if (resource.type() == ConfigResource.Type.TOPIC
+          && topics.update(resource.name(), configs.configMapForResource(resource))) {
+        sending.restoreRates();
+        fetching.restoreRates();
+      }
+    }
+    if (topics.hasForeignPartitions()) {
+      running.clear();
+    }
+    Map<String, String> own = configs.configMapForResource(broker(Integer.toString(brokerId)));
+    sending.followOwnRate(own.get(QuotaConfig.LEADER_REPLICATION_THROTTLED_RATE_CONFIG), running);
+    fetching.followOwnRate(
+        own.get(QuotaConfig.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG), running);
+    Set<Long> rates = topics.rates();
+    sending.byRate.keySet().retainAll(rates);
+    fetching.byRate.keySet().retainAll(rates);
   }
 
   private static ConfigResource broker(String name) {
