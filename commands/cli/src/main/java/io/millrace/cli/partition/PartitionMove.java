@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,6 +44,12 @@ public final class PartitionMove extends PlannedCommand {
       if (replicas.contains(from) && !replicas.contains(to)) {
         replicas.set(replicas.indexOf(from), to);
         target.put(partition, replicas);
+      } else if (execution.throttle >= 0
+          && cluster.moving().get(partition) instanceof PartitionReassignment move
+          && move.removingReplicas().contains(from)
+          && move.addingReplicas().contains(to)) {
+        // Repeating the command changes the throttle.
+        target.put(partition, replicas);
       }
     }
     if (target.isEmpty()) {
@@ -51,6 +58,6 @@ public final class PartitionMove extends PlannedCommand {
           "a replica must be on the source broker and not on the target; see: millrace"
               + " topic describe");
     }
-    return finish(admin, ManualPlan.of(cluster, target));
+    return finish(admin, ManualPlan.of(cluster, target, execution.throttle >= 0));
   }
 }

@@ -73,6 +73,12 @@ public final class PartitionReassign extends PlannedCommand {
           .keySet()
           .forEach(each -> cluster.partitions(List.of(each.topic() + ":" + each.partition())));
     } else if (factor != null) {
+      for (TopicPartition partition : cluster.partitions(partitions)) {
+        if (cluster.moving().containsKey(partition)
+            && cluster.replicasToBe(partition).size() == factor) {
+          target.put(partition, cluster.replicasToBe(partition));
+        }
+      }
       target.putAll(raise(cluster, factor));
     } else {
       cluster.partitions(partitions).forEach(partition -> target.put(partition, replicas));

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
@@ -44,19 +45,40 @@ final class KafkaThrottles {
     this.admin = admin;
   }
 
-  /// Removes the throttles that were set for these cancelled reassignments, by any tool.
-  static void removeCancelled(Admin admin, List<Copy> cancelled) {
+  /// Removes the throttles that any tool has set for these partitions' ended reassignments. Those
+  /// name a partition in both lists.
+  static void removeEnded(Admin admin, Collection<TopicPartition> partitions) {
     var throttles = new KafkaThrottles(admin);
-    Map<Setting, @Nullable String> stored = throttles.read(entries(cancelled).keySet());
-    List<Copy> throttled =
-        cancelled.stream()
-            .filter(copy -> !copy.destinations().isEmpty())
-            .filter(copy ->
-                entries(List.of(copy)).entrySet().stream()
-                    .allMatch(it -> split(stored.get(it.getKey())).containsAll(it.getValue())))
+    Map<Setting, @Nullable String> stored =
+        throttles.read(
+            partitions.stream()
+                .flatMap(it -> Stream.of(list(it, SOURCES), list(it, DESTINATIONS)))
+                .distinct()
+                .toList());
+    List<Copy> named =
+        partitions.stream()
+            .map(
+                it -> new Copy(it, brokers(stored, it, SOURCES), brokers(stored, it, DESTINATIONS)))
+            .filter(copy -> !copy.sources().isEmpty() && !copy.destinations().isEmpty())
             .toList();
-    throttles.rates(throttled).forEach(rate -> throttles.formerRates.put(rate, null));
-    throttles.remove(throttled);
+    if (!named.isEmpty()) {
+      List<Copy> ended = Throttle.notRunning(admin, named);
+      throttles.rates(ended).forEach(rate -> throttles.formerRates.put(rate, null));
+      throttles.remove(ended);
+    }
+  }
+
+  private static Setting list(TopicPartition partition, String key) {
+    return new Setting(new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()), key);
+  }
+
+  private static List<Integer> brokers(
+      Map<Setting, @Nullable String> stored, TopicPartition partition, String key) {
+    String prefix = partition.partition() + ":";
+    return split(stored.get(list(partition, key))).stream()
+        .filter(entry -> entry.startsWith(prefix))
+        .map(entry -> Integer.valueOf(entry.substring(prefix.length())))
+        .toList();
   }
 
   void set(List<Copy> copies, long bytesPerSecond) {
@@ -107,11 +129,10 @@ final class KafkaThrottles {
   private static Map<Setting, List<String>> entries(List<Copy> copies) {
     Map<Setting, List<String>> entries = new LinkedHashMap<>();
     for (Copy copy : copies) {
-      var topic = new ConfigResource(ConfigResource.Type.TOPIC, copy.partition().topic());
       for (String key : List.of(SOURCES, DESTINATIONS)) {
         for (int broker : key.equals(SOURCES) ? copy.sources() : copy.destinations()) {
           entries
-              .computeIfAbsent(new Setting(topic, key), _ -> new ArrayList<>())
+              .computeIfAbsent(list(copy.partition(), key), _ -> new ArrayList<>())
               .add(copy.partition().partition() + ":" + broker);
         }
       }

@@ -17,10 +17,6 @@ public final class ManualPlan {
   private ManualPlan() {}
 
   /// @param target new replicas; partitions that have them already are left out
-  public static Plan of(ObservedCluster cluster, Map<TopicPartition, List<Integer>> target) {
-    return of(cluster, target, false);
-  }
-
   /// @param repeatRunning whether to include partitions that are already moving to their target
   public static Plan of(
       ObservedCluster cluster, Map<TopicPartition, List<Integer>> target, boolean repeatRunning) {

@@ -82,24 +82,19 @@ public final class Reassignment {
     return new Outcome(wanted.size(), 0, outdated);
   }
 
-  /// Cancels what runs of these partitions, and removes the throttles of those reassignments.
+  /// Cancels what runs of these partitions, and removes their throttles, also of completed moves.
   ///
   /// @return what was cancelled
   public static Set<TopicPartition> cancel(Admin admin, Collection<TopicPartition> partitions) {
     Map<TopicPartition, PartitionReassignment> running = running(admin, partitions);
     Map<TopicPartition, Optional<NewPartitionReassignment>> none = new LinkedHashMap<>();
-    List<Throttle.Copy> copies = new ArrayList<>();
-    running.forEach((partition, move) -> {
-      none.put(partition, Optional.empty());
-      copies.add(
-          new Throttle.Copy(partition, Throttle.originalReplicas(move), move.addingReplicas()));
-    });
+    running.keySet().forEach(partition -> none.put(partition, Optional.empty()));
+    List<String> refused = new ArrayList<>();
     if (!none.isEmpty()) {
-      List<String> refused = new ArrayList<>();
       new Reassignment(admin, _ -> {}, _ -> {}).submit(none, true, refused);
-      KafkaThrottles.removeCancelled(admin, Throttle.notRunning(admin, copies));
-      failIfAny(refused, none.size());
     }
+    KafkaThrottles.removeEnded(admin, partitions);
+    failIfAny(refused, none.size());
     return running.keySet();
   }
 

@@ -192,8 +192,12 @@ class OperationsTest {
     String target = "" + (leader % 3 + 1);
     String operatorRate = "leader.replication.throttled.rate";
     CLUSTER.millrace("config", "set", "broker", target, operatorRate + "=777");
+    reassign(slow, target, "--throttle", "3", "--no-wait");
     reassign(slow, target, "--throttle", "2", "--no-wait");
-    reassign(slow, target, "--throttle", "1", "--no-wait");
+    awaitThrottle(slow, "0:" + target + ":2");
+    execute("move", slow, "--from", "" + leader, "--to", target, "--throttle", "4", "--no-wait");
+    awaitThrottle(slow, "0:" + target + ":4");
+    execute("reassign", slow, "--replication-factor", "1", "--throttle", "1", "--no-wait");
 
     reassign(quick, "1,2,3", "--throttle", "100000000");
     CLUSTER.millrace("partition", "cancel", quick);
@@ -210,9 +214,35 @@ class OperationsTest {
     CLUSTER.millrace("config", "unset", "broker", target, operatorRate);
   }
 
+  @Test
+  void cancelRemovesKafkasThrottleOfACompletedReassignment() {
+    String topic = topic("leftover", 2, 3);
+    String sources = "leader.replication.throttled.replicas=0:1,1:1";
+    String destinations = "follower.replication.throttled.replicas=0:2,1:2";
+    CLUSTER.millrace("config", "set", "topic", topic, sources, destinations);
+    CLUSTER.millrace("config", "set", "broker", "2", "follower.replication.throttled.rate=999");
+
+    CLUSTER.millrace("partition", "cancel", topic + ":0");
+    Await.until(
+        "only the other partition is named",
+        () -> settings("topic", topic),
+        it -> it.contains("replicas=1:1") && it.contains("replicas=1:2"));
+    Await.until("the rate is removed", () -> settings("broker", "2"), it -> !it.contains("=999"));
+  }
+
   private static void reassign(String topic, String replicas, String... options) {
-    var words = Stream.of("partition", "reassign", topic, "--replicas", replicas, "--execute");
-    CLUSTER.millrace(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+    var words = Stream.of("reassign", topic, "--replicas", replicas);
+    execute(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+  }
+
+  private static void execute(String... words) {
+    var command = Stream.concat(Stream.of("partition"), Stream.of(words));
+    CLUSTER.millrace(Stream.concat(command, Stream.of("--execute")).toArray(String[]::new));
+  }
+
+  private static void awaitThrottle(String topic, String entry) {
+    Await.until(
+        "the throttle is " + entry, () -> settings("topic", topic), it -> it.contains(entry));
   }
 
   private static String settings(String type, String name) {
