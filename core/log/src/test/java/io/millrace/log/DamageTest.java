@@ -283,7 +283,11 @@ class DamageTest extends DamagedLog {
     CRC32C crc = new CRC32C();
     crc.update(checked);
     hostile.putInt(17, (int) crc.getValue());
-    assertThat(on.append(hostile)).isInstanceOf(AppendOutcome.Appended.class);
+    assertThat(on.append(hostile)).isInstanceOf(AppendOutcome.Refused.class);
+    // A leader of an earlier release has accepted it.
+    hostile.clear().putLong(0, log.logEndOffset()).putInt(12, 5);
+    assertThat(log.appendAsFollower(hostile, 0, hostile.limit(), 5))
+        .isInstanceOf(AppendOutcome.Appended.class);
 
     assertThatThrownBy(() -> log.searchTimestamp(StagedWorld.START_MS + 500))
         .isInstanceOf(DamagedBatchException.class);
