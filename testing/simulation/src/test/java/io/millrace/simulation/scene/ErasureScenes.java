@@ -147,6 +147,25 @@ public final class ErasureScenes {
     assertThat(c.search("v0").stream().filter(it -> it.contains("-stray"))).hasSize(3);
   }
 
+  public static void disablingTheTrashInTheBrokersFilesKeepsEarlierDeletions() {
+    var c =
+        new TrashCluster(
+            1,
+            TieredWork.SETTINGS,
+            Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
+    writeSecrets(c);
+    c.run(5);
+    List<String> records = read(c.site, ORDERS);
+    c.delete("orders");
+
+    c.node(1).configure(Map.of("trash.enable", "false"));
+    c.killAndRestart();
+    c.run(30);
+
+    c.restore("orders", null);
+    c.expect(ORDERS, records);
+  }
+
   public static void aPurgeOfADeletionCoversBrokersThatWereDown() {
     for (boolean sawDeletion : List.of(false, true)) {
       var c = withSecrets(Map.of());

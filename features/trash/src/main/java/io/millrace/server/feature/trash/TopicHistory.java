@@ -270,14 +270,18 @@ final class TopicHistory implements TrashRules {
         : null;
   }
 
-  /// A topic that this broker has never seen counts as deleted just now.
+  /// A topic that this broker has never seen counts as deleted just now. The broker's own settings
+  /// apply once, when it learns of the deletion.
   @Override
   public synchronized boolean keepsDeleted(Uuid topicId) {
+    Deletion deletion = deletion(topicId);
     if (retentionMs > 0 && !topics.containsKey(topicId)) {
-      put(TopicState.unknown(topicId).toDeleted(nowMs(), 0, true));
+      put(TopicState.unknown(topicId).toDeleted(nowMs(), 0, !deletion.isFinal()));
     }
     return topics.get(topicId) instanceof TopicState state
-        && (state.isDeleted() ? state.enabled() && !deletion(topicId).isFinal() : isKept(state));
+        && (state.isDeleted()
+            ? state.enabled() && deletion != Deletion.PURGED && deletion != Deletion.ERASED
+            : isKept(state));
   }
 
   @Override
