@@ -23,6 +23,7 @@ import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -281,7 +282,8 @@ public final class Trash implements DirectoryTrash {
       throws IOException {
     TrashRules.Deletion deletion = rules.deletion(state.topicId());
     if (deletion.isFinal()) {
-      host.delete(directory, folder, partition, false);
+      // A full disk must not evict other items while this space is still being freed.
+      host.delete(directory, folder, partition, true);
       return;
     }
     if (rules.retentionMs() == 0) {
@@ -432,8 +434,15 @@ public final class Trash implements DirectoryTrash {
     }
     // These files go first. They may also be further names of the items' segments.
     boolean deleted = host.deleteDelayed(directory);
+    for (TrashItem item : items(this::isErased)) {
+      if (item.directory() == directory && !item.isLockedByAnother()) {
+        delete(item, true);
+        deleted = true;
+      }
+    }
     deleted |= strays.evict(directory, wanted);
-    for (TrashItem item : evictable(directory)) {
+    long missingBytes = wanted - disk.usableBytes(directory.path());
+    for (TrashItem item : neededFirst(evictable(directory), missingBytes)) {
       if (disk.usableBytes(directory.path()) >= wanted) {
         break;
       }
@@ -444,6 +453,30 @@ public final class Trash implements DirectoryTrash {
       }
     }
     return deleted;
+  }
+
+  /// Keeps the order, but postpones the items that later ones make unnecessary: a small item must
+  /// not be lost on the way to a large one, which frees enough alone.
+  private List<TrashItem> neededFirst(List<TrashItem> items, long missingBytes) {
+    List<Long> sizes = new ArrayList<>();
+    long surplus = -missingBytes;
+    while (sizes.size() < items.size() && surplus < 0) {
+      // An item that was just loaded does not know its size.
+      TrashItem item = items.get(sizes.size());
+      sizes.add(item.bytes() > 0 ? item.bytes() : UnusedSpace.sizeOf(disk, item.folder()));
+      surplus += sizes.getLast();
+    }
+    var needed = new ArrayDeque<TrashItem>();
+    var rest = new ArrayDeque<>(items.subList(sizes.size(), items.size()));
+    for (int i = sizes.size() - 1; i >= 0; i--) {
+      if (sizes.get(i) <= surplus) {
+        surplus -= sizes.get(i);
+        rest.addFirst(items.get(i));
+      } else {
+        needed.addFirst(items.get(i));
+      }
+    }
+    return Stream.concat(needed.stream(), rest.stream()).toList();
   }
 
   /// Evicts, expires and syncs the items of a directory. Called every second. Blocks.

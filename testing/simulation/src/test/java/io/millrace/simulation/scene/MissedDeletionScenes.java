@@ -73,6 +73,60 @@ public final class MissedDeletionScenes {
     }
   }
 
+  /// The only copy of `orders` is older than the large entry, and would be evicted first.
+  public static void anEvictionSparesEntriesWhoseSpaceIsNotNeeded() {
+    var c = withLargeEntry(2);
+    c.delete("copy");
+    c.stop(3);
+    fillAndStart(c);
+
+    assertThat(list(c.site).evictions()).isNotEmpty().allMatch(it -> it.partition().equals(COPY));
+    c.restore("orders", null);
+    assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(2);
+  }
+
+  public static void erasedCopiesFreeTheirSpaceBeforeAnyEviction() {
+    for (boolean sawDeletion : List.of(false, true)) {
+      var c = withLargeEntry(20);
+      if (!sawDeletion) {
+        c.stop(3);
+      }
+      c.delete("copy");
+      if (sawDeletion) {
+        c.stop(3);
+      }
+      c.purge("copy", "unknown");
+      fillAndStart(c);
+
+      assertThat(list(c.site).evictions()).isEmpty();
+      c.restore("orders", null);
+      assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(20);
+    }
+  }
+
+  /// Broker 3 has the deleted `orders`, and a replica of the larger `copy`.
+  private static TrashCluster withLargeEntry(int records) {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.site.createTopic("copy", 1, Map.of());
+    c.place(ORDERS, 3);
+    for (int i = 0; i < 24; i++) {
+      c.site.produce(COPY, LARGE).maybeThrow();
+      if (i < records) {
+        c.site.produce(ORDERS, LARGE).maybeThrow();
+      }
+    }
+    c.delete("orders");
+    return c;
+  }
+
+  private static void fillAndStart(TrashCluster c) {
+    VirtualDisk disk = c.node(3).machine().disk();
+    long usedBytes = disk.filesBelow(ROOT).stream().mapToLong(file -> disk.peek(file).length).sum();
+    disk.faults().capacity(usedBytes + 200_000);
+    c.startStoppedNodes();
+    c.run(3);
+  }
+
   public static void aMissedDeletionExpires() {
     var c = deleteWithoutItsOnlyBroker(Map.of("trash.retention.ms", "20000"), 2);
     c.startStoppedNodes();
