@@ -73,7 +73,8 @@ record PurgeHandler(
                 + survey.unreached()
                 + " are unavailable or have an offline disk. "
                 + switch (found.part()) {
-                  case WHOLE -> "Their copies stay until they are back.";
+                  case WHOLE ->
+                      "Their copies stay until they are back. Entries of this topic that only they have may then be deleted too.";
                   case HEAD ->
                       "When they are back, they delete their copies of all trims and cleanups of this topic.";
                   case TAIL, OFFSETS -> "Purge again when they are back.";
