@@ -215,6 +215,11 @@ public final class ConsumeCommand implements Callable<Integer> {
     } catch (WakeupException _) {
       return ExitCode.OK;
     } catch (KafkaException e) {
+      if (UnreadableBatches.mayHaveCaused(e)
+          && UnreadableBatches.search(client.connect(), id, topics)
+              instanceof CommandFailure found) {
+        throw found;
+      }
       throw Failures.of("share group " + id, e);
     } finally {
       console.flush();

@@ -3,11 +3,8 @@ package io.millrace.cli.records;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.RecordPrinter;
-import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
-import io.millrace.toolkit.ExitCode;
-import io.millrace.toolkit.client.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,26 +132,12 @@ final class ConsumeRun {
     }
   }
 
-  /// The client names the partition of a batch that it cannot decode, but not the offset.
   private ConsumerRecords<byte[], byte[]> poll() {
     try {
       return consumer.poll(POLL);
     } catch (KafkaException e) {
-      for (TopicPartition partition : consumer.assignment()) {
-        if (String.valueOf(e.getMessage()).contains("the next record from " + partition + ". ")) {
-          throw new CommandFailure(
-              ExitCode.FAILED,
-              Failures.of(
-                      "the batch at offset %d of %s cannot be read"
-                          .formatted(consumer.position(partition), partition),
-                      e)
-                  .message(),
-              "millrace log dump of the partition's directory shows its last offset; continue after"
-                  + " it with --offset, or with millrace group reset-offsets",
-              e);
-        }
-      }
-      throw e;
+      throw UnreadableBatches.explain(
+          e, consumer, "continue after it with --offset, or with millrace group reset-offsets");
     }
   }
 

@@ -45,6 +45,11 @@ class UnreadableBatchTest {
       assertThat(run.out()).contains("first").doesNotContain("third");
       assertThat(run.err()).contains("the batch at offset 1 of orders-0 cannot be read");
       assertThat(node.run("millrace consume orders --offset 2 -e").out()).contains("third");
+
+      node.run("millrace config set group workers share.auto.offset.reset=earliest --execute");
+      CommandRun shared = node.run("millrace consume orders --share-group workers -n 3");
+      assertThat(shared.status()).isEqualTo(ExitCode.FAILED);
+      assertThat(shared.err()).contains("the batch at offset 1 of orders-0 cannot be read");
     }
   }
 }
