@@ -170,7 +170,8 @@ public final class TrashScenes {
     c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
     writeWithout(c, c.site.cluster.nodes().getFirst());
     c.write(10);
-    c.run(3);
+    // Until the background flush, a power failure of all nodes may lose the last records.
+    c.run(21);
     c.powerCycle();
 
     c.restore("orders", "copy");
