@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 
 /// Sends Kafka requests to brokers, with this node's credentials. Requests to the local broker use
@@ -117,7 +116,7 @@ public final class BrokerClient implements AutoCloseable {
 
   /// Sends one ListOffsets request to each leader. Never fails: each partition has its own result.
   ///
-  /// @param timestamps a time, or one of the constants in [ListOffsetsRequest]
+  /// @param timestamps a time, or one of the constants in `ListOffsetsRequest`
   public CompletableFuture<Map<TopicPartition, ListedOffset>> listOffsets(
       Map<TopicPartition, Long> timestamps, IsolationLevel isolation) {
     MetadataImage current = image.get();
