@@ -70,7 +70,7 @@ class ImpairmentTest {
   /// The next controller fences the silent broker before it learns of the impairment.
   @Test
   void aFormerControllerLeadsAgainWhenItsDiskRecovers() {
-    start(2);
+    start(7);
     hang(3);
     stage.await("leadership moves", () -> cluster.leads(target) == 0);
     assertThat(quorumEpoch()).as("the controller changes").isEqualTo(2);
