@@ -46,6 +46,7 @@ class ClusterScenesTest {
     return SharedLoader.scenes(MissingKeyScenes.class);
   }
 
+  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> trash() {
     return SharedLoader.scenes(

@@ -14,10 +14,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(InRunLoader.class)
+@Tag("slow")
 class ProducerBudgetTest {
   private static final TopicPartition OFFENDER = new TopicPartition("offender", 0);
   private static final TopicPartition OTHER = new TopicPartition("other", 0);

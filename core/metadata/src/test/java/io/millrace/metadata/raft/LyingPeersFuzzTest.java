@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the liars are silent the quorum elects a leader and commits.
 ///
 /// `-Dfuzz.seconds` (profile `fuzz-long`) says how long fresh seeds are tried.
+@Tag("slow")
 class LyingPeersFuzzTest {
 
   private static final long MS = SECOND / 1000;

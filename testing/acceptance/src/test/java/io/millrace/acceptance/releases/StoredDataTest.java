@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.migration.Contents;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Today's build starts on a copy of what each kept commit left behind after a kill, serves all of
 /// it, and goes on with it.
 @OnlyMillrace
-@Smoke
 class StoredDataTest {
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#all")

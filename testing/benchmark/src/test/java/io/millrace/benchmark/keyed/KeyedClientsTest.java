@@ -8,9 +8,11 @@ import io.millrace.benchmark.broker.FloorBroker;
 import io.millrace.benchmark.broker.TlsCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class KeyedClientsTest {
   @Test
   void eachGroupReadsEveryRecordFromTheFloorOverTls(@TempDir Path directory) throws IOException {
