@@ -28,7 +28,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /// and MariaDB tables.
 ///
 /// A database's files are too large to record, so scripts create the databases again. The recorded
-/// state has placeholders for their ports and log positions, and for the worker's directory.
+/// state has placeholders for their ports, identities and log positions, and for the worker's
+/// directory.
 final class Captures implements AutoCloseable {
   static final String FILE = "captures.json";
 
@@ -118,7 +119,10 @@ final class Captures implements AutoCloseable {
               .replace(worker.toString(), "$WORKER")
               .replace("\"" + postgres.port + "\"", "$POSTGRES_PORT")
               .replace("\"" + mariaDb.port + "\"", "$MARIADB_PORT")
-              .replaceAll("(\"lsn\\w*\":)\\d+", "$1\\$LSN")
+              .replaceAll("(\"(?:millrace.commit.)?lsn\\w*\":)\\d+", "$1\\$LSN")
+              .replaceAll("(\"millrace.commit.micros\":)\\d+", "$1\\$COMMIT_MICROS")
+              .replaceAll("(\"system )\\d+", "$1\\$POSTGRES_SYSTEM")
+              .replaceAll("(\"millrace.server.start\":)\\d+", "$1\\$MARIADB_START")
               .replaceAll("(\"pos\" ?: ?)\\d+", "$1\\$POSITION");
       records.removeIf(earlier -> earlier.key != null && earlier.key.equals(record.key()));
       if (!"session-key".equals(record.key())) {
@@ -134,6 +138,14 @@ final class Captures implements AutoCloseable {
     postgres.sql("SET ROLE cdc;" + String.join("\n", recorded.sql));
     String lsn = postgres.sql("SELECT pg_logical_emit_message(true, 'millrace', '') - '0/0'");
     String position = mariaDb.sql("SHOW MASTER STATUS").split("\t")[1];
+    String micros = postgres.sql("SELECT (extract(epoch FROM now()) * 1e6)::bigint");
+    String system = postgres.sql("SELECT system_identifier FROM pg_control_system()");
+    String start =
+        mariaDb.sql(
+            """
+            SELECT unix_timestamp() - CAST(variable_value AS SIGNED) FROM information_schema.global_status
+            WHERE variable_name = 'UPTIME'
+            """);
     for (var secret : recorded.secrets.entrySet()) {
       Path file = worker.resolve(secret.getKey());
       Files.createDirectories(file.getParent());
@@ -152,6 +164,9 @@ final class Captures implements AutoCloseable {
                   .replace("$POSTGRES_PORT", "\"" + postgres.port + "\"")
                   .replace("$MARIADB_PORT", "\"" + mariaDb.port + "\"")
                   .replace("$LSN", lsn)
+                  .replace("$COMMIT_MICROS", micros)
+                  .replace("$POSTGRES_SYSTEM", system)
+                  .replace("$MARIADB_START", start.strip())
                   .replace("$POSITION", position);
           get(producer.send(new ProducerRecord<>(topic.name, record.key, value)));
         }
