@@ -66,8 +66,8 @@ class MetadataVersionsTest {
   }
 
   /// Asks Kafka's metadata shell. Seen now and then: it reads the whole file before its own
-  /// publisher is installed, and then waits for ever for something to publish. So it is a process
-  /// with a deadline, and asked again.
+  /// publisher is installed, and then waits for ever for something to publish; or it prints
+  /// nothing. So it is a process with a deadline, and asked again about the same file.
   private static String shell(Path file, String... command) {
     String[] arguments =
         Stream.concat(Stream.of("--snapshot", file.toString()), Stream.of(command))
@@ -77,7 +77,9 @@ class MetadataVersionsTest {
       try (Program.Running shell =
           Program.ofJava(Suite.classPath(), "org.apache.kafka.shell.MetadataShell", arguments)
               .start()) {
-        return shell.awaitEnd(Duration.ofSeconds(30)).expectSuccess().out();
+        String output = shell.awaitEnd(Duration.ofSeconds(30)).expectSuccess().out();
+        assertThat(output).isNotBlank();
+        return output;
       } catch (AssertionError e) {
         last = e;
       }
