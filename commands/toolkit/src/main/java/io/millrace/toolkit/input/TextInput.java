@@ -70,7 +70,16 @@ public final class TextInput {
     Told told = TextEncoding.of(start, count).filter(each -> isText(start, each)).orElse(null);
     int marked = told == null ? 0 : told.markBytes();
     // Unlike a SequenceInputStream, it counts the rest as available, so samples do not end here.
-    var text = new PushbackInputStream(in, SAMPLE_BYTES);
+    var text =
+        new PushbackInputStream(in, SAMPLE_BYTES) {
+          /// Returns the pushed back bytes without waiting for more input.
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            int pushedBack = buf.length - pos;
+            return super.read(
+                target, offset, pushedBack > 0 ? Math.min(length, pushedBack) : length);
+          }
+        };
     text.unread(start, marked, count - marked);
     Charset encoding = told == null ? declared : told.encoding().charset();
     return encoding == null || encoding.equals(StandardCharsets.UTF_8)
