@@ -12,6 +12,8 @@ import io.millrace.acceptance.rolling.Software;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,6 +21,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @OnlyMillrace
 class RollingUpgradeTest {
 
+  @Test
+  void upgradesFromTheLatestReleaseAndRollsBackUnderLoad() throws IOException {
+    upgradesAndRollsBackUnderLoad(Release.of("4f83d41e"));
+  }
+
+  /// Each release takes two minutes.
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void upgradesAndRollsBackUnderLoad(Release release) throws IOException {
