@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Each way in which a topic can differ from its table is reported, and the named repair works.
 @OnlyMillrace
+@Tag("long")
 class CdcRepairTest {
   private static final CaptureSite SITE = new CaptureSite();
   private static DatabaseServer postgres;
