@@ -73,7 +73,9 @@ class FullDiskTest {
       try (Producer<String, String> producer = node.clients().producer("acks", "all")) {
         get(producer.send(new ProducerRecord<>(topic, "kept")));
       }
-      Await.untilTrue("the reserve is made", () -> run(disk, "test", "-s", reserve) == 0);
+      Await.untilTrue(
+          "the last of the reserve's 4 MiB is written",
+          () -> run(disk, "cmp", "-s", "-n", "4M", reserve, "/dev/zero") == 0);
       node.kill();
       run(disk, "dd", "if=/dev/zero", "bs=1k", "of=" + ballast);
 

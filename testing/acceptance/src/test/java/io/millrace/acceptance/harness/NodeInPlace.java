@@ -152,18 +152,22 @@ public final class NodeInPlace implements AutoCloseable {
   /// The same in a cluster of so many brokers, all of which it has to see.
   public NodeInPlace awaitAnswer(Software software, int brokers) {
     Program.Running started = Objects.requireNonNull(process, "nothing was started");
-    Await.until(
-        software + " answers",
-        Duration.ofMinutes(3),
-        () -> {
-          if (!started.isAlive()) {
-            throw new AssertionError(software + " ended:\n" + started.out() + started.err());
-          }
-          try (Admin admin = Millrace.admin(bootstrap())) {
-            return admin.describeCluster().nodes().get(5, TimeUnit.SECONDS).size();
-          }
-        },
-        nodes -> nodes == brokers);
+    try {
+      Await.until(
+          software + " answers",
+          Duration.ofMinutes(3),
+          () -> {
+            if (!started.isAlive()) {
+              throw new AssertionError(software + " ended");
+            }
+            try (Admin admin = Millrace.admin(bootstrap())) {
+              return admin.describeCluster().nodes().get(5, TimeUnit.SECONDS).size();
+            }
+          },
+          nodes -> nodes == brokers);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + output(), e);
+    }
     return this;
   }
 
