@@ -15,7 +15,6 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReplicaHost;
 import io.millrace.replication.region.RegionLinks;
-import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.repair.TailCopies;
 import io.millrace.replication.report.ControllerReports;
@@ -59,7 +58,6 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final Queue<Partition> ticking = new ConcurrentLinkedQueue<>();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile TopicsImage topics = TopicsImage.EMPTY;
-  private volatile @Nullable Function<Partition, RemoteLog> remoteLogs;
 
   /// When the last committed metadata was followed.
   private volatile long newsNanos;
@@ -119,16 +117,6 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   boolean isRegistered() {
     BrokerRegistration registration = cluster.broker(brokerId);
     return registration != null && registration.epoch() == brokerEpoch();
-  }
-
-  void tierTo(Function<Partition, RemoteLog> logs) {
-    remoteLogs = logs;
-  }
-
-  @Override
-  public @Nullable RemoteLog remoteLog(Partition partition) {
-    Function<Partition, RemoteLog> logs = remoteLogs;
-    return logs == null ? null : logs.apply(partition);
   }
 
   @Override

@@ -5,12 +5,7 @@ import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.metadata.identity.MetadataRestores;
-import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.link.LinkConstraints;
-import io.millrace.metadata.link.LinkStore;
-import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -23,8 +18,8 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.policy.PolicySource;
 import io.millrace.replication.region.RegionLinks;
-import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.repair.CorruptionRepairs;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.report.PlacementReports;
@@ -41,13 +36,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.ConfigurationsDelta;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -74,7 +68,7 @@ public final class Partitions implements ImageListener {
   private final int brokerId;
   private final LogDirectories directories;
   private final LogEnvironment environment;
-  private final TopicSettings.Source settings;
+  private final TopicPolicies settings;
   private final EventLoop reportLoop;
   private final BrokerServices services;
   private final ReplicaLogs logs;
@@ -140,13 +134,7 @@ public final class Partitions implements ImageListener {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
-    this.settings =
-        (image, topic) ->
-            settings
-                .of(image, topic)
-                .withLink(LinkedTopic.of(image, topic), LinkConstraints.of(image, topic))
-                .withCleanupPaused(
-                    MetadataRestores.isUnconfirmed(image) && !Topic.isInternal(topic));
+    this.settings = new TopicPolicies(settings);
     this.services =
         new BrokerServices(
             brokerId,
@@ -184,9 +172,9 @@ public final class Partitions implements ImageListener {
     this.followers = List.copyOf(followers);
   }
 
-  /// Gives tiered partitions their remote segments. Before the first image.
-  public void tierTo(Function<Partition, RemoteLog> remoteLogs) {
-    services.tierTo(remoteLogs);
+  /// Lets a feature add rules to the policy of each topic. Before the first image.
+  public void addPolicySource(PolicySource source) {
+    settings.add(source);
   }
 
   /// What this broker hosts. Any thread.
@@ -323,7 +311,7 @@ public final class Partitions implements ImageListener {
     }
     ConfigurationsDelta configs = delta.configsDelta();
     if (configs != null) {
-      reconfigure(configs, delta.image(), image);
+      reconfigure(configs, settings.changedTopics(delta, image), image);
     }
     fetchers.begin();
   }
@@ -453,7 +441,7 @@ public final class Partitions implements ImageListener {
     Invariant.check(
         reason instanceof DeletionReason.TopicDeleted
             || (assigned != null && !ReplicaPlacement.of(assigned, brokerId).here()),
-        "%s bypasses the trash, but was not reassigned",
+        "%s is deleted for good, but was not reassigned",
         id);
     partition.retire();
     traffic.onLeft(partition.id().topic(), partition);
@@ -463,8 +451,10 @@ public final class Partitions implements ImageListener {
     logs.delete(partition, reason);
   }
 
-  private void reconfigure(ConfigurationsDelta configs, MetadataImage before, MetadataImage image) {
-    boolean all = MetadataRestores.isUnconfirmed(before) != MetadataRestores.isUnconfirmed(image);
+  /// @param newPolicy selects the topics whose policy has changed; null for none
+  private void reconfigure(
+      ConfigurationsDelta configs, @Nullable Predicate<String> newPolicy, MetadataImage image) {
+    boolean all = false;
     for (ConfigResource resource : configs.changes().keySet()) {
       all |= resource.type() == ConfigResource.Type.BROKER;
     }
@@ -472,10 +462,9 @@ public final class Partitions implements ImageListener {
       services.quotas().follow(image, brokerId);
     }
     services.quotas().followReassignments(configs.changes().keySet(), image.configs(), brokerId);
-    for (HostedTopic topic : all ? table.topics() : possiblyAffected(configs)) {
+    for (HostedTopic topic : all || newPolicy != null ? table.topics() : namedIn(configs)) {
       if (all
-          || LinkedTopic.differs(before, image, topic.name())
-          || LinkConstraints.differs(before, image, topic.name())
+          || (newPolicy != null && newPolicy.test(topic.name()))
           || configs
               .changes()
               .containsKey(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))) {
@@ -484,17 +473,14 @@ public final class Partitions implements ImageListener {
     }
   }
 
-  private Collection<HostedTopic> possiblyAffected(ConfigurationsDelta configs) {
-    List<String> names =
-        configs.changes().keySet().stream()
-            .map(ConfigResource::name)
-            .filter(name -> !name.equals(LinkStore.storedName(TopicDeletion.TABLE)))
-            .distinct()
-            .sorted()
-            .toList();
-    return names.stream().anyMatch(LinkStore::isStoredName)
-        ? table.topics()
-        : names.stream().map(table::topic).filter(Objects::nonNull).toList();
+  private Collection<HostedTopic> namedIn(ConfigurationsDelta configs) {
+    return configs.changes().keySet().stream()
+        .map(ConfigResource::name)
+        .distinct()
+        .sorted()
+        .map(table::topic)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private void reconfigure(HostedTopic topic, TopicSettings topicSettings) {

@@ -147,7 +147,7 @@ final class ReplicaLogs {
           created
               ? hosted.log().recoveryPoint()
               : directories.checkpointedHighWatermark(id.topicPartition());
-      if (onlyReplica && topicSettings.linked() == null) {
+      if (onlyReplica && !topicSettings.policy().history().isShared()) {
         hosted.log().inventory().reserveLostOffsets(highWatermark);
       }
       Partition partition = new Partition(id, brokerId, hosted, highWatermark, services);

@@ -4,6 +4,7 @@
 /// | package | what lives there |
 /// |---|---|
 /// | `partition` | one replica: appends, reads, acknowledgements, ISR, high watermark |
+/// | `policy` | the rules that features add to a partition |
 /// | `state` | leader, in-sync replicas, settings and status of a partition, as values |
 /// | `waiting` | who waits for a partition to move on |
 /// | `follower` | what a following partition and its fetcher tell each other |

@@ -10,7 +10,7 @@
 /// 4. Each metadata update of a coordinator is conditional on the link that it has read.
 /// 5. A primary yields only to a decision that was made in knowledge of its own.
 ///
-/// All state is confined to the loop `links`, except that of fetchers.
+/// All state is confined to the loop `links`, except that of fetchers and partitions.
 @NullMarked
 package io.millrace.linking;
 

@@ -5,7 +5,7 @@ import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.producer.ProducerTable;
 import io.millrace.log.tier.LogPrefix;
-import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.runtime.DiskFile;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierHost;
@@ -19,7 +19,8 @@ import java.util.List;
 /// link][Chain.Link#isPartial]. No stored producer snapshot fits that offset, so all remote batches
 /// are replayed. Waiting for the next upload could take forever, because writes may need this
 /// follower.
-record PrefixReplay(TierHost host, LeaderTier leader, byte[] epochs, Completion<LogPrefix> then) {
+record PrefixReplay(
+    TierHost host, LeaderRemoteOffsets leader, byte[] epochs, Completion<LogPrefix> then) {
 
   void begin(List<RemoteSegment> live) {
     long end = leader.localStartOffset();

@@ -3,7 +3,7 @@ package io.millrace.tiering;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.tier.LogPrefix;
-import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.PartitionSegments;
@@ -27,7 +27,7 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
   /// tell which segments are the leader's. A leader whose file of epochs is corrupt names no epoch.
   ///
   /// @param mayReplay whether a lagging catalog has had time to spare a [PrefixReplay]
-  void toFollow(LeaderTier leader, boolean mayReplay, Completion<LogPrefix> then) {
+  void toFollow(LeaderRemoteOffsets leader, boolean mayReplay, Completion<LogPrefix> then) {
     RemoteSegment last =
         live()
             .filter(segment ->
@@ -66,7 +66,7 @@ record Prefixes(TierHost host, Catalog catalog, TopicIdPartition partition) {
   }
 
   /// The segment that serves the leader only up to its local start, as its last one.
-  private @Nullable RemoteSegment partialSegment(LeaderTier leader) {
+  private @Nullable RemoteSegment partialSegment(LeaderRemoteOffsets leader) {
     long end = leader.localStartOffset();
     return end != leader.lastRemoteOffset() + 1
         ? null

@@ -4,9 +4,10 @@ import io.millrace.log.StartReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
 import io.millrace.tiering.lead.LeaderCheck;
@@ -64,7 +65,7 @@ final class TieredReplica implements RemoteLog {
     this.lead = lead;
     this.keeper = new ChainKeeper(partition, catalog);
     this.prefixes = new Prefixes(host, catalog, partition.id());
-    this.wake = partition.tier()::wakeReaders;
+    this.wake = new PartitionTier(partition)::wakeReaders;
     this.scanner = new CompactedPrefixScanner(host, partition);
   }
 
@@ -135,17 +136,17 @@ final class TieredReplica implements RemoteLog {
                     ? null
                     : log.localStartOffset());
     if (start != null) {
-      partition.tier().raiseStart(start, StartReason.NOT_STORED);
+      partition.raiseLogStart(start, StartReason.NOT_STORED);
     }
   }
 
   private void maybeCheck() {
-    int epoch = partition.tier().waitingEpoch();
+    int epoch = new PartitionTier(partition).waitingEpoch();
     if (epoch < 0 || checking) {
       return;
     }
     checking = true;
-    if (partition.tier().remote() == null) {
+    if (partition.remoteLog() == null) {
       leadBehind(null, epoch);
       return;
     }
@@ -154,7 +155,7 @@ final class TieredReplica implements RemoteLog {
           onNoPrefix(failure);
           checkAgain(Math.min(host.settings().lookMs(), 20L * failedPrefixes));
         };
-    long divergence = partition.tier().discardPoint();
+    long divergence = new PartitionTier(partition).discardPoint();
     if (divergence >= 0) {
       new MirrorDiscard(
               host,
@@ -184,7 +185,7 @@ final class TieredReplica implements RemoteLog {
     host.world()
         .workers()
         .execute(() -> {
-          partition.tier().leadBehind(prefix, epoch);
+          new PartitionTier(partition).leadBehind(prefix, epoch);
           checkAgain(partition.isLeader() ? 0 : host.settings().firstBackoffMs());
         });
   }
@@ -207,7 +208,7 @@ final class TieredReplica implements RemoteLog {
   }
 
   @Override
-  public void fetchPrefix(LeaderTier leader, Consumer<@Nullable LogPrefix> then) {
+  public void fetchPrefix(LeaderRemoteOffsets leader, Consumer<@Nullable LogPrefix> then) {
     TierLane lane = host.control();
     lane.execute(() ->
         prefixes.toFollow(

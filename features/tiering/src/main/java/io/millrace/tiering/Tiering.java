@@ -11,6 +11,7 @@ import io.millrace.replication.remote.RemoteLog;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.host.TieringSettings;
@@ -316,7 +317,7 @@ public final class Tiering implements RemoteTrash {
 
   /// Also a partition whose remote segments are yet to be deleted.
   private boolean isTiered(Partition partition) {
-    return partition.tier().remote() != null
+    return partition.remoteLog() != null
         || (catalog.segmentsOf(partition.id()) instanceof PartitionSegments segments
             && !segments.all().isEmpty());
   }
@@ -336,7 +337,7 @@ public final class Tiering implements RemoteTrash {
   /// A replica that has left stays until the image has come that tells why.
   private void maybeRemove(TieredReplica replica) {
     Partition partition = replica.partition();
-    if (!partition.tier().hasLeft()
+    if (!new PartitionTier(partition).hasLeft()
         || !replica.isIdle()
         || placed.partition(partition.topicPartition()) == partition) {
       return;

@@ -143,6 +143,7 @@ final class BrokerAssembly {
                 clients,
                 new ServingGate(nodeId, onServing),
                 hot));
+    partitions.addPolicySource(new RestorePolicy());
     coordinators =
         Coordinators.of(
             world,

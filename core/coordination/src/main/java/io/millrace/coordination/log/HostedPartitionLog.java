@@ -3,7 +3,7 @@ package io.millrace.coordination.log;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
 import io.millrace.replication.partition.ReadAnswer;
@@ -41,7 +41,7 @@ final class HostedPartitionLog implements CoordinatorLog {
   /// Belongs to the shard's loop, as appends do.
   private ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 10);
 
-  private final AppendAnswer answer = new AppendAnswer();
+  private final AppendResult answer = new AppendResult();
 
   HostedPartitionLog(Partition partition, int leaderEpoch, Set<Long> skipped) {
     this.partition = partition;

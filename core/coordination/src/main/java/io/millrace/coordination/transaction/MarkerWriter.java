@@ -2,7 +2,7 @@ package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
 import java.util.function.Consumer;
@@ -81,7 +81,7 @@ public final class MarkerWriter {
             new EndTransactionMarker(
                 marker.commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT,
                 marker.coordinatorEpoch));
-    AppendAnswer answer = new AppendAnswer();
+    AppendResult answer = new AppendResult();
     partition.append(
         batch.buffer(),
         0,
@@ -92,7 +92,7 @@ public final class MarkerWriter {
         -1,
         answer);
     Errors now = answer.error();
-    if (now == Errors.NONE && answer.awaitOffset() != AppendAnswer.ACKED) {
+    if (now == Errors.NONE && answer.awaitOffset() != AppendResult.ACKED) {
       now =
           partition.awaitAck(
               answer.leaderEpoch(),

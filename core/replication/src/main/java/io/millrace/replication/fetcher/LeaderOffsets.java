@@ -4,7 +4,7 @@ import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.follower.CutPoint;
-import io.millrace.replication.remote.LeaderTier;
+import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.EventLoop;
 import java.util.List;
@@ -39,7 +39,7 @@ record LeaderOffsets(
   void findCut(Errors error) {
     long end = of.sentOffset;
     if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
-      ask(ListOffsetsRequest.EARLIEST_TIMESTAMP, start -> askTier(end, start.offset()));
+      ask(ListOffsetsRequest.EARLIEST_TIMESTAMP, start -> askRemoteOffsets(end, start.offset()));
     } else {
       ask(ListOffsetsRequest.LATEST_TIMESTAMP, latest -> onLeaderEnd(end, latest.offset()));
     }
@@ -61,31 +61,32 @@ record LeaderOffsets(
     }
   }
 
-  private void askTier(long end, long start) {
+  private void askRemoteOffsets(long end, long start) {
     ask(
         ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP,
         local ->
             ask(
                 ListOffsetsRequest.LATEST_TIERED_TIMESTAMP,
                 last ->
-                    onTier(
+                    onRemoteOffsets(
                         end,
-                        new LeaderTier(start, local.offset(), last.offset(), last.leaderEpoch()))));
+                        new LeaderRemoteOffsets(
+                            start, local.offset(), last.offset(), last.leaderEpoch()))));
   }
 
-  private void onTier(long end, LeaderTier tier) {
-    RemoteLog remote = of.partition.tier().remote();
+  private void onRemoteOffsets(long end, LeaderRemoteOffsets offsets) {
+    RemoteLog remote = of.partition.remoteLog();
     if (remote == null) {
       onFailure.run();
       return;
     }
     remote.fetchPrefix(
-        tier,
+        offsets,
         prefix ->
             loop.execute(
                 prefix == null
                     ? onFailure
-                    : () -> onCut.accept(new CutPoint.MovedToTier(end, prefix))));
+                    : () -> onCut.accept(new CutPoint.MovedToRemote(end, prefix))));
   }
 
   private void ask(long timestamp, Consumer<ListOffsetsPartitionResponse> then) {

@@ -113,7 +113,7 @@ public sealed interface CutPoint {
 
   /// The leader has what the follower asks for only in remote storage: the log begins again behind
   /// a remote segment.
-  record MovedToTier(long asked, LogPrefix prefix) implements CutPoint {
+  record MovedToRemote(long asked, LogPrefix prefix) implements CutPoint {
     @Override
     public long target(Follower follower) {
       return prefix.endOffset();
@@ -127,7 +127,7 @@ public sealed interface CutPoint {
 
     @Override
     public String toString() {
-      return "MovedToTier[asked=" + asked + ", remote below " + prefix.endOffset() + "]";
+      return "MovedToRemote[asked=" + asked + ", remote below " + prefix.endOffset() + "]";
     }
   }
 

@@ -4,14 +4,15 @@ import io.millrace.log.ProducerStates;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.BatchHeader;
-import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.replication.policy.AppendRules.Refusal;
+import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.waiting.AckWaiter;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Appends for clients, and what their acknowledgements wait for.
-final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
+final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
 
   private final Partition partition;
   private final Replica replica;
@@ -29,11 +30,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       AppendOrigin origin,
       short produceVersion,
       int expectedEpoch,
-      AppendAnswer answer) {
-    answer.begin(requiredAcks, length);
+      AppendResult result) {
+    result.begin(requiredAcks, length);
     Effects effects;
     synchronized (replica) {
-      if (replica.suspendedSteps > 0) {
+      if (replica.suspended().any()) {
         partition.awaitSteps();
       }
       Errors error = replica.checkEpoch(expectedEpoch, true);
@@ -41,43 +42,46 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
         error = Errors.KAFKA_STORAGE_ERROR;
       }
       if (error != Errors.NONE) {
-        answer.refuse(error, null);
+        result.refuse(error, null);
         noteStorageRefusal(bytes, position, length, origin, error);
         return;
       }
-      boolean takenOver =
-          replica.takenOver && origin.isClient() && replica.log.config().tier().enabled();
-      if (takenOver || replica.linkLimits.lacksLease()) {
-        if (origin.isClient() && replica.leader() instanceof LeaderReplica leader) {
-          leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
-        }
-        replica.traffic.onProduce(origin, Errors.NOT_ENOUGH_REPLICAS);
-        answer.refuse(
-            Errors.NOT_ENOUGH_REPLICAS,
-            takenOver
-                ? "This cluster is fenced: another cluster has restored the topic from the tier store"
-                : "This cluster does not hold the lease of the topic's cluster link");
-        return;
-      }
-      if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {
-        // A batch that waits behind one that a full disk has refused gets the same error.
-        boolean diskFull = replica.log.shortage() != null && !replica.underMinInSync();
-        answer.refuse(
-            diskFull ? Errors.KAFKA_STORAGE_ERROR : Errors.NOT_ENOUGH_REPLICAS,
-            notEnoughReplicas());
-        replica.traffic.onProduce(origin, answer.error);
-        return;
-      }
-      answer.leaderEpoch = replica.state.leaderEpoch();
       effects = replica.begin();
-      LinkedTopic linked = replica.linked;
-      if (linked == null
-          || new LinkedAppends(replica, linked).admits(bytes, position, length, origin, answer)) {
-        write(bytes, position, length, origin, produceVersion, answer);
+      Refusal refusal = admit(bytes, position, length, requiredAcks, origin);
+      if (refusal == null) {
+        write(bytes, position, length, origin, produceVersion, result);
+      } else {
+        result.refuse(refusal.error(), refusal.message());
+      }
+      if (result.opening == null) {
+        replica.traffic().onProduce(origin, result.error);
       }
       effects.end(replica);
     }
     effects.run(partition, replica);
+  }
+
+  /// Returns null if the batch goes on to the log, which validates it.
+  private @Nullable Refusal admit(
+      ByteBuffer bytes, int position, int length, short requiredAcks, AppendOrigin origin) {
+    PartitionPolicy policy = replica.policy();
+    Refusal refusal = policy.fence(replica.view(), origin);
+    if (refusal != null) {
+      if (origin.isClient()) {
+        replica.view().awaitRetry(bytes, position, length);
+      }
+      return refusal;
+    }
+    if (requiredAcks == -1 && mustWaitForReplicas(bytes, position, length)) {
+      // A batch that waits behind one that a full disk has refused gets the same error.
+      boolean diskFull = replica.log().shortage() != null && !replica.underMinInSync();
+      return new Refusal(
+          diskFull ? Errors.KAFKA_STORAGE_ERROR : Errors.NOT_ENOUGH_REPLICAS, notEnoughReplicas());
+    }
+    refusal = policy.beforeAppend(replica.view(), bytes, position, length, origin);
+    return refusal == null && origin.isClient() && mayOvertakeFirstBatch(bytes, position, length)
+        ? new Refusal(Errors.NOT_LEADER_OR_FOLLOWER, null)
+        : refusal;
   }
 
   private void write(
@@ -86,31 +90,19 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       int length,
       AppendOrigin origin,
       short produceVersion,
-      AppendAnswer answer) {
-    if (origin.isClient() && mayOvertakeFirstBatch(bytes, position, length)) {
-      replica.traffic.onProduce(origin, Errors.NOT_LEADER_OR_FOLLOWER);
-      answer.refuse(Errors.NOT_LEADER_OR_FOLLOWER, null);
-      return;
-    }
-
-    if (origin.isClient() && replica.linkLimits.mayHaveForeignProducers()) {
-      Errors error = new PromotedProducers(replica).refuseFalseDuplicate(bytes, position, length);
-      if (error != Errors.NONE) {
-        replica.traffic.onProduce(origin, error);
-        answer.refuse(error, null);
-        return;
-      }
-    }
-    replica.appender = answer.worker;
+      AppendResult result) {
+    result.leaderEpoch = replica.state().leaderEpoch();
+    replica.suspended().appendOn(result.worker);
     AppendOutcome outcome =
-        replica.log.appendAsLeader(
-            bytes, position, length, replica.state.leaderEpoch(), origin, produceVersion);
-    replica.appender = null;
-    answer.error = outcome.match(this, answer);
-    noteStorageRefusal(bytes, position, length, origin, answer.error);
-    if (answer.opening == null) {
-      replica.traffic.onProduce(origin, answer.error);
+        replica
+            .log()
+            .appendAsLeader(bytes, position, length, result.leaderEpoch, origin, produceVersion);
+    replica.suspended().appendOn(null);
+    if (outcome instanceof AppendOutcome.Appended appended) {
+      replica.onLeaderAppend(appended, bytes, position, length);
     }
+    result.error = outcome.match(this, result);
+    noteStorageRefusal(bytes, position, length, origin, result.error);
   }
 
   /// The disk may recover before the producer's next batch, which must not overtake this one.
@@ -118,64 +110,58 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       ByteBuffer bytes, int position, int length, AppendOrigin origin, Errors error) {
     if (error == Errors.KAFKA_STORAGE_ERROR
         && origin.isClient()
-        && replica.leaderEvenIfStalled() instanceof LeaderReplica leader) {
-      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
+        && replica.role() instanceof LeaderReplica leader) {
+      leader.refusedProducers().add(bytes, position, length, replica.host().nanos());
     }
   }
 
   @Override
-  public Errors onAppended(AppendOutcome.Appended appended, AppendAnswer answer) {
-    answer.baseOffset = appended.firstOffset();
-    answer.lastOffset = appended.lastOffset();
-    answer.logAppendTimeMs = appended.logAppendTimeMs();
-    answer.logStartOffset = appended.logStartOffset();
-    answer.waitNanos = replica.log.pace().waitNanos();
-    replica.traffic.recordsIn += appended.lastOffset() - appended.firstOffset() + 1;
-    replica.traffic.bytesIn += answer.length;
-    replica.effects.onAppend(replica);
-    if (appended.flushDue()) {
-      replica.effects.flush();
-    }
-    replica.advance(replica.effects);
-    answer.awaitOffset = offsetToAwait(appended.lastOffset() + 1, answer.requiredAcks);
+  public Errors onAppended(AppendOutcome.Appended appended, AppendResult result) {
+    result.baseOffset = appended.firstOffset();
+    result.lastOffset = appended.lastOffset();
+    result.logAppendTimeMs = appended.logAppendTimeMs();
+    result.logStartOffset = appended.logStartOffset();
+    result.waitNanos = replica.log().pace().waitNanos();
+    replica.traffic().onAppend(result.lastOffset - result.baseOffset + 1, result.length);
+    result.awaitOffset = offsetToAwait(appended.lastOffset() + 1, result.requiredAcks);
     return Errors.NONE;
   }
 
   @Override
-  public Errors onDuplicate(AppendOutcome.Duplicate duplicate, AppendAnswer answer) {
-    answer.logStartOffset = duplicate.logStartOffset();
-    answer.awaitOffset = offsetToAwait(duplicate.lastOffset() + 1, answer.requiredAcks);
+  public Errors onDuplicate(AppendOutcome.Duplicate duplicate, AppendResult result) {
+    result.logStartOffset = duplicate.logStartOffset();
+    result.awaitOffset = offsetToAwait(duplicate.lastOffset() + 1, result.requiredAcks);
     if (duplicate.firstOffset() < 0) {
       return Errors.DUPLICATE_SEQUENCE_NUMBER;
     }
-    answer.baseOffset = duplicate.firstOffset();
-    answer.lastOffset = duplicate.lastOffset();
-    answer.logAppendTimeMs = duplicate.logAppendTimeMs();
+    result.baseOffset = duplicate.firstOffset();
+    result.lastOffset = duplicate.lastOffset();
+    result.logAppendTimeMs = duplicate.logAppendTimeMs();
     return Errors.NONE;
   }
 
   @Override
-  public Errors onRefused(AppendOutcome.Refused refused, AppendAnswer answer) {
-    answer.recordErrors = refused.recordErrors();
-    answer.opening = refused.opening();
-    answer.logStartOffset = replica.log.logStartOffset();
+  public Errors onRefused(AppendOutcome.Refused refused, AppendResult result) {
+    result.recordErrors = refused.recordErrors();
+    result.opening = refused.opening();
+    result.logStartOffset = replica.log().logStartOffset();
     if (isGap(refused.error()) && !knowsAllBefore()) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    answer.message = refused.message();
+    result.message = refused.message();
     return refused.error();
   }
 
   @Override
-  public Errors onFailed(AppendOutcome.Failed failed, AppendAnswer answer) {
-    answer.message = failed.cause().getMessage();
-    replica.effects.failDisk(failed.cause());
+  public Errors onFailed(AppendOutcome.Failed failed, AppendResult result) {
+    result.message = failed.cause().getMessage();
+    replica.effects().failDisk(failed.cause());
     return Errors.KAFKA_STORAGE_ERROR;
   }
 
   Verification beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
-    Errors refusal = checkLink(producerId);
+    Errors refusal = checkPolicy(producerId);
     if (refusal != Errors.NONE) {
       return Verification.refused(refusal);
     }
@@ -184,7 +170,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       if (error != Errors.NONE) {
         return Verification.refused(error);
       }
-      ProducerStates producers = replica.log.producers();
+      ProducerStates producers = replica.log().producers();
       return epoch < producers.epochOf(producerId)
           ? Verification.refused(Errors.INVALID_PRODUCER_EPOCH)
           : new Verification(
@@ -193,16 +179,15 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     }
   }
 
-  private Errors checkLink(long producerId) {
+  private Errors checkPolicy(long producerId) {
     Effects effects;
     Errors error;
     synchronized (replica) {
-      LinkedTopic linked = replica.linked;
-      if (linked == null || !replica.isLeading()) {
+      if (replica.policy().isDefault() || !replica.isLeading()) {
         return Errors.NONE;
       }
       effects = replica.begin();
-      error = new LinkedAppends(replica, linked).beforeTransaction(producerId);
+      error = replica.policy().beforeTransaction(replica.view(), producerId);
       effects.end(replica);
     }
     effects.run(partition, replica);
@@ -211,7 +196,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
 
   void confirm(long producerId, Object token) {
     synchronized (replica) {
-      replica.log.producers().confirm(producerId, token);
+      replica.log().producers().confirm(producerId, token);
     }
   }
 
@@ -221,11 +206,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       return false;
     }
     if (replica.underMinInSync() || leader.isCutOff()) {
-      leader.refusedProducers().add(bytes, position, length, replica.host.nanos());
+      leader.refusedProducers().add(bytes, position, length, replica.host().nanos());
       return true;
     }
     return !leader.refusedProducers().isEmpty()
-        && leader.refusedProducers().isAheadOf(bytes, position, length, replica.host.nanos());
+        && leader.refusedProducers().isAheadOf(bytes, position, length, replica.host().nanos());
   }
 
   /// The log lets an unknown producer begin at any sequence, since its state may have expired. But
@@ -238,13 +223,13 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
     return leader != null
         && beginsInTheMiddle(bytes, position, length)
         && (leader.leaderEpoch() > 0 || leader.isNew())
-        && !leader.unknownProducers().repeats(bytes, position, length, replica.host.nanos());
+        && !leader.unknownProducers().repeats(bytes, position, length, replica.host().nanos());
   }
 
   private boolean beginsInTheMiddle(ByteBuffer bytes, int position, int length) {
     return RefusedProducers.isIdempotent(bytes, position, length)
         && BatchHeader.baseSequence(bytes, position) > 0
-        && replica.log.producers().epochOf(BatchHeader.producerId(bytes, position)) < 0;
+        && replica.log().producers().epochOf(BatchHeader.producerId(bytes, position)) < 0;
   }
 
   /// Whether the producer's batches before this one are missing, at which it gives up, or begins
@@ -257,28 +242,28 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
   /// successor stored. A new leader may itself have refused the batch.
   private boolean knowsAllBefore() {
     LeaderReplica leader = replica.leader();
-    return replica.host.hasCurrentMetadata() && leader != null && !leader.isNew();
+    return replica.host().hasCurrentMetadata() && leader != null && !leader.isNew();
   }
 
   private String notEnoughReplicas() {
-    if (!replica.racks.isMet(replica.state)) {
+    if (!replica.racks().isMet(replica.state())) {
       return "The in-sync replicas of "
-          + replica.id.topicPartition()
+          + replica.id().topicPartition()
           + " are in "
-          + replica.racks.inSync(replica.state)
+          + replica.racks().inSync(replica.state())
           + " region(s) by broker.rack, and min.insync.racks requires "
-          + replica.racks.required(replica.state);
+          + replica.racks().required(replica.state());
     }
     if (replica.leader() instanceof LeaderReplica leader && leader.isCutOff()) {
       return "This broker has lost contact with the controller and with an in-sync replica";
     }
     return replica.underMinInSync()
         ? "The size of the current ISR ("
-            + replica.state.isr().length
+            + replica.state().isr().length
             + ") is insufficient to satisfy the min.isr requirement of "
             + replica.effectiveMinInSyncReplicas()
             + " for partition "
-            + replica.id.topicPartition()
+            + replica.id().topicPartition()
         : "An earlier batch of this producer was refused and must be retried first";
   }
 
@@ -290,7 +275,7 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
           case 1 -> replica.acknowledgedEnd() < endOffset;
           default -> false;
         };
-    return waits ? endOffset : AppendAnswer.ACKED;
+    return waits ? endOffset : AppendResult.ACKED;
   }
 
   @Nullable Errors await(
@@ -305,11 +290,11 @@ final class Appends implements AppendOutcome.Cases<AppendAnswer, Errors> {
       }
       long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
       if (reached >= endOffset) {
-        return (all && replica.underMinInSync()) || replica.linkLimits.lacksLease()
+        return (all && replica.underMinInSync()) || !replica.policy().mayAcknowledge(replica.view())
             ? Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND
             : Errors.NONE;
       }
-      replica.acks.add(endOffset, all, waiter, ticket);
+      replica.acks().add(endOffset, all, waiter, ticket);
       return null;
     }
   }

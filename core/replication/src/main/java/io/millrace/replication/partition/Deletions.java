@@ -24,20 +24,41 @@ final class Deletions {
             (log, result) -> {
               long target =
                   offset == ProduceResponse.INVALID_OFFSET ? result.highWatermark : offset;
-              if (!log.config().allowsTrim() || replica.isMirror()) {
+              if (!log.config().allowsTrim() || replica.copiesUpstream()) {
                 result.error = Errors.POLICY_VIOLATION;
               } else if (target < 0 || target > result.highWatermark) {
                 result.error = Errors.OFFSET_OUT_OF_RANGE;
               } else {
                 log.removal().raiseStart(target, result.highWatermark, StartReason.TRIM);
-                replica.progress++;
+                replica.markProgress();
                 result.logStartOffset = log.logStartOffset();
               }
             });
     if (answer.error() == Errors.NONE) {
-      replica.host.storeLogStart(partition);
+      replica.host().storeLogStart(partition);
     }
     return answer;
+  }
+
+  void raiseStart(long offset, StartReason reason) {
+    Effects effects;
+    synchronized (replica) {
+      if (!replica.isUsable()) {
+        return;
+      }
+      effects = replica.begin();
+      long start = Math.min(offset, replica.highWatermark());
+      // The caller has decided without the guard.
+      if (reason.permits(replica.log(), start)) {
+        replica.log().removal().raiseStart(start, replica.highWatermark(), reason);
+      }
+      if (!replica.isLogStartDurable()) {
+        effects.storeLogStart();
+      }
+      replica.markProgress();
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
   }
 
   PartitionQuery lowWatermark() {
@@ -67,10 +88,10 @@ final class Deletions {
   void requestStore() {
     boolean durable;
     synchronized (replica) {
-      durable = replica.offline || replica.deleted || replica.isLogStartDurable();
+      durable = !replica.lifecycle().hasLog() || replica.isLogStartDurable();
     }
     if (!durable) {
-      replica.host.storeLogStart(partition);
+      replica.host().storeLogStart(partition);
     }
   }
 }

@@ -53,7 +53,7 @@ final class Effects {
 
   /// [Replica#begin] calls this. Under the guard, as all that follows but [#run].
   void begin(Replica replica) {
-    progressBefore = replica.progress;
+    progressBefore = replica.progress();
     uncommitted = false;
     proposedBefore = replica.proposal();
   }
@@ -75,27 +75,26 @@ final class Effects {
 
   /// The step is over.
   void end(Replica replica) {
-    wakesReaders = replica.progress != progressBefore;
-    uncommitted &= replica.progress == progressBefore + 1;
+    wakesReaders = replica.progress() != progressBefore;
+    uncommitted &= replica.progress() == progressBefore + 1;
     IsrProposal proposal = replica.proposal();
     // Once: whoever carries proposals repeats them until the controller has answered.
     if (proposal != null && proposal != proposedBefore) {
       repeatProposal();
     }
     proposedBefore = null;
-    if (!replica.ticking && replica.isLeading()) {
-      replica.ticking = true;
+    if (replica.startTicking()) {
       asked = true;
       requestsTick = true;
     }
     if (diskFailure == null) {
-      replica.checkInvariants();
+      ReplicaInvariants.afterStep(replica);
     }
   }
 
   /// The leader has appended. Consumers are woken only if the step makes further progress.
   void onAppend(Replica replica) {
-    replica.progress++;
+    replica.markProgress();
     uncommitted = true;
   }
 
@@ -175,13 +174,13 @@ final class Effects {
   /// Does what the step asked for. Without the guard.
   void run(Partition partition, Replica replica) {
     if (roleChange != null) {
-      replica.host.onRoleChange(roleChange);
+      replica.host().onRoleChange(roleChange);
     }
     if (wakesReaders) {
-      replica.watchers.signal(uncommitted);
+      replica.watchers().signal(uncommitted);
     }
     if (asked) {
-      runAsked(partition, replica.host);
+      runAsked(partition, replica.host());
       // What is used again must not hold on to those who waited.
       clear();
     }

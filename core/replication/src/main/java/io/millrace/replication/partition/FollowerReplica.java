@@ -1,17 +1,14 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.PartitionLog;
 import io.millrace.log.RecordRemoval;
 import io.millrace.log.StartReason;
 import io.millrace.log.TruncationReason;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +32,10 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// As it said last.
   private long leaderHighWatermark;
 
-  /// One check per leader epoch suffices, because the follower then reads without interruption.
-  private boolean tombstonesChecked;
-
   FollowerReplica(Replica replica) {
     this.replica = replica;
-    this.leaderEpoch = replica.state.leaderEpoch();
-    this.leader = replica.state.leader();
+    this.leaderEpoch = replica.state().leaderEpoch();
+    this.leader = replica.state().leader();
   }
 
   @Override
@@ -55,22 +49,17 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   }
 
   FollowerPosition.Readiness position(FollowerPosition into) {
-    into.progress = replica.progress;
-    long end = replica.log.logEndOffset();
+    into.progress = replica.progress();
+    long end = replica.log().logEndOffset();
     long acknowledged = replica.acknowledgedEnd();
     into.fetchOffset = Math.min(acknowledged, fetchOffset());
     into.logStartOffset = replica.durableLogStart();
     into.lastFetchedEpoch =
         acknowledged < end
-            ? replica.log.epochs().epochForOffset(into.fetchOffset - 1)
+            ? replica.log().epochs().epochForOffset(into.fetchOffset - 1)
             : fetchEpoch();
-    into.inSync = replica.state.isInSync(replica.brokerId);
-    into.throttle =
-        replica
-            .host
-            .quotas()
-            .followerThrottle(
-                replica.throttledAsFollower, replica.reassignmentRate(replica.brokerId));
+    into.inSync = replica.state().isInSync(replica.brokerId());
+    into.throttle = replica.followerThrottle();
     return !replica.isLogStartDurable() || acknowledged < end
         ? FollowerPosition.Readiness.SYNCING
         : FollowerPosition.Readiness.READY;
@@ -78,57 +67,23 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
   /// Where this log is like the leader's up to, as far as this replica knows.
   long fetchOffset() {
-    CorruptRange corrupt = replica.log.firstDamage();
-    return corrupt == null ? replica.log.logEndOffset() : corrupt.firstOffset();
+    CorruptRange corrupt = replica.log().firstDamage();
+    return corrupt == null ? replica.log().logEndOffset() : corrupt.firstOffset();
   }
 
   /// Epoch of the record before, -1 when there is none.
   int fetchEpoch() {
-    CorruptRange corrupt = replica.log.firstDamage();
+    CorruptRange corrupt = replica.log().firstDamage();
     return corrupt == null
-        ? replica.log.latestEpoch()
-        : replica.log.epochs().epochForOffset(corrupt.firstOffset() - 1);
-  }
-
-  /// Whether the leader of a mirror may have copied its source again without this replica. Leader
-  /// epochs do not show that, because the new copy has the same ones.
-  boolean mustCopyAgain(FetchedPartition fetched, ByteBuffer bytes) {
-    PartitionLog log = replica.log;
-    if (!(replica.isMirror() || mayHaveMissedHealing()) || fetched.logStartOffset < 0) {
-      return false;
-    }
-    if (log.logStartOffset() == log.logEndOffset()) {
-      tombstonesChecked = true;
-      return fetched.logStartOffset < log.logStartOffset();
-    }
-    if (tombstonesChecked
-        || !replica.linkLimits.mayBeCompacted()
-        || replica.state.isInSync(replica.brokerId)
-        || !fetched.hasGapFrom(fetchOffset(), bytes)) {
-      return false;
-    }
-    tombstonesChecked = true;
-    try {
-      return log.nowMs() - log.maxTimestamp().timestampMs()
-          > log.config().compaction().tombstoneMs();
-    } catch (IOException e) {
-      LOG.warn("{} is copied again, because its newest record cannot be read", replica, e);
-      return true;
-    }
-  }
-
-  /// Whether this replica may have been offline while the topic was a mirror.
-  private boolean mayHaveMissedHealing() {
-    return replica.linked instanceof LinkedTopic topic
-        && topic.sinceLeaderEpoch() > 0
-        && !replica.state.isInSync(replica.brokerId)
-        && replica.log.latestEpoch() < topic.sinceLeaderEpoch();
+        ? replica.log().latestEpoch()
+        : replica.log().epochs().epochForOffset(corrupt.firstOffset() - 1);
   }
 
   /// Appends what was fetched. The response must belong to this epoch and to the log's end.
   AppendOutcome append(FetchedPartition fetched, ByteBuffer bytes) {
-    return replica.log.appendAsFollower(
-        bytes, fetched.recordsAt, fetched.recordsLength, leaderEpoch);
+    return replica
+        .log()
+        .appendAsFollower(bytes, fetched.recordsAt, fetched.recordsLength, leaderEpoch);
   }
 
   /// Follows the leader's high watermark and log start, as far as this log goes.
@@ -137,45 +92,44 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     long end = fetchOffset();
     replica.raiseHighWatermark(Math.min(fetched.highWatermark, end));
     long start = fetched.logStartOffset;
-    if (start > replica.log.logStartOffset() && start <= end) {
-      replica.log.removal().raiseStart(start, start, StartReason.REPLICATED);
-      replica.progress++;
+    if (start > replica.log().logStartOffset() && start <= end) {
+      replica.log().removal().raiseStart(start, start, StartReason.REPLICATED);
+      replica.markProgress();
       replica.raiseHighWatermark(start);
     }
   }
 
   /// Committed records that this replica lacks.
   long lag() {
-    return Math.max(0, leaderHighWatermark - replica.log.logEndOffset());
+    return Math.max(0, leaderHighWatermark - replica.log().logEndOffset());
   }
 
   /// Classifies a truncation to `target`.
   RecordRemoval.Truncation truncation(CutPoint point, long target) {
     return new RecordRemoval.Truncation(
-        reason(point, target), replica.highWatermark(), replica.linkLimits.failoverKeepsBelow());
+        reason(point, target),
+        replica.highWatermark(),
+        replica.history().discardedFrom(replica.view()));
   }
 
   private TruncationReason reason(CutPoint point, long target) {
     if (point instanceof CutPoint.Unlike) {
       return TruncationReason.CORRUPTION;
     }
-    long first = Math.max(target, replica.log.localStartOffset());
-    if (first >= replica.log.logEndOffset()
+    long first = Math.max(target, replica.log().localStartOffset());
+    if (first >= replica.log().logEndOffset()
         || !(point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)) {
       return TruncationReason.UNCOMMITTED;
     }
+    if (replica.history().truncationReason(replica.view(), first) instanceof TruncationReason why) {
+      return why;
+    }
     boolean committed = first < replica.highWatermark();
-    if (first >= replica.linkLimits.failoverKeepsBelow()) {
-      return TruncationReason.LINK;
-    }
-    if (replica.isMirror() || mayHaveMissedHealing()) {
-      return committed ? TruncationReason.UNCLEAN_ELECTION : TruncationReason.UNCOMMITTED;
-    }
     // After a crash the high watermark is outdated, so an unclean election may remove committed
     // records above it.
-    if (Math.max(replica.uncleanEpoch, replica.host.uncleanEpoch(replica.id))
-            > replica.log.latestEpoch()
-        || (committed && replica.uncleanElection)) {
+    if (Math.max(replica.uncleanEpoch(), replica.host().uncleanEpoch(replica.id()))
+            > replica.log().latestEpoch()
+        || (committed && replica.allowsUncleanElection())) {
       return TruncationReason.UNCLEAN_ELECTION;
     }
     return committed ? TruncationReason.CONFLICT : TruncationReason.UNCOMMITTED;
@@ -183,28 +137,13 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
   /// The offset to cut at, or to begin again at.
   long target(CutPoint point) {
-    long target = point.target(this);
-    if (((replica.isMirror() && !replica.linkLimits.cutIsFinal()) || mayHaveMissedHealing())
-        && replica.linkLimits.mayBeCompacted()
-        && !(point instanceof CutPoint.Unlike)
-        && target < Math.min(replica.highWatermark(), replica.log.activeSegmentBaseOffset())) {
-      // Compaction may have removed older values in favor of records that are truncated now.
-      // That is impossible at a closed cut, because compaction stays below it.
-      target = Math.min(target, replica.log.logStartOffset());
-    }
-    if (point instanceof CutPoint.Diverged
-        && replica.linkLimits.mayBeCompacted()
-        && mayHaveMissedHealing()) {
-      // The leader may have copied a compacted log, whose epochs seem to begin later than they did.
-      target = Math.min(target, replica.log.logStartOffset());
-    }
-    return target;
+    return replica.history().truncationTarget(replica.view(), point, point.target(this));
   }
 
   /// The same, and logs it.
   long decideCut(CutPoint point) {
     long target = target(point);
-    long end = replica.log.logEndOffset();
+    long end = replica.log().logEndOffset();
     if (target < replica.highWatermark()) {
       LOG.warn(
           "{}: truncated from {} to {}, below the high watermark {}, by {}",
@@ -225,8 +164,8 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
   /// the leader's answer, to the end of the next lower one, and the next fetch asks again.
   @Override
   public long divergence(EpochEnd leaderEnd) {
-    long end = replica.log.logEndOffset();
-    EpochEnd own = replica.log.epochs().endOffsetFor(leaderEnd.epoch(), end);
+    long end = replica.log().logEndOffset();
+    EpochEnd own = replica.log().epochs().endOffsetFor(leaderEnd.epoch(), end);
     if (!own.isDefined()) {
       return Math.min(leaderEnd.endOffset(), end);
     }
@@ -238,6 +177,6 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
 
   @Override
   public long logEndOffset() {
-    return replica.log.logEndOffset();
+    return replica.log().logEndOffset();
   }
 }

@@ -23,7 +23,7 @@ final class HeadComparison {
   HeadComparison(Partition partition, Replica replica) {
     this.partition = partition;
     this.replica = replica;
-    this.pending = replica.log.head().isStartInferred();
+    this.pending = replica.log().head().isStartInferred();
   }
 
   /// @return false after a disk error: the follower must not get the inferred start offset
@@ -38,16 +38,16 @@ final class HeadComparison {
   }
 
   private void compareWithFollower(ReadRequest fetch) {
-    long start = replica.log.logStartOffset();
-    if (replica.state.leader() != replica.brokerId
-        || fetch.currentLeaderEpoch != replica.state.leaderEpoch()
+    long start = replica.log().logStartOffset();
+    if (replica.state().leader() != replica.brokerId()
+        || fetch.currentLeaderEpoch != replica.state().leaderEpoch()
         || !replica.others().contains(fetch.replicaId)) {
       return;
     }
     if (fetch.followerLogStart >= start) {
       agreeing.add(fetch.replicaId);
       if (agreeing.containsAll(replica.others())) {
-        replica.log.head().confirm();
+        replica.log().head().confirm();
       }
     } else if (fetch.fetchOffset >= start) {
       extendTo(fetch.followerLogStart);
@@ -59,33 +59,33 @@ final class HeadComparison {
     if (replica.follower(leaderEpoch) == null) {
       return;
     }
-    if (leaderStart < replica.log.logStartOffset()) {
+    if (leaderStart < replica.log().logStartOffset()) {
       extendTo(leaderStart);
-    } else if (replica.others().stream().allMatch(replica.state::isInSync)) {
-      replica.log.head().confirm();
+    } else if (replica.others().stream().allMatch(replica.state()::isInSync)) {
+      replica.log().head().confirm();
     }
   }
 
   private void extendTo(long start) {
     try {
-      replica.log.head().extendTo(start);
-      replica.progress++;
+      replica.log().head().extendTo(start);
+      replica.markProgress();
       replica.forgetStoredLogStart();
-      replica.effects.storeLogStart();
-      replica.effects.repair(replica.log.corruption());
+      replica.effects().storeLogStart();
+      replica.effects().repair(replica.log().corruption());
     } catch (IOException e) {
-      replica.effects.failDisk(e);
+      replica.effects().failDisk(e);
     }
   }
 
   private boolean step(Runnable comparison) {
     Effects effects;
     synchronized (replica) {
-      if (!replica.isUsable() || replica.stopped) {
+      if (!replica.isUsable() || replica.isStopped()) {
         return true;
       }
       effects = replica.begin();
-      pending = replica.log.head().isStartInferred();
+      pending = replica.log().head().isStartInferred();
       if (pending) {
         comparison.run();
       }

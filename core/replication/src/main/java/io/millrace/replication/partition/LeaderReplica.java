@@ -35,7 +35,7 @@ final class LeaderReplica implements ReplicaRole {
   private final long maxLagNanos;
   private final long sinceNanos;
   private final int leaderEpoch;
-  private final boolean mirror;
+  private final boolean copiesUpstream;
   private final RefusedProducers refusedProducers = new RefusedProducers();
   private final RefusedProducers unknownProducers = new RefusedProducers();
   private FollowerProgress[] followers = {};
@@ -50,8 +50,8 @@ final class LeaderReplica implements ReplicaRole {
     this.host = host;
     this.maxLagNanos = host.settings().lagTimeMaxNanos();
     this.sinceNanos = host.nanos();
-    this.leaderEpoch = replica.state.leaderEpoch();
-    this.mirror = replica.isMirror();
+    this.leaderEpoch = replica.state().leaderEpoch();
+    this.copiesUpstream = replica.copiesUpstream();
   }
 
   @Override
@@ -64,9 +64,9 @@ final class LeaderReplica implements ReplicaRole {
     return "leader";
   }
 
-  /// Whether a cluster link appends in this leader epoch.
-  boolean isMirror() {
-    return mirror;
+  /// Whether this leader epoch copies an upstream log.
+  boolean copiesUpstream() {
+    return copiesUpstream;
   }
 
   /// Whether this leader epoch began a moment ago.
@@ -94,7 +94,7 @@ final class LeaderReplica implements ReplicaRole {
   /// @param newEpoch whether the epoch begins with it
   void onState(boolean newEpoch) {
     pending = null;
-    assign(replica.state);
+    assign(replica.state());
     if (newEpoch) {
       beginEpoch();
     }
@@ -107,7 +107,7 @@ final class LeaderReplica implements ReplicaRole {
     List<Integer> offline = new ArrayList<>();
     for (FollowerProgress follower : followers) {
       int broker = follower.brokerId();
-      if (replica.state.isInSync(broker) && host.isDirectoryOffline(replica.id, broker)) {
+      if (replica.state().isInSync(broker) && host.isDirectoryOffline(replica.id(), broker)) {
         offline.add(broker);
       }
     }
@@ -117,17 +117,17 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   private void beginEpoch() {
-    epochStart = replica.log.logEndOffset();
-    if (mirror) {
-      replica.log.epochs().truncateFromEnd(epochStart);
+    epochStart = replica.log().logEndOffset();
+    if (copiesUpstream) {
+      replica.log().epochs().truncateFromEnd(epochStart);
     } else {
       // Even without a record: a follower may have entries of an epoch that this log lacks, and
       // must find that the epoch ended here.
-      replica.log.epochs().assign(replica.state.leaderEpoch(), epochStart);
+      replica.log().epochs().assign(replica.state().leaderEpoch(), epochStart);
     }
     long now = host.nanos();
     for (FollowerProgress follower : followers) {
-      follower.onLeaderEpoch(epochStart, replica.state.isInSync(follower.brokerId()), now);
+      follower.onLeaderEpoch(epochStart, replica.state().isInSync(follower.brokerId()), now);
     }
   }
 
@@ -139,7 +139,7 @@ final class LeaderReplica implements ReplicaRole {
 
   /// Proposes what an unclean election leaves to say (KIP-704).
   private void maybeRecover() {
-    if (pending == null && replica.state.recovering()) {
+    if (pending == null && replica.state().recovering()) {
       propose(isrMembers(NOBODY, List.of()));
     }
   }
@@ -147,7 +147,7 @@ final class LeaderReplica implements ReplicaRole {
   private void assign(LeaderState state) {
     List<FollowerProgress> assigned = new ArrayList<>();
     for (int broker : state.replicas()) {
-      if (broker != replica.brokerId) {
+      if (broker != replica.brokerId()) {
         FollowerProgress known = follower(broker);
         assigned.add(known != null ? known : new FollowerProgress(broker));
         assigned.getLast().onIsr(state.isInSync(broker));
@@ -173,13 +173,13 @@ final class LeaderReplica implements ReplicaRole {
   void onFetch(FollowerProgress follower, ReadRequest fetch) {
     if (fetch.followerLogStart > follower.logStartOffset()) {
       // A deletion may wait for this.
-      replica.progress++;
+      replica.markProgress();
     }
     follower.onFetch(
         fetch.fetchOffset,
         fetch.followerLogStart,
         fetch.replicaEpoch,
-        replica.log.logEndOffset(),
+        replica.log().logEndOffset(),
         host.nanos(),
         fetch.readOffset());
     follower.impaired = fetch.followerImpaired;
@@ -195,11 +195,9 @@ final class LeaderReplica implements ReplicaRole {
       return false;
     }
     long reached = replica.acknowledgedEnd();
-    long end = replica.log.logEndOffset();
-    long now = followers.length == 0 ? 0 : host.nanos();
     for (FollowerProgress follower : followers) {
       if (follower.logEndOffset() < reached
-          && (inMaximalIsr(follower.brokerId()) || isAboutToJoin(follower, end, now))) {
+          && (inMaximalIsr(follower.brokerId()) || isAboutToJoin(follower))) {
         reached = follower.logEndOffset();
       }
     }
@@ -207,10 +205,10 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   /// Without this a follower that is nearly there could be left behind by every append.
-  private boolean isAboutToJoin(FollowerProgress follower, long end, long now) {
+  private boolean isAboutToJoin(FollowerProgress follower) {
     return !follower.isSilentSinceRemoval()
         && isStable(follower)
-        && follower.isCaughtUp(end, now, maxLagNanos)
+        && follower.isCaughtUp(replica.log().logEndOffset(), host.nanos(), maxLagNanos)
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch());
   }
 
@@ -223,7 +221,7 @@ final class LeaderReplica implements ReplicaRole {
 
   /// The low watermark as it would be if this leader had its own log start on disk.
   long followersLowWatermark() {
-    return lowWatermark(replica.log.logStartOffset());
+    return lowWatermark(replica.log().logStartOffset());
   }
 
   private long lowWatermark(long own) {
@@ -243,7 +241,7 @@ final class LeaderReplica implements ReplicaRole {
   /// The controller does not check the directory of a replica that joins. A fetch that was sent
   /// just before the directory failed would bring the replica back.
   private boolean mayJoinIsr(int broker, long brokerEpoch) {
-    return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id, broker);
+    return host.mayJoinIsr(broker, brokerEpoch) && !host.isDirectoryOffline(replica.id(), broker);
   }
 
   /// A link or disk that keeps failing would stall writes after each join. That is accepted if
@@ -255,7 +253,7 @@ final class LeaderReplica implements ReplicaRole {
 
   private boolean isUnreachable(FollowerProgress follower) {
     return host.reachability(follower.brokerId()) == Reachability.UNREACHABLE
-        && replica.state.isInSync(follower.brokerId())
+        && replica.state().isInSync(follower.brokerId())
         // A follower that sends no heartbeats is silent until it learns of this leader.
         && !isNew();
   }
@@ -272,19 +270,19 @@ final class LeaderReplica implements ReplicaRole {
 
   private boolean inMaximalIsr(int broker) {
     IsrProposal proposed = pending;
-    return replica.state.isInSync(broker) || (proposed != null && proposed.contains(broker));
+    return replica.state().isInSync(broker) || (proposed != null && proposed.contains(broker));
   }
 
   private void maybeExpand(FollowerProgress follower) {
     if ((pending == null || mayWiden(follower.brokerId()))
-        && !replica.state.isInSync(follower.brokerId())
+        && !replica.state().isInSync(follower.brokerId())
         && follower.logEndOffset() >= replica.highWatermark()
         && follower.logEndOffset() >= epochStart
         && isStable(follower)
-        && follower.logStartOffset() >= replica.log.logStartOffset()
+        && follower.logStartOffset() >= replica.log().logStartOffset()
         && mayJoinIsr(follower.brokerId(), follower.brokerEpoch())) {
       List<IsrProposal.Member> members = isrMembers(follower.brokerId(), List.of());
-      if (!replica.racks.allowsJoin(replica.state, follower.brokerId(), members)) {
+      if (!replica.racks().allowsJoin(replica.state(), follower.brokerId(), members)) {
         return;
       }
       LOG.debug(
@@ -302,7 +300,7 @@ final class LeaderReplica implements ReplicaRole {
     IsrProposal waiting = pending;
     return waiting != null
         && !asked
-        && waiting.isr().size() > replica.state.isr().length
+        && waiting.isr().size() > replica.state().isr().length
         && !waiting.contains(broker);
   }
 
@@ -311,7 +309,7 @@ final class LeaderReplica implements ReplicaRole {
   boolean isUnaffectedBy(int broker) {
     FollowerProgress follower = follower(broker);
     return (pending != null && !mayWiden(broker))
-        || replica.state.isInSync(broker)
+        || replica.state().isInSync(broker)
         || (follower != null && !mayJoinIsr(broker, follower.brokerEpoch()));
   }
 
@@ -325,11 +323,11 @@ final class LeaderReplica implements ReplicaRole {
       return;
     }
     long now = host.nanos();
-    long end = replica.log.logEndOffset();
+    long end = replica.log().logEndOffset();
     List<Integer> lagging = new ArrayList<>();
     List<Integer> unreachable = new ArrayList<>();
     for (FollowerProgress follower : followers) {
-      if (replica.state.isInSync(follower.brokerId())
+      if (replica.state().isInSync(follower.brokerId())
           && !follower.isCaughtUp(end, now, maxLagNanos)) {
         lagging.add(follower.brokerId());
       } else if (isUnreachable(follower)) {
@@ -339,25 +337,25 @@ final class LeaderReplica implements ReplicaRole {
     if (!unreachable.isEmpty() && canDoWithout(lagging, unreachable)) {
       lagging.addAll(unreachable);
     }
-    if (!lagging.isEmpty() && replica.racks.allowsShrink(replica.state, lagging)) {
+    if (!lagging.isEmpty() && replica.racks().allowsShrink(replica.state(), lagging)) {
       LOG.debug("{}: {} lag behind and are to leave", replica, lagging);
-      replica.laggedInEpoch = replica.state.partitionEpoch();
+      replica.onFollowerLag();
       propose(isrMembers(NOBODY, lagging));
     }
   }
 
   private boolean canDoWithout(List<Integer> lagging, List<Integer> unreachable) {
     int[] rest =
-        Arrays.stream(replica.state.isr())
+        Arrays.stream(replica.state().isr())
             .filter(broker -> !lagging.contains(broker) && !unreachable.contains(broker))
             .toArray();
     return rest.length >= replica.effectiveMinInSyncReplicas()
-        && replica.racks.survivesFailure(replica.state, rest);
+        && replica.racks().survivesFailure(replica.state(), rest);
   }
 
   private List<IsrProposal.Member> isrMembers(int joining, List<Integer> leaving) {
     List<IsrProposal.Member> members = new ArrayList<>();
-    for (int broker : replica.state.isr()) {
+    for (int broker : replica.state().isr()) {
       if (!leaving.contains(broker)) {
         members.add(new IsrProposal.Member(broker, epochOf(broker)));
       }
@@ -366,7 +364,7 @@ final class LeaderReplica implements ReplicaRole {
       IsrProposal waiting = pending;
       if (waiting != null) {
         waiting.isr().stream()
-            .filter(member -> !replica.state.isInSync(member.brokerId()))
+            .filter(member -> !replica.state().isInSync(member.brokerId()))
             .forEach(members::add);
       }
       members.add(new IsrProposal.Member(joining, epochOf(joining)));
@@ -385,10 +383,10 @@ final class LeaderReplica implements ReplicaRole {
     asked = false;
     pending =
         new IsrProposal(
-            replica.state.leaderEpoch(),
-            replica.state.partitionEpoch(),
+            replica.state().leaderEpoch(),
+            replica.state().partitionEpoch(),
             members,
-            replica.state.recovering());
+            replica.state().recovering());
   }
 
   /// What the controller must hear, null for nothing.
@@ -414,21 +412,21 @@ final class LeaderReplica implements ReplicaRole {
     return Arrays.stream(followers)
         .allMatch(follower ->
             !inMaximalIsr(follower.brokerId())
-                || follower.logEndOffset() == replica.log.logEndOffset());
+                || follower.logEndOffset() == replica.log().logEndOffset());
   }
 
   /// Whether the passage of time alone gives this leader nothing to do.
   boolean isSettled() {
     return replica.isUsable()
         && pending == null
-        && !replica.state.recovering()
-        && replica.stableOffset() == replica.log.logEndOffset()
+        && !replica.state().recovering()
+        && replica.stableOffset() == replica.log().logEndOffset()
         && followersAreAtEnd()
         && Arrays.stream(followers)
             .map(FollowerProgress::brokerId)
-            .filter(replica.state::isInSync)
+            .filter(replica.state()::isInSync)
             .allMatch(broker ->
                 host.reachability(broker) == Reachability.REACHABLE
-                    && !host.isDirectoryOffline(replica.id, broker));
+                    && !host.isDirectoryOffline(replica.id(), broker));
   }
 }

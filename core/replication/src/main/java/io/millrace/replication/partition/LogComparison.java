@@ -43,7 +43,7 @@ public final class LogComparison {
 
   private final Partition partition;
   private final Replica replica;
-  private final Following following;
+  private final LogRewrites rewrites;
   private final Map<Integer, Position> reported = new TreeMap<>();
   private boolean confirmed = true;
   private boolean created;
@@ -61,10 +61,10 @@ public final class LogComparison {
 
   private long sinceNanos;
 
-  LogComparison(Partition partition, Replica replica, Following following) {
+  LogComparison(Partition partition, Replica replica, LogRewrites rewrites) {
     this.partition = partition;
     this.replica = replica;
-    this.following = following;
+    this.rewrites = rewrites;
   }
 
   /// Called before the first metadata is applied.
@@ -81,16 +81,16 @@ public final class LogComparison {
 
   /// The replica's state has changed. Within a step.
   void onState(LeaderState previous) {
-    LeaderState next = replica.state;
+    LeaderState next = replica.state();
     boolean unclean = next.recovering() && next.leader() >= 0 && next.leader() != previous.leader();
     if (unclean
         && previous != LeaderState.UNKNOWN
         && !Replicas.contains(previous.lastKnownElr(), next.leader())) {
-      replica.uncleanEpoch = next.leaderEpoch();
-      if (next.leader() == replica.brokerId && replica.log.logEndOffset() == 0) {
+      replica.onUncleanElection();
+      if (next.leader() == replica.brokerId() && replica.log().logEndOffset() == 0) {
         // The controller may have chosen a new disk although a running replica has the records.
         confirmed = false;
-        if (replica.log.freshness() == Freshness.CURRENT) {
+        if (replica.log().freshness() == Freshness.CURRENT) {
           // The copy must continue in a later epoch, and after a restart.
           mark(Freshness.UNCONFIRMED);
         }
@@ -99,7 +99,7 @@ public final class LogComparison {
     if (confirmed) {
       return;
     }
-    int self = replica.brokerId;
+    int self = replica.brokerId();
     boolean joined =
         previous == LeaderState.UNKNOWN
             ? created
@@ -115,7 +115,7 @@ public final class LogComparison {
       }
       waitingEpoch = next.leaderEpoch();
       elected = next;
-      sinceNanos = replica.host.nanos();
+      sinceNanos = replica.host().nanos();
       reported.clear();
     }
   }
@@ -146,42 +146,45 @@ public final class LogComparison {
   /// A clean shutdown must not turn an unconfirmed log into a current one. Within a step.
   void onStop() {
     if (!confirmed) {
-      mark(replica.log.freshness());
+      mark(replica.log().freshness());
     }
   }
 
   private void mark(Freshness freshness) {
     try {
       if (replica.isUsable()) {
-        replica.log.markFreshness(freshness);
+        replica.log().markFreshness(freshness);
       }
     } catch (IOException e) {
-      replica.effects.failDisk(e);
+      replica.effects().failDisk(e);
     }
   }
 
-  /// A damaged log end has its own repair from the followers. A mirror is restored from its source.
+  /// A damaged log end has its own repair from the followers. A copy of an upstream log is
+  /// completed from there.
   private boolean isExempt() {
     boolean trusted =
         isElectedUncleanly()
-            ? replica.log.logEndOffset() > 0 && !copying
-            : replica.log.freshness() == Freshness.CURRENT;
-    return trusted || replica.isMirror() || replica.log.knownEnd() < replica.log.logEndOffset();
+            ? replica.log().logEndOffset() > 0 && !copying
+            : replica.log().freshness() == Freshness.CURRENT;
+    return trusted
+        || replica.copiesUpstream()
+        || replica.log().knownEnd() < replica.log().logEndOffset();
   }
 
   private boolean isElectedUncleanly() {
-    return replica.uncleanEpoch == waitingEpoch;
+    return replica.uncleanEpoch() == waitingEpoch;
   }
 
   private boolean hasEnoughReports() {
     List<Integer> absent = awaited();
-    boolean stale = replica.log.freshness() == Freshness.STALE;
+    boolean stale = replica.log().freshness() == Freshness.STALE;
     boolean doubtful =
-        !replica.uncleanElection
+        !replica.allowsUncleanElection()
             && !isElectedUncleanly()
             && absent.stream().anyMatch(broker -> stale || elected.isEligible(broker))
-            && reported.keySet().stream().noneMatch(replica.state::isEligible);
-    long waited = replica.host.nanos() - sinceNanos;
+            && reported.keySet().stream().noneMatch(replica.state()::isEligible);
+    long waited = replica.host().nanos() - sinceNanos;
     if (doubtful) {
       return !reported.isEmpty() && waited >= (stale ? STALE_GRACE_NANOS : GRACE_NANOS);
     }
@@ -189,20 +192,18 @@ public final class LogComparison {
   }
 
   private boolean isRunning(int broker) {
-    return replica.host.mayJoinIsr(broker, -1);
+    return replica.host().mayJoinIsr(broker, -1);
   }
 
   private @Nullable Position longestLog() {
-    long end = replica.log.logEndOffset();
-    // Records from before a promotion may have been truncated on purpose.
-    int minEpoch =
-        Math.max(
-            replica.log.latestEpoch(),
-            replica.linked == null ? -1 : replica.linked.sinceLeaderEpoch());
+    long end = replica.log().logEndOffset();
+    // Records of earlier epochs may have been truncated on purpose.
+    int minEpoch = Math.max(replica.log().latestEpoch(), replica.history().baseEpoch());
     return reported.values().stream()
         .filter(other ->
             other.end > end
-                && (other.lastEpoch >= minEpoch || (other.start > end && replica.linked == null)))
+                && (other.lastEpoch >= minEpoch
+                    || (other.start > end && !replica.history().isShared())))
         .max(Comparator.comparingInt(Position::lastEpoch).thenComparingLong(Position::end))
         .orElse(null);
   }
@@ -214,20 +215,20 @@ public final class LogComparison {
         && replica.others().contains(fetch.replicaId)
         && !reported.containsKey(fetch.replicaId)) {
       if (reported.isEmpty()) {
-        sinceNanos = replica.host.nanos();
+        sinceNanos = replica.host().nanos();
       }
       reported.put(
           fetch.replicaId,
           new Position(
               fetch.replicaId, fetch.followerLogStart, fetch.fetchOffset, fetch.lastFetchedEpoch));
-      replica.host.compareLogs(partition);
+      replica.host().compareLogs(partition);
     }
   }
 
   /// Whether this replica is elected, and does not lead because of the comparison.
   public boolean isWaiting() {
     synchronized (replica) {
-      return waitingEpoch >= 0 && !replica.stopped;
+      return waitingEpoch >= 0 && !replica.isStopped();
     }
   }
 
@@ -236,7 +237,8 @@ public final class LogComparison {
     synchronized (replica) {
       return replica.others().stream()
           .filter(broker ->
-              !reported.containsKey(broker) && !replica.host.isDirectoryOffline(replica.id, broker))
+              !reported.containsKey(broker)
+                  && !replica.host().isDirectoryOffline(replica.id(), broker))
           .toList();
     }
   }
@@ -252,16 +254,16 @@ public final class LogComparison {
       }
       if (longestLog() instanceof Position source) {
         // A damaged log takes no appends before its repair.
-        return replica.log.firstDamage() instanceof CorruptRange damage && !damage.lost()
+        return replica.log().firstDamage() instanceof CorruptRange damage && !damage.lost()
             ? null
             : new Fetch(
                 source.broker,
                 waitingEpoch,
-                replica.log.logEndOffset(),
-                replica.log.latestEpoch(),
+                replica.log().logEndOffset(),
+                replica.log().latestEpoch(),
                 source.start);
       }
-      state = replica.state;
+      state = replica.state();
     }
     partition.apply(state);
     return null;
@@ -271,7 +273,7 @@ public final class LogComparison {
     return isWaiting()
         && replica.isUsable()
         && fetch.leaderEpoch == waitingEpoch
-        && fetch.offset == replica.log.logEndOffset();
+        && fetch.offset == replica.log().logEndOffset();
   }
 
   /// @return whether the log has grown
@@ -283,8 +285,8 @@ public final class LogComparison {
         return false;
       }
       effects = replica.begin();
-      PartitionLink.appendUnchanged(replica, bytes, fetched.recordsAt, fetched.recordsLength);
-      grown = replica.log.logEndOffset() > fetch.offset;
+      replica.view().appendUnchanged(bytes, fetched.recordsAt, fetched.recordsLength);
+      grown = replica.log().logEndOffset() > fetch.offset;
       copying |= grown;
       advanced |= grown;
       effects.end(replica);
@@ -301,13 +303,13 @@ public final class LogComparison {
       if (!isCurrent(fetch)) {
         return;
       }
-      replica.cutting = true;
+      replica.beginRewrite();
       copying = true;
     }
-    following.rewrite(
+    rewrites.rewrite(
         fetch.sourceStart,
         () -> {
-          PartitionLog log = replica.log;
+          PartitionLog log = replica.log();
           log.removal().restartAt(fetch.sourceStart);
           if (log.isSpannedBy(batches, 0, batches.limit())
               && log.beginWithin(batches, fetch.leaderEpoch)
@@ -325,7 +327,7 @@ public final class LogComparison {
         reported.remove(fetch.source);
         if (advanced) {
           advanced = false;
-          sinceNanos = replica.host.nanos();
+          sinceNanos = replica.host().nanos();
         }
       }
     }

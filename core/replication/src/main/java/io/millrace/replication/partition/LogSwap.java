@@ -41,7 +41,7 @@ public final class LogSwap {
   /// record its start offset as confirmed, and those replicas would delete the earlier records.
   public boolean awaitsHeadComparison() {
     synchronized (replica) {
-      return replica.log.head().isStartInferred() && !replica.others().isEmpty();
+      return replica.log().head().isStartInferred() && !replica.others().isEmpty();
     }
   }
 
@@ -50,7 +50,7 @@ public final class LogSwap {
   public void copyFreshness(PartitionLog copy) throws IOException {
     Freshness freshness;
     synchronized (replica) {
-      freshness = replica.log.freshness();
+      freshness = replica.log().freshness();
     }
     copy.markFreshness(freshness);
   }
@@ -59,7 +59,7 @@ public final class LogSwap {
   /// epoch that the log has there.
   public boolean agrees(PartitionLog copy) {
     synchronized (replica) {
-      PartitionLog log = replica.log;
+      PartitionLog log = replica.log();
       long end = copy.logEndOffset();
       return end >= log.logStartOffset()
           && end <= log.logEndOffset()
@@ -78,10 +78,9 @@ public final class LogSwap {
     }
     Effects effects;
     synchronized (replica) {
-      PartitionLog log = replica.log;
-      if (replica.cutting
-          || replica.suspendedSteps > 0
-          || replica.stopped
+      PartitionLog log = replica.log();
+      if (replica.isBusy()
+          || replica.isStopped()
           || log.truncations() != truncations
           || copy.freshness() != log.freshness()
           || copy.recoveryPoint() < log.durableEnd()
@@ -93,10 +92,7 @@ public final class LogSwap {
       copy.adopt(log);
       copy.producers().onHighWatermark(replica.highWatermark());
       partition.relocate(swap.run());
-      replica.log = copy;
-      replica.linkLimits.holdLog();
-      replica.forgetStoredLogStart();
-      replica.progress++;
+      replica.replaceLog(copy);
       if (!replica.isLogStartDurable()) {
         effects.storeLogStart();
       }
@@ -127,7 +123,7 @@ public final class LogSwap {
   private boolean syncAsFarAsTheLog(PartitionLog copy) throws IOException {
     long synced;
     synchronized (replica) {
-      synced = replica.log.durableEnd();
+      synced = replica.log().durableEnd();
     }
     if (copy.recoveryPoint() >= synced) {
       return true;
@@ -138,7 +134,10 @@ public final class LogSwap {
         if (!replica.isUsable()) {
           return false;
         }
-        read = replica.log.read(copy.logEndOffset(), PIECE_BYTES, replica.log.logEndOffset(), true);
+        read =
+            replica
+                .log()
+                .read(copy.logEndOffset(), PIECE_BYTES, replica.log().logEndOffset(), true);
       }
       if (!append(copy, read)) {
         return false;
@@ -155,7 +154,7 @@ public final class LogSwap {
   ///
   /// @return whether it has all now
   private boolean completes(PartitionLog copy) throws IOException {
-    PartitionLog log = replica.log;
+    PartitionLog log = replica.log();
     for (int piece = 0; piece < LAST_PIECES && copy.logEndOffset() < log.logEndOffset(); piece++) {
       if (!append(
           copy, log.read(copy.logEndOffset(), LAST_PIECE_BYTES, log.logEndOffset(), true))) {

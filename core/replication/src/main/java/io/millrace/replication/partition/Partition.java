@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.BatchOpening;
 import io.millrace.log.config.LogConfig;
@@ -11,6 +12,8 @@ import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
+import io.millrace.replication.policy.GuardedReplica;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.KnownLeader;
 import io.millrace.replication.state.LeaderState;
@@ -28,6 +31,7 @@ import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,22 +44,15 @@ import org.jspecify.annotations.Nullable;
 ///  idle      --metadata: another broker leads-->        follower
 ///  leader    <--metadata of a later leader epoch-->     follower
 ///  any       --deleted, directory lost, shutdown-->     idle, for good
-///  follower  --the leader's log differs-->              follower whose log is being cut
 /// ```
 ///
-/// [Replica#become] is the one place where the role changes. [Effects] does what follows a step.
-///
-/// Invariants, checked after each step as far as they are cheap to see:
-/// 1. The high watermark never passes the log end, nor what an in-sync replica has acknowledged. A
-///    replica acknowledges what it has synced where the topic asks for that (`flush.messages=1`).
-///    The high watermark goes back only when the log of a follower is cut.
-/// 2. Only the leader of the current epoch appends for clients. `acks=all` succeeds only with as
-///    many in-sync replicas as the topic demands.
-/// 3. Each wait for an acknowledgement ends exactly once: when its offset is reached, or when this
-///    replica stops leading.
+/// [Replica] is the guard and has the state, [Lifecycle] says who may use the log, and
+/// [ReplicaInvariants] holds after each step. [Effects] does what follows a step. Features take
+/// part only through the topic's [io.millrace.replication.policy.PartitionPolicy], [#inspect] and
+/// [#update].
 ///
 /// Every method may be called from any thread. None waits longer than for a copy to the page cache,
-/// except [#cut].
+/// except [#cut] and [LogRewrites].
 public final class Partition implements LogOwner, TrafficBook.Source {
 
   /// Changed under the guard, read by anybody.
@@ -73,7 +70,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final Deletions deletions;
   private final LogSwap swap;
   private final PartitionCorruption corruption;
-  private final PartitionTier tier;
+  private final LogRewrites rewrites;
   private final LogComparison comparison;
   private final HeadComparison head;
 
@@ -84,25 +81,25 @@ public final class Partition implements LogOwner, TrafficBook.Source {
       TopicIdPartition id, int brokerId, HostedLog hosted, long highWatermark, ReplicaHost host) {
     this.hosted = hosted;
     this.host = host;
-    this.replica = new Replica(id, brokerId, hosted.log(), highWatermark, host);
+    this.replica = new Replica(this, id, brokerId, hosted.log(), highWatermark, host);
     this.appends = new Appends(this, replica);
     this.reads = new Reads(this, replica);
     this.following = new Following(this, replica);
-    this.transitions = new RoleTransitions(this, replica, following);
+    this.transitions = new RoleTransitions(this, replica);
     this.deletions = new Deletions(this, replica);
     this.swap = new LogSwap(this, replica);
     this.corruption = new PartitionCorruption(this, replica);
-    this.tier = new PartitionTier(this, replica, following);
-    this.comparison = new LogComparison(this, replica, following);
+    this.rewrites = new LogRewrites(this, replica, transitions);
+    this.comparison = new LogComparison(this, replica, rewrites);
     this.head = new HeadComparison(this, replica);
   }
 
   public TopicIdPartition id() {
-    return replica.id;
+    return replica.id();
   }
 
   public TopicPartition topicPartition() {
-    return replica.id.topicPartition();
+    return replica.id().topicPartition();
   }
 
   /// Its log, and where it lies; another one after a move between log directories.
@@ -116,14 +113,14 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   public int leaderEpoch() {
     synchronized (replica) {
-      return replica.state.leaderEpoch();
+      return replica.state().leaderEpoch();
     }
   }
 
   /// Who leads. It may be newer than the image that clients are shown, which follows.
   public KnownLeader knownLeader() {
     synchronized (replica) {
-      return new KnownLeader(replica.state.leader(), replica.state.leaderEpoch());
+      return new KnownLeader(replica.state().leader(), replica.state().leaderEpoch());
     }
   }
 
@@ -142,20 +139,20 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   public long logEndOffset() {
     synchronized (replica) {
-      return replica.log.logEndOffset();
+      return replica.log().logEndOffset();
     }
   }
 
   /// How long whoever brought the last records should wait, because the disk is behind.
   public long appendWaitNanos() {
     synchronized (replica) {
-      return replica.log.pace().waitNanos();
+      return replica.log().pace().waitNanos();
     }
   }
 
   public long logStartOffset() {
     synchronized (replica) {
-      return replica.log.logStartOffset();
+      return replica.log().logStartOffset();
     }
   }
 
@@ -175,7 +172,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Whether the metadata has this replica in sync.
   public boolean isInSync() {
     synchronized (replica) {
-      return replica.state.isInSync(replica.brokerId);
+      return replica.state().isInSync(replica.brokerId());
     }
   }
 
@@ -198,38 +195,31 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   ///
   /// @return false if it needs no more ticks until it calls [ReplicaHost#requestTick]
   public boolean onTick() {
-    transitions.lookAfterFollowers(true);
+    transitions.checkFollowers(true);
     synchronized (replica) {
-      replica.ticking =
-          replica.leaderEvenIfStalled() instanceof LeaderReplica leader && !leader.isSettled();
-      return replica.ticking;
+      return replica.keepTicking();
     }
   }
 
   /// Brokers have come or gone: a leader looks after its followers.
   public void onBrokers() {
-    transitions.lookAfterFollowers(false);
+    transitions.checkFollowers(false);
   }
 
   /// The partition leaves this broker, for good: nobody is served any more.
   public void retire() {
-    synchronized (replica) {
-      replica.deleted = true;
-    }
-    transitions.stop(Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
+    transitions.stop(Lifecycle::toDeleted, Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
   }
 
   /// The log directory is gone.
   public void takeOffline() {
-    synchronized (replica) {
-      replica.offline = true;
-    }
-    transitions.stop(Errors.KAFKA_STORAGE_ERROR, "its log directory is offline");
+    transitions.stop(
+        Lifecycle::toOffline, Errors.KAFKA_STORAGE_ERROR, "its log directory is offline");
   }
 
   /// The broker shuts down: nobody is served any more, the log stays in use until it is closed.
   public void stopServing() {
-    transitions.stop(Errors.NOT_LEADER_OR_FOLLOWER, "the broker stops");
+    transitions.stop(Lifecycle::toStopped, Errors.NOT_LEADER_OR_FOLLOWER, "the broker stops");
   }
 
   /// Appends batches for a client or a coordinator of this node.
@@ -246,28 +236,28 @@ public final class Partition implements LogOwner, TrafficBook.Source {
       AppendOrigin origin,
       short produceVersion,
       int expectedEpoch,
-      AppendAnswer answer) {
+      AppendResult result) {
     appends.append(
-        bytes, position, length, requiredAcks, origin, produceVersion, expectedEpoch, answer);
+        bytes, position, length, requiredAcks, origin, produceVersion, expectedEpoch, result);
   }
 
   /// Responds to a client's batch that has failed validation outside the guard.
-  public void refuse(BatchOpening failed, AppendAnswer answer) {
-    answer.refuse(failed.error(), failed.message(), failed.recordErrors());
+  public void refuse(BatchOpening failed, AppendResult result) {
+    result.refuse(failed.error(), failed.message(), failed.recordErrors());
     synchronized (replica) {
-      answer.logStartOffset = replica.log.logStartOffset();
-      replica.traffic.onProduce(AppendOrigin.CLIENT, failed.error());
+      result.logStartOffset = replica.log().logStartOffset();
+      replica.traffic().onProduce(AppendOrigin.CLIENT, failed.error());
     }
   }
 
   /// The topic's settings. Takes no guard, so a concurrent change may not be visible yet.
   public LogConfig logConfig() {
-    return replica.log.config();
+    return replica.log().config();
   }
 
   /// The wall clock that appends use.
   public long nowMs() {
-    return replica.log.nowMs();
+    return replica.log().nowMs();
   }
 
   /// A transaction is about to write here for the first time. Where the answer has a token, its
@@ -303,17 +293,17 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Stops waiting, after a timeout or when the client is gone.
   public void forgetAcks(AckWaiter waiter) {
     synchronized (replica) {
-      replica.acks.forget(waiter);
+      replica.acks().forget(waiter);
     }
   }
 
   /// A follower may be elected, so it keeps all records of its leader, whatever its own clock and
-  /// settings say. Local retention of a tiered log deletes only what the store has.
+  /// settings say. Local retention deletes only what remote storage has.
   @Override
   public long retentionLimit() {
-    return isLeader() || replica.log.config().tier().enabled()
+    return isLeader() || replica.log().config().tier().enabled()
         ? highWatermark()
-        : Math.min(highWatermark(), replica.log.logStartOffset());
+        : Math.min(highWatermark(), replica.log().logStartOffset());
   }
 
   @Override
@@ -323,7 +313,8 @@ public final class Partition implements LogOwner, TrafficBook.Source {
         throw new DiskStalledException(hosted.directory().path());
       }
       if (replica.isUsable()) {
-        step.run(replica.log);
+        step.run(replica.log());
+        ReplicaInvariants.afterStep(replica);
       }
     }
   }
@@ -335,9 +326,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
       if (!awaitSteps() || !replica.isUsable()) {
         return;
       }
-      step.run(replica.log);
+      step.run(replica.log());
       effects = replica.begin();
-      replica.progress++;
+      replica.markProgress();
       replica.advance(effects);
       effects.end(replica);
     }
@@ -350,13 +341,13 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   @Override
   public DiskMonitor.@Nullable Guard heldGuard() {
-    return isGuarded() ? new SuspendedStep(this, replica) : null;
+    return isGuarded() ? replica.suspended().current(this) : null;
   }
 
-  /// Waits for each [SuspendedStep]. Returns false on a connection loop if one hangs.
+  /// Waits for all [SuspendedSteps]. Returns false on a connection loop if one hangs.
   public boolean awaitSteps() {
     synchronized (replica) {
-      return replica.suspendedSteps == 0 || SuspendedStep.awaitNone(replica, disk().mayWait());
+      return !replica.suspended().any() || replica.suspended().awaitNone(disk().mayWait());
     }
   }
 
@@ -374,7 +365,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   /// A slow disk call has returned. Applies postponed metadata, and wakes fetches.
   public void afterDiskCall() {
-    following.resume();
+    transitions.resume();
   }
 
   /// Finds what the reader may have, and notes how far a follower has come. The slice in the answer
@@ -386,7 +377,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Counts bytes that are sent to a consumer. See [ReadRequest#countsTraffic].
   public void countConsumed(int bytes) {
     synchronized (replica) {
-      replica.traffic.onRead(-1, bytes);
+      replica.traffic().onRead(-1, bytes);
     }
   }
 
@@ -416,6 +407,11 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return deletions.delete(offset);
   }
 
+  /// Raises the log start offset, as far as records are committed, and has it stored.
+  public void raiseLogStart(long offset, StartReason reason) {
+    deletions.raiseStart(offset, reason);
+  }
+
   /// The offset below which everything is deleted on all replicas that count, durably, in
   /// [PartitionQuery#logStartOffset]; -1 while nobody knows. Those who watch the partition are told
   /// when it moves.
@@ -434,9 +430,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// @return false where the partition has moved on since, and the watcher has been told
   public boolean watch(Watcher watcher, long seenProgress) {
     synchronized (replica) {
-      boolean missed = replica.progress != seenProgress;
+      boolean missed = replica.progress() != seenProgress;
       if (!missed || !watcher.leavesWhenTold()) {
-        replica.watchers.add(watcher);
+        replica.watchers().add(watcher);
       }
       if (!missed) {
         return true;
@@ -447,7 +443,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   }
 
   public void unwatch(Watcher watcher) {
-    replica.watchers.remove(watcher);
+    replica.watchers().remove(watcher);
   }
 
   /// What the controller is told by this leader now, null when there is nothing to say. From now on
@@ -462,7 +458,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Whether this leader has found a follower too slow for the ISR, in that epoch or later.
   public boolean foundLagSince(int partitionEpoch) {
     synchronized (replica) {
-      return replica.laggedInEpoch >= partitionEpoch;
+      return replica.laggedInEpoch() >= partitionEpoch;
     }
   }
 
@@ -498,7 +494,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Cuts this follower's log, on evidence from the leader of `leaderEpoch`. Blocks for the disk,
   /// without the guard: belongs on a worker.
   public void cut(int leaderEpoch, CutPoint point) {
-    following.cut(leaderEpoch, point);
+    rewrites.cut(leaderEpoch, point);
   }
 
   /// Somebody could not use what was read at `offset`: it is looked at soon.
@@ -511,9 +507,42 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return corruption;
   }
 
-  /// The operations of a cluster link.
-  public PartitionLink link() {
-    return new PartitionLink(this, replica, following);
+  /// Runs a feature's short function under the guard. It may change only its own attachment.
+  public <T extends @Nullable Object> T inspect(Function<GuardedReplica, T> function) {
+    synchronized (replica) {
+      return function.apply(replica.view());
+    }
+  }
+
+  /// Runs a feature's short step under the guard, and then its effects.
+  public <T extends @Nullable Object> T update(Function<GuardedReplica, T> step) {
+    Effects effects;
+    T result;
+    synchronized (replica) {
+      effects = replica.begin();
+      result = step.apply(replica.view());
+      effects.end(replica);
+    }
+    effects.run(this, replica);
+    return result;
+  }
+
+  /// See [io.millrace.replication.policy.HistoryRules#copiesUpstream].
+  public boolean copiesUpstream() {
+    synchronized (replica) {
+      return replica.copiesUpstream();
+    }
+  }
+
+  /// Records from this offset on are not compacted.
+  public long compactionLimit() {
+    synchronized (replica) {
+      return replica.history().compactionLimit(replica.view());
+    }
+  }
+
+  public LogRewrites rewrites() {
+    return rewrites;
   }
 
   /// Where a leader epoch ends in this log. Call it within a [#query].
@@ -529,9 +558,23 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return head;
   }
 
-  /// Its remote segments.
-  public PartitionTier tier() {
-    return tier;
+  /// Null unless the topic has remote storage, and this broker can read it.
+  public @Nullable RemoteLog remoteLog() {
+    synchronized (replica) {
+      return replica.policy().remote().remoteLog(replica.view());
+    }
+  }
+
+  /// See [RemoteLog#unreadableAt]. Null for a local offset.
+  public RemoteLog.@Nullable Range unreadableRemoteRange(long offset) {
+    synchronized (replica) {
+      long localStart = replica.log().localStartOffset();
+      return offset >= replica.log().logStartOffset()
+              && offset < localStart
+              && remoteLog() instanceof RemoteLog remote
+          ? remote.unreadableAt(offset, localStart)
+          : null;
+    }
   }
 
   /// How a copy in another log directory takes its log's place.
@@ -552,19 +595,19 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Produce requests that wait for their acknowledgement.
   public int waitingForAck() {
     synchronized (replica) {
-      return replica.acks.size();
+      return replica.acks().size();
     }
   }
 
   /// Those who wait for it to move on: parked fetches, and this replica's own fetcher.
   public int watchers() {
-    return replica.watchers.size();
+    return replica.watchers().size();
   }
 
   /// How this replica is, and what it has done, for monitoring.
   public PartitionStatus status() {
     synchronized (replica) {
-      return replica.status();
+      return ReplicaStatus.of(replica);
     }
   }
 
@@ -572,19 +615,19 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// garbage.
   public long ledBytes() {
     synchronized (replica) {
-      return replica.ledBytes();
+      return replica.leader() != null && replica.isUsable() ? replica.log().size() : -1;
     }
   }
 
   @Override
   public TrafficTotals traffic() {
     synchronized (replica) {
-      return replica.traffic.totals();
+      return replica.traffic().totals();
     }
   }
 
   @Override
   public String toString() {
-    return topicPartition() + "@" + replica.brokerId;
+    return topicPartition() + "@" + replica.brokerId();
   }
 }

@@ -53,8 +53,8 @@ public final class PartitionCorruption {
     synchronized (replica) {
       return replica.isUsable()
           && replica.isLeading()
-          && replica.log.knownEnd() < replica.log.logEndOffset()
-          && replica.log.knownEnd() == range.firstOffset();
+          && replica.log().knownEnd() < replica.log().logEndOffset()
+          && replica.log().knownEnd() == range.firstOffset();
     }
   }
 
@@ -63,16 +63,18 @@ public final class PartitionCorruption {
   public RepairOutcome repair(CorruptRange range, ByteBuffer bytes, int position, int length) {
     RepairOutcome[] outcome = {RepairOutcome.GONE};
     try {
-      replica.host.maintain(
-          partition,
-          () -> {
-            maintained(log -> outcome[0] = log.repairs().begin(range, bytes, position, length));
-            if (outcome[0] instanceof RepairOutcome.Fits(var write)) {
-              outcome[0] = write(write);
-            }
-          });
+      replica
+          .host()
+          .maintain(
+              partition,
+              () -> {
+                maintained(log -> outcome[0] = log.repairs().begin(range, bytes, position, length));
+                if (outcome[0] instanceof RepairOutcome.Fits(var write)) {
+                  outcome[0] = write(write);
+                }
+              });
     } catch (IOException e) {
-      replica.host.onDiskFailure(partition, e);
+      replica.host().onDiskFailure(partition, e);
       return RepairOutcome.GONE;
     }
     return outcome[0];
@@ -83,8 +85,8 @@ public final class PartitionCorruption {
   /// comes to its end first. Readers would be refused for good what is whole again.
   private void maintained(LogOwner.LogStep step) throws IOException {
     synchronized (replica) {
-      if (!replica.offline && !replica.deleted) {
-        step.run(replica.log);
+      if (replica.lifecycle().hasLog()) {
+        step.run(replica.log());
       }
     }
   }
@@ -111,9 +113,9 @@ public final class PartitionCorruption {
   public boolean spansLogStart(CorruptRange range) {
     synchronized (replica) {
       return replica.isUsable()
-          && replica.log.inventory().isIncomplete(range.segmentOffset())
-          && range.firstOffset() < replica.log.logStartOffset()
-          && range.nextOffset() > replica.log.logStartOffset();
+          && replica.log().inventory().isIncomplete(range.segmentOffset())
+          && range.firstOffset() < replica.log().logStartOffset()
+          && range.nextOffset() > replica.log().logStartOffset();
     }
   }
 
@@ -123,12 +125,12 @@ public final class PartitionCorruption {
   public @Nullable CorruptRange replaceable(CorruptRange range) {
     synchronized (replica) {
       if (!replica.isUsable()
-          || !(replica.linkLimits.mayBeCompacted()
-              || replica.log.inventory().isIncomplete(range.segmentOffset()))) {
+          || !(replica.mayBeCompacted()
+              || replica.log().inventory().isIncomplete(range.segmentOffset()))) {
         return null;
       }
       CorruptRange all = null;
-      for (CorruptRange one : replica.log.corruption()) {
+      for (CorruptRange one : replica.log().corruption()) {
         if (one.segmentOffset() == range.segmentOffset()) {
           all = all == null ? one : all.upTo(one);
         }
@@ -147,10 +149,10 @@ public final class PartitionCorruption {
       OwnedLog log = new OwnedLog(partition.hosted(), partition);
       whole[0] = compactor.refill(log, range, batches);
       if (whole[0]) {
-        replica.host.maintain(partition, () -> endDamageOf(range.segmentOffset()));
+        replica.host().maintain(partition, () -> endDamageOf(range.segmentOffset()));
       }
     } catch (IOException e) {
-      replica.host.onDiskFailure(partition, e);
+      replica.host().onDiskFailure(partition, e);
     }
     if (whole[0]) {
       tellReaders();
@@ -162,9 +164,9 @@ public final class PartitionCorruption {
   public void sync(CorruptRange range, DiskFile repaired) {
     try {
       repaired.sync();
-      replica.host.maintain(partition, () -> endDamage(range));
+      replica.host().maintain(partition, () -> endDamage(range));
     } catch (IOException e) {
-      replica.host.onDiskFailure(partition, e);
+      replica.host().onDiskFailure(partition, e);
     } finally {
       repaired.release();
     }
@@ -207,8 +209,8 @@ public final class PartitionCorruption {
     Effects effects;
     synchronized (replica) {
       effects = replica.begin();
-      replica.progress++;
-      if (replica.isUsable() && replica.acknowledgedEnd() < replica.log.logEndOffset()) {
+      replica.markProgress();
+      if (replica.isUsable() && replica.acknowledgedEnd() < replica.log().logEndOffset()) {
         // What the repair has added to the log's end is committed only when it counts as synced.
         effects.flush();
       }
@@ -225,7 +227,7 @@ public final class PartitionCorruption {
       if (!replica.isUsable()) {
         return range;
       }
-      replica.log.repairs().markLost(range, true);
+      replica.log().repairs().markLost(range, true);
       return range.asLost(true);
     }
   }
@@ -233,9 +235,8 @@ public final class PartitionCorruption {
   /// Whether it still is, or may be, since the log is being cut.
   public boolean contains(CorruptRange range) {
     synchronized (replica) {
-      return !replica.offline
-          && !replica.deleted
-          && (replica.cutting || replica.log.corruption().contains(range));
+      return replica.lifecycle().hasLog()
+          && (replica.lifecycle().isRewriting() || replica.log().corruption().contains(range));
     }
   }
 
@@ -243,7 +244,7 @@ public final class PartitionCorruption {
   public @Nullable CorruptRange rangeAt(long offset) {
     synchronized (replica) {
       return replica.isUsable()
-          ? replica.log.corruption().stream()
+          ? replica.log().corruption().stream()
               .filter(range -> range.firstOffset() <= offset && offset < range.nextOffset())
               .findFirst()
               .orElse(null)
@@ -280,7 +281,7 @@ public final class PartitionCorruption {
           RecordBatch.NO_SEQUENCE,
           range.firstOffset(),
           range.nextOffset() - 1,
-          replica.log.epochs().epochForOffset(range.firstOffset()),
+          replica.log().epochs().epochForOffset(range.firstOffset()),
           TimestampType.CREATE_TIME,
           RecordBatch.NO_TIMESTAMP,
           false,
@@ -296,7 +297,7 @@ public final class PartitionCorruption {
     try {
       partition.guarded(log -> {
         if (baseOffset < replica.highWatermark()
-            && replica.others().stream().anyMatch(replica.state::isInSync)) {
+            && replica.others().stream().anyMatch(replica.state()::isInSync)) {
           noted[0] = log.repairs().noteBatch(baseOffset);
           replacements++;
         }
@@ -306,7 +307,7 @@ public final class PartitionCorruption {
       partition.suspect(baseOffset);
     }
     if (noted[0] instanceof CorruptRange range) {
-      replica.host.repair(partition, range);
+      replica.host().repair(partition, range);
     }
   }
 }

@@ -54,11 +54,11 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       if (request.isProgress && answer.diverging == null) {
         noteProgress(request, effects);
       }
-      answer.progress = replica.progress;
+      answer.progress = replica.progress();
       answer.highWatermark = replica.highWatermark();
       answer.lastStableOffset = replica.stableOffset();
-      answer.logStartOffset = replica.log.logStartOffset();
-      replica.traffic.fetchRequests++;
+      answer.logStartOffset = replica.log().logStartOffset();
+      replica.traffic().fetchRequests++;
       answer.throttle = throttle(request.replicaId);
       if (request.sentOffset >= 0) {
         answer.readOffset = request.readOffset();
@@ -96,21 +96,21 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
 
   /// Ignores the unflushed tail, where all consumers of a partition fetch the same offsets.
   private void suspectIfRepeated(long offset) {
-    if (offset >= replica.log.checkpointOffset() || offset < replica.log.localStartOffset()) {
+    if (offset >= replica.log().checkpointOffset() || offset < replica.log().localStartOffset()) {
       return;
     }
     if (repeats == null) {
       repeats = new RepeatedFetches();
     }
-    long suspect = repeats.suspectAfter(offset, replica.host.nanos());
+    long suspect = repeats.suspectAfter(offset, replica.host().nanos());
     if (suspect >= 0) {
-      replica.effects.suspect(suspect);
+      replica.effects().suspect(suspect);
     }
   }
 
   private Errors check(ReadRequest request) {
     // A leader asks its follower only for what is damaged in its own log.
-    boolean repairs = request.replicaId >= 0 && request.replicaId == replica.state.leader();
+    boolean repairs = request.replicaId >= 0 && request.replicaId == replica.state().leader();
     Errors error = replica.checkEpoch(request.currentLeaderEpoch, request.leaderOnly && !repairs);
     LeaderReplica leader = replica.leader();
     if (error == Errors.NONE
@@ -128,20 +128,20 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).
   private Errors compareEpochs(ReadRequest request, ReadAnswer answer) {
     EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
-    if (request.replicaId < 0 && replica.isPromoted()) {
-      end = replica.switchOffset.limit(end, request.fetchOffset);
+    if (request.replicaId < 0) {
+      end = replica.history().endForConsumer(replica.view(), end, request.fetchOffset);
     }
-    if (!end.isDefined() || request.fetchOffset < replica.log.logStartOffset()) {
-      return request.fetchOffset < replica.log.logStartOffset()
+    if (!end.isDefined() || request.fetchOffset < replica.log().logStartOffset()) {
+      return request.fetchOffset < replica.log().logStartOffset()
           ? Errors.OFFSET_OUT_OF_RANGE
           : beyondLog(request);
     }
     if (end.epoch() < request.lastFetchedEpoch || end.endOffset() < request.fetchOffset) {
-      if (end.endOffset() > replica.log.knownEnd()) {
+      if (end.endOffset() > replica.log().knownEnd()) {
         // The reader may have just what is damaged here, and must not be told to cut it.
         return Errors.KAFKA_STORAGE_ERROR;
       }
-      if (readsMirror(request) && end.endOffset() == replica.log.logEndOffset()) {
+      if (readsCopy(request) && end.endOffset() == replica.log().logEndOffset()) {
         return beyondLog(request);
       }
       answer.diverging = end;
@@ -153,40 +153,35 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   /// without hearing of it would be wrong to call that impossible: a client that knows no leader
   /// epochs (before KIP-320) would give up, or begin anew, although the new leader has it all.
   private Errors beyondLog(ReadRequest request) {
-    if (readsMirror(request)) {
+    if (readsCopy(request)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    if (replica.log.knownEnd() < replica.log.logEndOffset()) {
+    if (replica.log().knownEnd() < replica.log().logEndOffset()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    return replica.leader() == null || replica.host.hearsOfMetadata()
+    return replica.leader() == null || replica.host().hearsOfMetadata()
         ? Errors.OFFSET_OUT_OF_RANGE
         : Errors.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /// A client may have read more at the source than the mirror has so far. It must retry.
-  private boolean readsMirror(ReadRequest request) {
-    return request.replicaId < 0 && replica.isMirror();
+  /// A client may have read more upstream than this log has so far. It must retry.
+  private boolean readsCopy(ReadRequest request) {
+    return request.replicaId < 0 && replica.copiesUpstream();
   }
 
   /// A follower that catches up waits while it has paused, or the quota is exceeded.
   private boolean mustWait(ReadRequest request, ReadAnswer answer) {
-    if (request.followerPaused && !replica.state.isInSync(request.replicaId)) {
+    if (request.followerPaused && !replica.state().isInSync(request.replicaId)) {
       return true;
     }
     return answer.throttle.applies()
-        && !replica.state.isInSync(request.replicaId)
+        && !replica.state().isInSync(request.replicaId)
         && answer.throttle.delayNanos() > 0;
   }
 
   /// @param follower negative for a consumer
   private ReplicationThrottle throttle(int follower) {
-    return follower < 0
-        ? ReplicationThrottle.NONE
-        : replica
-            .host
-            .quotas()
-            .leaderThrottle(replica.throttledAsLeader, replica.reassignmentRate(follower));
+    return follower < 0 ? ReplicationThrottle.NONE : replica.leaderThrottle(follower);
   }
 
   private boolean isAtEnd(ReadRequest request, long limit) {
@@ -196,12 +191,12 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   }
 
   private boolean isInLog(long offset) {
-    return offset >= replica.log.logStartOffset() && offset <= replica.log.logEndOffset();
+    return offset >= replica.log().logStartOffset() && offset <= replica.log().logEndOffset();
   }
 
   private long limit(ReadRequest request, ReadAnswer answer) {
     return switch (request.isolation) {
-      case LOG_END -> replica.log.logEndOffset();
+      case LOG_END -> replica.log().logEndOffset();
       case HIGH_WATERMARK -> answer.highWatermark;
       case COMMITTED -> answer.lastStableOffset;
     };
@@ -220,7 +215,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       error = local(request, request.readOffset(), limit, answer);
       FileSlice sent = answer.slice;
       if (sent != null && request.sentOffset >= 0) {
-        long next = answer.more ? replica.log.offsetAfter(answer.readOffset, sent) : limit;
+        long next = answer.more ? replica.log().offsetAfter(answer.readOffset, sent) : limit;
         answer.nextOffset = Math.clamp(next, answer.readOffset, limit);
       }
       if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
@@ -235,20 +230,20 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       disk.requireCachedReads(false);
     }
     if (error != Errors.NONE) {
-      replica.traffic.failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
+      replica.traffic().failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
       boolean beyond =
-          replica.effects.isDiskSound() && request.fetchOffset > replica.log.logEndOffset();
+          replica.effects().isDiskSound() && request.fetchOffset > replica.log().logEndOffset();
       answer.release();
       answer.refuse(beyond ? beyondLog(request) : error);
       return;
     }
     if (answer.slice != null && request.countsTraffic) {
-      replica.traffic.onRead(request.replicaId, answer.bytes());
+      replica.traffic().onRead(request.replicaId, answer.bytes());
     }
     if (answer.slice != null && request.replicaId < 0) {
       suspectIfRepeated(request.fetchOffset);
     } else if (answer.slice != null && isUseless(request)) {
-      replica.effects.suspect(request.fetchOffset);
+      replica.effects().suspect(request.fetchOffset);
     }
     answer.atEnd = isAtEnd(request, limit);
   }
@@ -256,24 +251,27 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   private Errors local(ReadRequest request, long offset, long limit, ReadAnswer answer)
       throws IOException {
     Errors error =
-        replica.log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, answer);
+        replica
+            .log()
+            .read(offset, request.maxBytes, limit, request.minOneBatch)
+            .match(this, answer);
     if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
       FileSlice slice = answer.slice;
       long end =
           slice != null && answer.more
-              ? Math.min(limit, replica.log.upperBound(offset, slice))
+              ? Math.min(limit, replica.log().upperBound(offset, slice))
               : limit;
-      answer.aborted = slice == null ? List.of() : replica.log.abortedTransactions(offset, end);
+      answer.aborted = slice == null ? List.of() : replica.log().abortedTransactions(offset, end);
     }
     return error;
   }
 
   private Errors remote(ReadRequest request, long limit, ReadAnswer answer) throws IOException {
-    RemoteLog remote = partition.tier().remote();
+    RemoteLog remote = replica.policy().remote().remoteLog(replica.view());
     if (remote == null) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    long localStart = replica.log.localStartOffset();
+    long localStart = replica.log().localStartOffset();
     boolean committed = request.isolation == ReadRequest.Isolation.COMMITTED;
     switch (remote.read(
         request.readOffset(),
@@ -287,7 +285,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         if (committed) {
           answer.aborted = new ArrayList<>(batches.aborted());
           answer.aborted.addAll(
-              replica.log.abortedTransactions(request.fetchOffset, batches.endOffset()));
+              replica.log().abortedTransactions(request.fetchOffset, batches.endOffset()));
         }
       }
       case RemoteRead.None.LOADING -> answer.remoteWaitMs = remote.fetchWaitMs();
@@ -333,7 +331,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       answer.remoteWaitMs = COLD_WAIT_MS;
       return Errors.NONE;
     }
-    replica.effects.failDisk(cause);
+    replica.effects().failDisk(cause);
     return Errors.KAFKA_STORAGE_ERROR;
   }
 
@@ -349,12 +347,12 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       }
       if (answer.error == Errors.NONE) {
         LeaderReplica leader = replica.leader();
-        answer.leaderEpoch = replica.state.leaderEpoch();
+        answer.leaderEpoch = replica.state().leaderEpoch();
         answer.highWatermark = replica.highWatermark();
         answer.lastStableOffset = replica.stableOffset();
         answer.leaderEpochStart = leader == null ? -1 : leader.epochStart();
         try {
-          question.ask(replica.log, answer);
+          question.ask(replica.log(), answer);
         } catch (DamagedBatchException e) {
           // The disk is sound, and so are the other logs on it.
           answer.error = Errors.CORRUPT_MESSAGE;
@@ -379,10 +377,10 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         return List.of();
       }
       List<ReplicaView> views = new ArrayList<>();
-      views.add(new ReplicaView(replica.brokerId, replica.log.logEndOffset(), 0));
-      long now = replica.host.nanos();
+      views.add(new ReplicaView(replica.brokerId(), replica.log().logEndOffset(), 0));
+      long now = replica.host().nanos();
       for (FollowerProgress follower : leader.followers()) {
-        if (replica.state.isInSync(follower.brokerId())
+        if (replica.state().isInSync(follower.brokerId())
             && follower.logEndOffset() >= offset
             && follower.logStartOffset() <= offset) {
           views.add(

@@ -1,118 +1,68 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.metadata.config.ReassignmentThrottles;
-import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.replication.limits.ReplicationThrottle;
+import io.millrace.replication.policy.GuardedReplica;
+import io.millrace.replication.policy.GuardedReplica.Resignation;
+import io.millrace.replication.policy.HistoryRules;
+import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.PartitionStatus;
 import io.millrace.replication.state.RoleChange;
+import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.AckQueue;
 import io.millrace.replication.waiting.Watchers;
 import io.millrace.runtime.Invariant;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/// The monitor of a [Partition]: its guard and all state under it, as the partition's parts
-/// ([Appends], [Reads], [Following], [Deletions] and others) share it. Everything is used while
-/// `synchronized` on this object, except where said.
+/// The guard of a [Partition], and the state under it. The state is private, and changes only
+/// through the methods here, which keep the [ReplicaInvariants]. Each method needs the monitor of
+/// this object, unless it says otherwise.
 final class Replica {
 
   /// Clients ask for metadata more often, or when they are told that it is old.
   private static final long REMEMBERED_AS_LEADER_NANOS = 30_000_000_000L;
 
-  final TopicIdPartition id;
-  final int brokerId;
+  private final TopicIdPartition id;
+  private final int brokerId;
+  private final ReplicaHost host;
+  private final GuardedReplica view;
+  private final MinInSyncRacks racks;
+  private final AckQueue acks = new AckQueue();
+  private final Watchers watchers = new Watchers();
+  private final Traffic traffic = new Traffic();
+  private final SuspendedSteps suspended = new SuspendedSteps(this);
 
-  /// Replaced when the replica moves to another log directory.
-  PartitionLog log;
+  private PartitionLog log;
+  private Lifecycle lifecycle = new Lifecycle.Online();
+  private LeaderState state = LeaderState.UNKNOWN;
+  private TopicSettings settings;
+  private boolean throttledAsLeader;
+  private boolean throttledAsFollower;
 
-  final ReplicaHost host;
-  final MinInSyncRacks racks;
-  final AckQueue acks = new AckQueue();
-  final Watchers watchers = new Watchers();
-  final Traffic traffic = new Traffic();
-  LeaderState state = LeaderState.UNKNOWN;
+  private Effects effects = new Effects();
 
-  /// What follows the step under way.
-  Effects effects = new Effects();
-
-  /// Effects that have been run, for the next step: the hot path allocates none. Given back without
-  /// the guard.
+  /// The effects of a finished step, for the next one. Returned without the guard.
   private final AtomicReference<@Nullable Effects> spareEffects = new AtomicReference<>(effects);
 
-  /// Counts whatever a parked reader may wait for. [Effects] wakes readers when it has grown.
-  long progress;
+  private long progress;
+  private boolean ticking;
 
-  /// The last partition epoch in which this broker led, and proposed to go on without a follower.
-  int laggedInEpoch = -1;
-
-  /// Whether the host has been asked for a [Partition#onTick].
-  boolean ticking;
-
-  /// The log directory is lost.
-  boolean offline;
-
-  /// The replica leaves this broker, for good.
-  boolean deleted;
-
-  /// Nobody is served any more.
-  boolean stopped;
-
-  /// The log start that survives whatever happens to the process: from load, or written since.
+  /// The log start offset that survives a crash: from the load, or stored since.
   private long durableLogStart;
 
-  /// A worker cuts the log, without the guard: nobody else touches the log meanwhile.
-  boolean cutting;
-
-  /// Steps that have released the guard during a disk call. See [SuspendedStep].
-  int suspendedSteps;
-
-  /// Those of them whose call hangs.
-  int stalledSteps;
-
-  /// The worker that is appending, because the disk is too slow for a loop.
-  @Nullable Thread appender;
-
-  /// While the log changes its directory, nothing behind this offset is acknowledged.
+  /// While the log changes its directory, nothing beyond this offset is acknowledged.
   private long heldAt = Long.MAX_VALUE;
-
-  // By the topic's settings.
-
-  /// Whether this replica's sending to followers that are not in sync is limited.
-  boolean throttledAsLeader;
-
-  /// Whether this replica's catching up is limited.
-  boolean throttledAsFollower;
-
-  ReassignmentThrottles reassignmentThrottles = ReassignmentThrottles.NONE;
-
-  /// `unclean.leader.election.enable`.
-  boolean uncleanElection;
-
-  /// The last leader epoch that is known to have begun with a deliberate unclean election.
-  int uncleanEpoch = -1;
-
-  /// Null unless the topic is part of a cluster link.
-  @Nullable LinkedTopic linked;
-
-  /// See [PartitionTier#setTakenOver].
-  volatile boolean takenOver;
-
-  final LinkLimits linkLimits = new LinkLimits(this);
-  final SwitchOffset switchOffset = new SwitchOffset(this);
-
-  /// The leader epoch in which this replica stopped leading to truncate its mirror.
-  int resignedEpoch = Integer.MIN_VALUE;
 
   private ReplicaRole role = ReplicaRole.None.NONE;
 
@@ -124,13 +74,16 @@ final class Replica {
 
   private boolean hasLed;
   private long ledUntilNanos;
-  private int minInSyncReplicas = 1;
+  private @Nullable Resignation resignation;
+  private int laggedInEpoch = -1;
+  private int uncleanEpoch = -1;
 
-  // Written under the guard, read by anybody.
+  // Written under the guard, read by any thread.
   private volatile boolean leading;
   private volatile long highWatermark;
 
   Replica(
+      Partition partition,
       TopicIdPartition id,
       int brokerId,
       PartitionLog log,
@@ -140,13 +93,60 @@ final class Replica {
     this.brokerId = brokerId;
     this.log = log;
     this.host = host;
+    this.view = new GuardedView(partition, this);
     this.racks = new MinInSyncRacks(host);
+    this.settings = new TopicSettings(log.config(), 1);
     this.durableLogStart = log.logStartOffset();
     this.highWatermark =
         Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
   }
 
-  /// A step begins.
+  // Parts. The final ones may be taken without the guard.
+
+  TopicIdPartition id() {
+    return id;
+  }
+
+  int brokerId() {
+    return brokerId;
+  }
+
+  ReplicaHost host() {
+    return host;
+  }
+
+  /// The argument for the rules of the policy.
+  GuardedReplica view() {
+    return view;
+  }
+
+  MinInSyncRacks racks() {
+    return racks;
+  }
+
+  AckQueue acks() {
+    return acks;
+  }
+
+  Watchers watchers() {
+    return watchers;
+  }
+
+  Traffic traffic() {
+    return traffic;
+  }
+
+  SuspendedSteps suspended() {
+    return suspended;
+  }
+
+  PartitionLog log() {
+    return log;
+  }
+
+  // Steps.
+
+  /// Begins a step, which [Effects#end] ends.
   Effects begin() {
     Effects spare = spareEffects.getAcquire();
     if (spare == null) {
@@ -159,121 +159,157 @@ final class Replica {
     return spare;
   }
 
-  /// Any thread; nobody else uses them any more.
+  /// Of the current step.
+  Effects effects() {
+    return effects;
+  }
+
+  /// A suspended step is the current one again.
+  void resume(Effects ofStep) {
+    effects = ofStep;
+  }
+
+  /// Takes back effects that have been run. Any thread.
   void reuse(Effects done) {
     spareEffects.setRelease(done);
   }
 
-  /// Gives the replica another role: the one place where that happens. A stopped replica takes none
-  /// any more, and in one leader epoch it either leads or follows.
-  ///
-  /// @param reason for the log
-  void become(ReplicaRole next, String reason, Effects effects) {
-    if (next == role) {
-      return;
+  /// Counts the changes that a parked fetch may wait for.
+  long progress() {
+    return progress;
+  }
+
+  /// Wakes the watchers after this step.
+  void markProgress() {
+    progress++;
+  }
+
+  /// Returns true if the host must be asked for a [Partition#onTick] now.
+  boolean startTicking() {
+    boolean starts = !ticking && leading;
+    ticking |= starts;
+    return starts;
+  }
+
+  /// Returns false if the replica needs no more ticks before its next step.
+  boolean keepTicking() {
+    ticking = role instanceof LeaderReplica leader && !leader.isSettled();
+    return ticking;
+  }
+
+  // Lifecycle.
+
+  Lifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  boolean isStopped() {
+    return lifecycle.isStopped();
+  }
+
+  /// Whether a worker changes the log without holding the guard.
+  boolean isBusy() {
+    return lifecycle.isRewriting() || suspended.any();
+  }
+
+  /// Whether the current step may use the log.
+  boolean isUsable() {
+    return lifecycle.hasLog() && !isBusy();
+  }
+
+  void beginRewrite() {
+    if (!(lifecycle instanceof Lifecycle.Online online)) {
+      throw new IllegalStateException(this + " cannot be rewritten: " + lifecycle);
     }
-    String from = role.describe();
-    String to = next.describe();
-    if (next != ReplicaRole.None.NONE) {
-      Invariant.check(!stopped, "%s is stopped and becomes %s", id, to);
-      Invariant.check(
-          next.leaderEpoch() > roleEpoch,
-          "%s was %s in epoch %s and becomes %s in epoch %s",
-          id,
-          from,
-          roleEpoch,
-          to,
-          next.leaderEpoch());
-      roleEpoch = next.leaderEpoch();
+    lifecycle = online.toRewriting();
+  }
+
+  void endRewrite() {
+    lifecycle = lifecycle.afterRewrite();
+  }
+
+  /// The caller ends the role in the same step.
+  void stop(Lifecycle next) {
+    Invariant.check(next.isStopped(), "a replica stops into a running state");
+    lifecycle = next;
+    progress++;
+  }
+
+  // Metadata and settings.
+
+  LeaderState state() {
+    return state;
+  }
+
+  /// The caller adapts the role in the same step.
+  void onState(LeaderState next) {
+    if (state.leader() == brokerId && next.leader() == brokerId) {
+      traffic.onState(state, next);
     }
-    effects.changeRole(
-        new RoleChange(
-            id.topicPartition(), from, to, state.leaderEpoch(), log.logEndOffset(), reason));
-    if (leading && !(next instanceof LeaderReplica)) {
-      hasLed = true;
-      ledUntilNanos = host.nanos();
+    state = next;
+    log.usage().markActive();
+    progress++;
+  }
+
+  void configure(TopicSettings next) {
+    settings = next;
+    racks.configure(next.minInSyncRacks());
+    throttledAsLeader = next.throttledLeaders().includes(id.partition());
+    throttledAsFollower = next.throttledFollowers().includes(id.partition());
+    limitLog();
+  }
+
+  PartitionPolicy policy() {
+    return settings.policy();
+  }
+
+  HistoryRules history() {
+    return settings.policy().history();
+  }
+
+  /// See [HistoryRules#copiesUpstream].
+  boolean copiesUpstream() {
+    return history().copiesUpstream();
+  }
+
+  /// Passes the policy's limits for readers and compaction on to the log.
+  private void limitLog() {
+    HistoryRules history = history();
+    if (history.isShared()) {
+      log.epochs().pin(history.baseEpoch());
     }
-    if (!leading && next instanceof LeaderReplica) {
-      leadingSinceEpoch = next.leaderEpoch();
-    }
-    role = next;
-    leading = next instanceof LeaderReplica;
+    log.producers().holdFrom(history.stableLimit(view));
+    log.compactable().limitTo(history.compactionLimit(view));
   }
 
-  /// The leadership, null when this replica does not lead.
-  @Nullable LeaderReplica leader() {
-    return stalledSteps == 0 ? leaderEvenIfStalled() : null;
+  /// Continues with a copy of the log in another directory.
+  void replaceLog(PartitionLog copy) {
+    log = copy;
+    limitLog();
+    forgetStoredLogStart();
+    progress++;
   }
 
-  @Nullable LeaderReplica leaderEvenIfStalled() {
-    return role instanceof LeaderReplica leader ? leader : null;
+  /// Whether compaction may have removed records, possibly under an earlier `cleanup.policy`.
+  boolean mayBeCompacted() {
+    return log.config().compact()
+        || log.compactable().compactedBelow() > 0
+        || history().wasCompacted();
   }
 
-  /// What the leader asks of the controller, null for nothing, or where this replica does not lead.
-  @Nullable IsrProposal proposal() {
-    return role instanceof LeaderReplica leader ? leader.pending() : null;
+  /// `unclean.leader.election.enable`.
+  boolean allowsUncleanElection() {
+    return settings.uncleanElection();
   }
 
-  /// The following of that leader epoch, null when there is none or the log is being cut.
-  @Nullable FollowerReplica follower(int leaderEpoch) {
-    return !cutting
-            && suspendedSteps == 0
-            && role instanceof FollowerReplica follower
-            && follower.leaderEpoch() == leaderEpoch
-        ? follower
-        : null;
-  }
-
-  /// Whether this replica has led without interruption since that epoch. A leader never truncates.
-  boolean hasLedSince(int leaderEpoch) {
-    return leading && leadingSinceEpoch <= leaderEpoch;
-  }
-
-  boolean hasResigned() {
-    return resignedEpoch == state.leaderEpoch();
-  }
-
-  boolean isMirror() {
-    return linked != null && linked.isMirror();
-  }
-
-  /// Whether this partition was a mirror, and has reached a leader epoch in which it is none.
-  boolean isPromoted() {
-    return linked != null
-        && !linked.isMirror()
-        && linked.sinceLeaderEpoch() > 0
-        && state.leaderEpoch() >= linked.sinceLeaderEpoch();
-  }
-
-  EpochEnd endOfEpoch(int epoch) {
-    return isMirror()
-        ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())
-        : log.epochs().endOffsetFor(epoch, log.logEndOffset());
-  }
-
-  boolean maySoonLead() {
-    return role instanceof FollowerReplica
-        && state.isInSync(brokerId)
-        && !(hasLed && host.nanos() - ledUntilNanos < REMEMBERED_AS_LEADER_NANOS);
-  }
-
-  /// Any thread.
-  boolean isLeading() {
-    return leading;
-  }
-
-  /// Any thread.
-  long highWatermark() {
-    return highWatermark;
-  }
-
-  void minInSyncReplicas(int configured) {
-    minInSyncReplicas = configured;
+  /// Whether the topic asks for fsync before any acknowledgement.
+  boolean syncsBeforeAck() {
+    return log.config().syncsBeforeAck();
   }
 
   /// `min.insync.replicas`, but never more than there are replicas.
   int effectiveMinInSyncReplicas() {
-    return Math.max(1, Math.min(minInSyncReplicas, state.replicas().length));
+    return Math.max(1, Math.min(settings.minInSyncReplicas(), state.replicas().length));
   }
 
   boolean underMinInSync() {
@@ -285,69 +321,155 @@ final class Replica {
     return underMinInSync() || !racks.survivesFailure(state, state.isr());
   }
 
-  /// Whether the topic asks for fsync before any acknowledgement.
-  boolean syncsBeforeAck() {
-    return log.config().syncsBeforeAck();
+  /// Limits what this leader sends to a follower that is not in sync.
+  ReplicationThrottle leaderThrottle(int follower) {
+    return host.quotas().leaderThrottle(throttledAsLeader, reassignmentRate(follower));
   }
 
-  /// How far this replica may count itself: the log end, or what is synced where the topic asks for
-  /// it.
-  long acknowledgedEnd() {
-    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : log.logEndOffset());
+  /// Limits how fast this replica catches up.
+  ReplicationThrottle followerThrottle() {
+    return host.quotas().followerThrottle(throttledAsFollower, reassignmentRate(brokerId));
   }
 
-  /// Acknowledges nothing behind `offset` any more, until [#releaseAcknowledgements].
-  void holdAcknowledgements(long offset) {
-    heldAt = offset;
+  private @Nullable Long reassignmentRate(int broker) {
+    return Replicas.contains(state.adding(), broker)
+        ? settings.reassignmentThrottles().rate(id.partition(), broker)
+        : null;
   }
 
-  void releaseAcknowledgements() {
-    heldAt = Long.MAX_VALUE;
-    progress++;
+  /// The other replicas: the leader, those in sync, the rest.
+  List<Integer> others() {
+    return Arrays.stream(state.replicas())
+        .boxed()
+        .filter(broker -> broker != brokerId)
+        .sorted(
+            Comparator.comparing((Integer broker) -> broker != state.leader())
+                .thenComparing(broker -> !state.isInSync(broker)))
+        .toList();
   }
 
-  /// The end of what readers of committed transactions see.
-  long stableOffset() {
-    long unstable = log.producers().firstUnstableOffset();
-    return unstable >= 0 && unstable < highWatermark ? unstable : highWatermark;
+  // Roles and epochs.
+
+  ReplicaRole role() {
+    return role;
   }
 
-  /// How far deletions survive a crash: what is written down, or what begins with the first file
-  /// that is there. The files of a tiered log do not tell.
-  long durableLogStart() {
-    long byFiles = log.config().tier().enabled() ? 0 : log.firstSegmentOffset();
-    return Math.min(log.logStartOffset(), Math.max(durableLogStart, byFiles));
+  /// The only place where the role changes.
+  ///
+  /// @param reason for the log
+  void become(ReplicaRole next, String reason) {
+    if (next == role) {
+      return;
+    }
+    if (next != ReplicaRole.None.NONE) {
+      ReplicaInvariants.beforeRole(this, next, roleEpoch);
+      roleEpoch = next.leaderEpoch();
+      resignation = null;
+    }
+    effects.changeRole(
+        new RoleChange(
+            id.topicPartition(),
+            role.describe(),
+            next.describe(),
+            state.leaderEpoch(),
+            log.logEndOffset(),
+            reason));
+    if (leading && !(next instanceof LeaderReplica)) {
+      hasLed = true;
+      ledUntilNanos = host.nanos();
+    }
+    if (!leading && next instanceof LeaderReplica) {
+      leadingSinceEpoch = next.leaderEpoch();
+    }
+    role = next;
+    leading = next instanceof LeaderReplica;
   }
 
-  boolean isLogStartDurable() {
-    return durableLogStart() == log.logStartOffset();
+  /// Stops leading for the rest of this leader epoch.
+  ///
+  /// @param invalidFrom see [Resignation]
+  void resign(long invalidFrom) {
+    become(ReplicaRole.None.NONE, "it truncates its log to follow the upstream log");
+    failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
+    resignation = new Resignation(state.leaderEpoch(), invalidFrom);
   }
 
-  /// The log start was written down, as it was at some moment before.
-  void onLogStartStored(long start) {
-    durableLogStart = Math.max(durableLogStart, start);
-    progress++;
+  @Nullable Resignation resignation() {
+    return resignation;
   }
 
-  /// The log has moved to another directory, whose file may say nothing yet.
-  void forgetStoredLogStart() {
-    durableLogStart = 0;
+  boolean hasResigned() {
+    return resignation != null && resignation.leaderEpoch() == state.leaderEpoch();
   }
 
-  /// Whether anybody but a worker that cuts it may touch the log.
-  boolean isUsable() {
-    return !offline && !deleted && !cutting && suspendedSteps == 0;
+  /// Any thread.
+  boolean isLeading() {
+    return leading;
+  }
+
+  /// Null if this replica does not lead, or its disk hangs.
+  @Nullable LeaderReplica leader() {
+    return !suspended.isStalled() && role instanceof LeaderReplica leader ? leader : null;
+  }
+
+  /// The leader's pending ISR change, if any.
+  @Nullable IsrProposal proposal() {
+    return role instanceof LeaderReplica leader ? leader.pending() : null;
+  }
+
+  /// Null unless this replica follows in that leader epoch, and is not [#isBusy].
+  @Nullable FollowerReplica follower(int leaderEpoch) {
+    return !isBusy()
+            && role instanceof FollowerReplica follower
+            && follower.leaderEpoch() == leaderEpoch
+        ? follower
+        : null;
+  }
+
+  /// Whether this replica has led without interruption since that epoch. A leader never truncates.
+  boolean hasLedSince(int leaderEpoch) {
+    return leading && leadingSinceEpoch <= leaderEpoch;
+  }
+
+  boolean maySoonLead() {
+    return role instanceof FollowerReplica
+        && state.isInSync(brokerId)
+        && !(hasLed && host.nanos() - ledUntilNanos < REMEMBERED_AS_LEADER_NANOS);
+  }
+
+  /// The last partition epoch in which this leader proposed to remove a lagging follower.
+  int laggedInEpoch() {
+    return laggedInEpoch;
+  }
+
+  void onFollowerLag() {
+    laggedInEpoch = state.partitionEpoch();
+  }
+
+  /// The last leader epoch that is known to have begun with a deliberate unclean election.
+  int uncleanEpoch() {
+    return uncleanEpoch;
+  }
+
+  void onUncleanElection() {
+    uncleanEpoch = state.leaderEpoch();
+  }
+
+  EpochEnd endOfEpoch(int epoch) {
+    return copiesUpstream()
+        ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())
+        : log.epochs().endOffsetFor(epoch, log.logEndOffset());
   }
 
   Errors leaderError() {
-    if (offline || stalledSteps > 0) {
+    if (lifecycle instanceof Lifecycle.Offline || suspended.isStalled()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     return leading ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /// Whether this replica leads in the epoch that the asker knows (KIP-320): NONE,
-  /// NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR.
+  /// Checks the leader epoch of a request (KIP-320): NONE, NOT_LEADER_OR_FOLLOWER,
+  /// FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR.
   ///
   /// @param currentLeaderEpoch -1 for none
   /// @param leaderOnly false when a follower will do (KIP-392)
@@ -363,100 +485,112 @@ final class Replica {
     return !leaderOnly && follower(state.leaderEpoch()) != null ? Errors.NONE : leaderError();
   }
 
-  /// Moves a leader's high watermark as far as it may go, and ends the waits for that.
+  // Offsets and acknowledgements.
+
+  /// Follows every append of a leader, or of an elected replica that completes its log.
+  ///
+  /// @param bytes lent; the batches as they were written
+  void onLeaderAppend(AppendOutcome.Appended appended, ByteBuffer bytes, int position, int length) {
+    effects.onAppend(this);
+    if (appended.flushDue()) {
+      effects.flush();
+    }
+    advance(effects);
+  }
+
+  /// Moves a leader's high watermark as far as it may go, and completes the acknowledgements.
   void advance(Effects effects) {
     LeaderReplica leader = leader();
     if (leader != null) {
       leader.advance();
-      linkLimits.failAcksWithoutLease(effects);
+      failForbiddenAcks();
       effects.acknowledge(acks.takeReached(highWatermark, acknowledgedEnd()));
     }
   }
 
-  /// Takes the high watermark forward.
-  ///
+  /// Fails the pending acknowledgements if the policy permits none now.
+  void failForbiddenAcks() {
+    if (!policy().mayAcknowledge(view)) {
+      failAcks(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    }
+  }
+
+  void failAcks(Errors error) {
+    effects.fail(acks.takeAll(), error);
+  }
+
+  /// Any thread.
+  long highWatermark() {
+    return highWatermark;
+  }
+
   /// @return whether it moved
   boolean raiseHighWatermark(long to) {
     if (to <= highWatermark) {
       return false;
     }
-    Invariant.check(to <= log.logEndOffset(), "I1: %s above the log end", id);
+    ReplicaInvariants.beforeRaise(this, to);
     highWatermark = to;
     progress++;
     log.producers().onHighWatermark(to);
     return true;
   }
 
-  /// What [Partition] lists, as far as it can be seen at once. After each step.
-  void checkInvariants() {
-    if (isUsable()) {
-      Invariant.check(highWatermark <= log.logEndOffset(), "1: high watermark above the log end");
-    }
-    Invariant.check(
-        role == ReplicaRole.None.NONE || role.leaderEpoch() == state.leaderEpoch(),
-        "2: a role of another leader epoch");
-    Invariant.check(leading || acks.size() == 0, "3: a wait where nobody leads");
-  }
-
-  /// The log is about to be cut there, or was.
+  /// The log is about to be truncated to that offset, or was.
   void lowerHighWatermark(long to) {
-    Invariant.check(cutting, "1: the high watermark goes back without a cut");
+    ReplicaInvariants.beforeLower(this);
     highWatermark = Math.min(highWatermark, to);
-    linkLimits.limitCompaction(0);
+    history().onTruncation(view);
+    log.compactable().limitTo(history().compactionLimit(view));
     progress++;
   }
 
-  /// The other replicas: the leader, who is in sync, the rest.
-  List<Integer> others() {
-    return Arrays.stream(state.replicas())
-        .boxed()
-        .filter(broker -> broker != brokerId)
-        .sorted(
-            Comparator.comparing((Integer broker) -> broker != state.leader())
-                .thenComparing(broker -> !state.isInSync(broker)))
-        .toList();
+  /// The last stable offset, up to which `read_committed` consumers read.
+  long stableOffset() {
+    long unstable = log.producers().firstUnstableOffset();
+    return unstable >= 0 && unstable < highWatermark ? unstable : highWatermark;
   }
 
-  long ledBytes() {
-    return leader() != null && isUsable() ? log.size() : -1;
+  /// The offset that this replica acknowledges: its log end, or its synced end if the topic asks
+  /// for fsync.
+  long acknowledgedEnd() {
+    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : log.logEndOffset());
   }
 
-  PartitionStatus status() {
-    Map<Integer, Long> lags = new TreeMap<>();
-    boolean usable = isUsable() || (suspendedSteps > 0 && stalledSteps == 0);
-    LeaderReplica leader = leader();
-    if (leader != null) {
-      for (FollowerProgress follower : leader.followers()) {
-        long has = Math.max(log.logStartOffset(), follower.logEndOffset());
-        lags.put(follower.brokerId(), Math.max(0, log.logEndOffset() - has));
-      }
-    }
-    return new PartitionStatus(
-        id.topicPartition(),
-        leader != null,
-        offline,
-        state.replicas().length,
-        state.isr().length,
-        effectiveMinInSyncReplicas(),
-        !racks.isMet(state),
-        usable ? log.logStartOffset() : -1,
-        usable ? log.logEndOffset() : -1,
-        highWatermark,
-        usable ? log.size() : 0,
-        traffic.totals(),
-        lags,
-        usable && role instanceof FollowerReplica follower ? follower.lag() : 0);
+  /// Acknowledges nothing beyond `offset` until [#releaseAcknowledgements].
+  void holdAcknowledgements(long offset) {
+    heldAt = offset;
+  }
+
+  void releaseAcknowledgements() {
+    heldAt = Long.MAX_VALUE;
+    progress++;
+  }
+
+  /// The log start offset after a crash: the stored one, or the base offset of the first segment.
+  /// With remote segments, the local files do not show it.
+  long durableLogStart() {
+    long byFiles = log.config().tier().enabled() ? 0 : log.firstSegmentOffset();
+    return Math.min(log.logStartOffset(), Math.max(durableLogStart, byFiles));
+  }
+
+  boolean isLogStartDurable() {
+    return durableLogStart() == log.logStartOffset();
+  }
+
+  /// @param start may be older than the current log start offset
+  void onLogStartStored(long start) {
+    durableLogStart = Math.max(durableLogStart, start);
+    progress++;
+  }
+
+  /// The stored offset no longer applies: the log has another directory, or a lower start.
+  void forgetStoredLogStart() {
+    durableLogStart = 0;
   }
 
   @Override
   public String toString() {
     return id.topicPartition() + "@" + brokerId + " isr " + Arrays.toString(state.isr());
-  }
-
-  /// Null unless a throttled reassignment is adding that broker's replica.
-  @Nullable Long reassignmentRate(int broker) {
-    return Replicas.contains(state.adding(), broker)
-        ? reassignmentThrottles.rate(id.partition(), broker)
-        : null;
   }
 }

@@ -5,7 +5,6 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
 import java.io.IOException;
@@ -100,11 +99,6 @@ public interface ReplicaHost {
   /// See [io.millrace.log.directory.DirectoryTrash#uncleanEpoch].
   default int uncleanEpoch(TopicIdPartition partition) {
     return -1;
-  }
-
-  /// The partition's remote segments; null where this broker has no store. Called under a guard.
-  default @Nullable RemoteLog remoteLog(Partition partition) {
-    return null;
   }
 
   /// Runs a step that rewrites the partition's files, while nobody else syncs or renames them.

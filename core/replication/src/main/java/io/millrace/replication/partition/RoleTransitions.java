@@ -2,99 +2,110 @@ package io.millrace.replication.partition;
 
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
-/// How a replica follows the metadata: it leads, follows or stops, by the topic's settings.
-/// [Replica#become] changes the role.
+/// Applies metadata and settings to a replica, which then leads, follows or stops.
 final class RoleTransitions {
 
   private final Partition partition;
   private final Replica replica;
-  private final Following following;
 
-  RoleTransitions(Partition partition, Replica replica, Following following) {
+  /// The newest metadata that arrived while the replica was busy. Under the guard.
+  private @Nullable LeaderState postponed;
+
+  RoleTransitions(Partition partition, Replica replica) {
     this.partition = partition;
     this.replica = replica;
-    this.following = following;
   }
 
-  /// Takes over what a metadata record says. Called in the order of records.
+  /// Called in the order of the metadata records.
   void apply(LeaderState next, TopicSettings settings) {
     synchronized (replica) {
-      take(settings);
+      replica.configure(settings);
     }
     apply(next);
   }
 
-  /// Under the guard.
-  private void take(TopicSettings settings) {
-    replica.linked = settings.linked();
-    replica.uncleanElection = settings.uncleanElection();
-    replica.linkLimits.configure(settings.constraints());
-    replica.minInSyncReplicas(settings.minInSyncReplicas());
-    replica.racks.configure(settings.minInSyncRacks());
-    replica.throttledAsLeader = settings.throttledLeaders().includes(replica.id.partition());
-    replica.throttledAsFollower = settings.throttledFollowers().includes(replica.id.partition());
-    replica.reassignmentThrottles = settings.reassignmentThrottles();
-  }
-
-  /// As far as it is news: metadata that was kept back may have been overtaken.
+  /// Ignores postponed metadata that a later record has replaced.
   void apply(LeaderState next) {
     Effects effects;
     synchronized (replica) {
-      if (next.partitionEpoch() < replica.state.partitionEpoch()) {
+      if (next.partitionEpoch() < replica.state().partitionEpoch()) {
         return;
       }
       effects = replica.begin();
-      if (!following.postpones(next)) {
+      if (replica.isBusy()) {
+        postpone(next);
+      } else {
         takeOver(next, effects);
-      } else if (next.leader() != replica.brokerId) {
-        effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
       }
       effects.end(replica);
     }
     effects.run(partition, replica);
   }
 
-  private void takeOver(LeaderState next, Effects effects) {
-    LeaderState previous = replica.state;
-    replica.state = next;
-    replica.log.usage().markActive();
-    if (previous.leader() == replica.brokerId && next.leader() == replica.brokerId) {
-      replica.traffic.onState(previous, next);
+  private void postpone(LeaderState next) {
+    if (postponed == null || postponed.partitionEpoch() <= next.partitionEpoch()) {
+      postponed = next;
     }
-    replica.progress++;
-    if (!replica.stopped) {
+    if (next.leader() != replica.brokerId()) {
+      replica.failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+  }
+
+  /// Under the guard.
+  @Nullable LeaderState takePostponed() {
+    LeaderState next = postponed;
+    postponed = null;
+    return next;
+  }
+
+  /// A slow disk call has returned.
+  void resume() {
+    LeaderState next;
+    synchronized (replica) {
+      replica.markProgress();
+      next = takePostponed();
+    }
+    replica.watchers().signal();
+    if (next != null) {
+      apply(next);
+    }
+  }
+
+  private void takeOver(LeaderState next, Effects effects) {
+    LeaderState previous = replica.state();
+    replica.onState(next);
+    if (!replica.isStopped()) {
       partition.comparison().onState(previous);
-      replica.become(nextRole(previous), reason(previous, next), effects);
+      replica.become(nextRole(previous), reason(previous, next));
     }
     replica.advance(effects);
     if (!replica.isLeading()) {
-      effects.fail(replica.acks.takeAll(), Errors.NOT_LEADER_OR_FOLLOWER);
+      replica.failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
     } else {
-      endMirroredTransactions();
-      serveWhatIsThere(effects);
+      tickPolicy();
+      syncAndRepair(effects);
     }
   }
 
-  /// Repeated on each tick, because a full disk can refuse the markers.
-  private void endMirroredTransactions() {
-    if (replica.suspendedSteps == 0
-        && replica.isPromoted()
-        && replica.log.producers().firstUnstableOffset() >= 0) {
-      new PromotedProducers(replica).endMirroredTransactions();
+  private void tickPolicy() {
+    if (!replica.suspended().any()) {
+      replica.policy().onLeaderTick(replica.view());
     }
   }
 
-  /// The log may have a tail that is not synced, or damage that its start has found.
-  private void serveWhatIsThere(Effects effects) {
-    if (replica.acknowledgedEnd() < replica.log.logEndOffset()) {
+  /// A new leader's log may have a tail that is not synced, or damage that its load has found.
+  private void syncAndRepair(Effects effects) {
+    if (replica.acknowledgedEnd() < replica.log().logEndOffset()) {
       // From before a restart, or from when the topic did not ask for fsync: nothing else might
       // sync it, and it is committed only then.
       effects.flush();
     }
-    if (!replica.log.damage().isEmpty()) {
-      effects.repair(replica.log.corruption());
+    if (!replica.log().damage().isEmpty()) {
+      effects.repair(replica.log().corruption());
     }
   }
 
@@ -106,54 +117,54 @@ final class RoleTransitions {
   }
 
   private ReplicaRole nextRole(LeaderState previous) {
-    LeaderState next = replica.state;
-    if (next.leader() == replica.brokerId) {
-      // What followers had in an earlier epoch says nothing: another leader may have been between.
+    LeaderState next = replica.state();
+    if (next.leader() == replica.brokerId()) {
+      // Follower offsets of an earlier epoch do not count: another leader may have been between.
       boolean sameEpoch = previous.leaderEpoch() == next.leaderEpoch();
       LeaderReplica same = sameEpoch ? replica.leader() : null;
       if (partition.comparison().delaysLeader()) {
-        replica.host.compareLogs(partition);
+        replica.host().compareLogs(partition);
         return ReplicaRole.None.NONE;
       }
-      if (replica.hasResigned() || (!replica.isLeading() && partition.tier().mustCheck())) {
+      if (replica.hasResigned()
+          || (!replica.isLeading() && replica.policy().remote().delaysLeader(replica.view()))) {
         return ReplicaRole.None.NONE;
       }
-      partition.tier().cancelDiscard();
-      LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host);
+      LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host());
       leader.onState(same == null);
       return leader;
     }
     if (next.leader() < 0) {
       return ReplicaRole.None.NONE;
     }
-    partition.tier().cancelDiscard();
     FollowerReplica same = replica.follower(next.leaderEpoch());
     if (same != null) {
       return same;
     }
     // Drop leader epochs that have no records. The next leader does not know such an epoch and
     // would order a truncation that removes nothing, for thousands of partitions at once.
-    replica.log.epochs().truncateFromEnd(replica.log.logEndOffset());
+    replica.log().epochs().truncateFromEnd(replica.log().logEndOffset());
     return new FollowerReplica(replica);
   }
 
-  /// Takes new topic settings over.
   void configure(TopicSettings settings) {
     Effects effects;
     synchronized (replica) {
       effects = replica.begin();
-      replica.linkLimits.failAcksWithoutLease(effects);
-      take(settings);
-      replica.log.updateConfig(settings.log());
-      replica.progress++;
+      replica.failForbiddenAcks();
+      replica.configure(settings);
+      replica.log().updateConfig(settings.log());
+      replica.markProgress();
       replica.advance(effects);
       effects.end(replica);
     }
     effects.run(partition, replica);
   }
 
-  /// @param again whether time has passed; else brokers have come or gone
-  void lookAfterFollowers(boolean again) {
+  /// Lets a leader reconsider its ISR.
+  ///
+  /// @param periodic whether time has passed; otherwise brokers have come or gone
+  void checkFollowers(boolean periodic) {
     Effects effects;
     synchronized (replica) {
       LeaderReplica leader = replica.leader();
@@ -163,12 +174,12 @@ final class RoleTransitions {
       effects = replica.begin();
       replica.advance(effects);
       leader.onTick();
-      endMirroredTransactions();
-      if (!again && replica.state.isr().length < replica.state.replicas().length) {
-        // Whoever might not join may do so now: its fetches are looked at again.
-        replica.progress++;
+      tickPolicy();
+      if (!periodic && replica.state().isr().length < replica.state().replicas().length) {
+        // A follower that could not join may do so now, so its parked fetch reads again.
+        replica.markProgress();
       }
-      if (again && leader.pending() != null) {
+      if (periodic && leader.pending() != null) {
         effects.repeatProposal();
       }
       effects.end(replica);
@@ -176,16 +187,15 @@ final class RoleTransitions {
     effects.run(partition, replica);
   }
 
-  /// Nobody is served any more.
-  void stop(Errors error, String reason) {
+  /// Ends the role for good, and fails the pending acknowledgements with `error`.
+  void stop(UnaryOperator<Lifecycle> transition, Errors error, String reason) {
     Effects effects;
     synchronized (replica) {
       effects = replica.begin();
-      replica.progress++;
-      replica.stopped = true;
+      replica.stop(transition.apply(replica.lifecycle()));
       partition.comparison().onStop();
-      replica.become(ReplicaRole.None.NONE, reason, effects);
-      effects.fail(replica.acks.takeAll(), error);
+      replica.become(ReplicaRole.None.NONE, reason);
+      replica.failAcks(error);
       effects.end(replica);
     }
     effects.run(partition, replica);

@@ -35,7 +35,12 @@ final class Traffic {
         failedFetchRequests);
   }
 
-  /// Counts an append that needs no further look.
+  void onAppend(long records, int bytes) {
+    recordsIn += records;
+    bytesIn += bytes;
+  }
+
+  /// Counts an append that has its final result.
   void onProduce(AppendOrigin origin, Errors error) {
     if (origin.isClient()) {
       produceRequests++;

@@ -41,5 +41,5 @@ public interface RemoteLog extends TimestampSearch.Remote {
   /// Fetches what a follower needs to go on where its leader has local segments.
   ///
   /// @param then gets null where that is not to be had now; any thread
-  void fetchPrefix(LeaderTier leader, Consumer<@Nullable LogPrefix> then);
+  void fetchPrefix(LeaderRemoteOffsets leader, Consumer<@Nullable LogPrefix> then);
 }

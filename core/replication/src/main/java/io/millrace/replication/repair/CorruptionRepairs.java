@@ -256,7 +256,7 @@ public final class CorruptionRepairs implements ScrubListener {
     next.unheard = false;
     next.sources.clear();
     next.sources.addAll(next.partition.corruption().sources());
-    if (next.partition.tier().remote() != null) {
+    if (next.partition.remoteLog() != null) {
       next.sources.add(REMOTE);
     }
     next.sources.add(PLACEHOLDER);
@@ -294,7 +294,7 @@ public final class CorruptionRepairs implements ScrubListener {
   }
 
   private void ask(Repair repair, int source) {
-    RemoteLog remote = source == REMOTE ? repair.partition.tier().remote() : null;
+    RemoteLog remote = source == REMOTE ? repair.partition.remoteLog() : null;
     if (remote != null) {
       new RemoteBatches(
               remote,

@@ -2,12 +2,9 @@ package io.millrace.replication.state;
 
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.config.ReassignmentThrottles;
-import io.millrace.metadata.link.LinkConstraints;
-import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.limits.ThrottledReplicas;
-import org.apache.kafka.common.config.TopicConfig;
+import io.millrace.replication.policy.PartitionPolicy;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
 /// A topic's effective settings (its own, over the broker's dynamic and static ones, over Kafka's
 /// defaults), as far as partitions care.
@@ -15,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param throttledLeaders replicas here that send to catching-up followers within a limit
 /// @param throttledFollowers replicas here that catch up within a limit
 /// @param reassignmentThrottles apply in addition, to replicas that are being added
-/// @param linked null unless the topic is part of a cluster link
 public record TopicSettings(
     LogConfig log,
     int minInSyncReplicas,
@@ -24,10 +20,9 @@ public record TopicSettings(
     ReassignmentThrottles reassignmentThrottles,
     int minInSyncRacks,
     boolean uncleanElection,
-    @Nullable LinkedTopic linked,
-    LinkConstraints constraints) {
+    PartitionPolicy policy) {
 
-  /// Without a cluster link.
+  /// With the default policy.
   public TopicSettings(
       LogConfig log,
       int minInSyncReplicas,
@@ -42,8 +37,7 @@ public record TopicSettings(
         ReassignmentThrottles.NONE,
         minInSyncRacks,
         false,
-        null,
-        LinkConstraints.NONE);
+        PartitionPolicy.DEFAULT);
   }
 
   /// With nothing throttled, and no regions required.
@@ -61,38 +55,20 @@ public record TopicSettings(
         reassignmentThrottles,
         minInSyncRacks,
         enabled,
-        linked,
-        constraints);
+        policy);
   }
 
-  /// Only the primary cluster applies retention.
-  public TopicSettings withLink(@Nullable LinkedTopic topic, LinkConstraints limits) {
+  /// Also limits the log's cleanup as the policy demands.
+  public TopicSettings withPolicy(PartitionPolicy next) {
     return new TopicSettings(
-        topic == null || topic.mode() == LinkedTopic.Mode.WRITABLE ? log : log.withoutRetention(),
+        next.cleanup().applyTo(log),
         minInSyncReplicas,
         throttledLeaders,
         throttledFollowers,
         reassignmentThrottles,
         minInSyncRacks,
         uncleanElection,
-        topic,
-        limits);
-  }
-
-  /// While paused, neither retention nor compaction removes records.
-  public TopicSettings withCleanupPaused(boolean paused) {
-    return new TopicSettings(
-        paused
-            ? log.withoutRetention().with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.MAX_VALUE)
-            : log,
-        minInSyncReplicas,
-        throttledLeaders,
-        throttledFollowers,
-        reassignmentThrottles,
-        minInSyncRacks,
-        uncleanElection,
-        linked,
-        constraints);
+        next);
   }
 
   /// Where effective settings come from. Thread-safe.

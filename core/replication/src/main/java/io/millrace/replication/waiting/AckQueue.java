@@ -26,6 +26,11 @@ public final class AckQueue {
     return onHighWatermark.size() + onSync.size();
   }
 
+  /// Whether an `acks=all` wait ends at or below this offset.
+  public boolean hasCommitted(long highWatermark) {
+    return isReached(onHighWatermark, highWatermark);
+  }
+
   /// Tells those who waited, mostly nobody, after every append: no iterator. Without the guard.
   public static void finish(List<Entry> entries, Errors error) {
     for (int i = 0; i < entries.size(); i++) {

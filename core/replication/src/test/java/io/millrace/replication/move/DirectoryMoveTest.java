@@ -7,7 +7,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.config.LogConfig;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.limits.ReplicationQuota;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.Produced;
 import io.millrace.replication.partition.TwoDirectories;
@@ -186,7 +186,7 @@ class DirectoryMoveTest {
   }
 
   private static void append(TwoDirectories broker, MemoryRecords batch) {
-    AppendAnswer answer = Produced.by(broker.partition(), batch.buffer());
+    AppendResult answer = Produced.by(broker.partition(), batch.buffer());
     assertThat(answer.error().code()).as(String.valueOf(answer.message())).isZero();
   }
 

@@ -52,7 +52,7 @@ class BatchAcrossLogStartTest {
     assertThat(follower.highWatermark()).isEqualTo(START);
 
     follower.apply(new LeaderState(1, EPOCH + 1, 2, new int[] {1}, new int[] {1}, false));
-    AppendAnswer next = Produced.by(follower, batchFromZero());
+    AppendResult next = Produced.by(follower, batchFromZero());
     assertThat(next.error()).isEqualTo(Errors.NONE);
     assertThat(next.baseOffset()).isEqualTo(RECORDS);
   }

@@ -28,7 +28,7 @@ class LogSwapTest {
   void nothingIsAcknowledgedThatOnlyTheNewDirectoryHas() throws IOException {
     TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
     Partition partition = broker.partition();
-    assertThat(append(partition).awaitOffset()).isEqualTo(AppendAnswer.ACKED);
+    assertThat(append(partition).awaitOffset()).isEqualTo(AppendResult.ACKED);
     LogDirectory target =
         Objects.requireNonNull(
             broker.directories.directory(TwoDirectories.idOf(TwoDirectories.SECOND)));
@@ -64,14 +64,14 @@ class LogSwapTest {
 
     partition.swap().release();
     assertThat(told).containsExactly(Errors.NONE, Errors.NONE);
-    assertThat(append(partition).awaitOffset()).isEqualTo(AppendAnswer.ACKED);
+    assertThat(append(partition).awaitOffset()).isEqualTo(AppendResult.ACKED);
   }
 
-  private static AppendAnswer append(Partition partition) {
+  private static AppendResult append(Partition partition) {
     MemoryRecords one = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
     ByteBuffer heap = one.buffer();
     ByteBuffer batch = ByteBuffer.allocateDirect(heap.limit()).put(heap.duplicate()).flip();
-    AppendAnswer answer = Produced.by(partition, batch);
+    AppendResult answer = Produced.by(partition, batch);
     assertThat(answer.error()).isEqualTo(Errors.NONE);
     return answer;
   }

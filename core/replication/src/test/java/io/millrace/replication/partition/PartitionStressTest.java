@@ -120,7 +120,7 @@ class PartitionStressTest {
   private Callable<Acks> producer(Partition partition) {
     return () -> {
       Acks acks = new Acks(partition);
-      AppendAnswer answer = new AppendAnswer();
+      AppendResult answer = new AppendResult();
       for (int i = 0; i < APPENDS; i++) {
         ByteBuffer source =
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();

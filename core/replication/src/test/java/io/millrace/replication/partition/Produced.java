@@ -10,12 +10,12 @@ public final class Produced {
   private Produced() {}
 
   /// With `acks=1`.
-  public static AppendAnswer by(Partition leader, ByteBuffer batch) {
+  public static AppendResult by(Partition leader, ByteBuffer batch) {
     return by(leader, batch, (short) 1);
   }
 
-  static AppendAnswer by(Partition leader, ByteBuffer batch, short acks) {
-    AppendAnswer answer = new AppendAnswer();
+  static AppendResult by(Partition leader, ByteBuffer batch, short acks) {
+    AppendResult answer = new AppendResult();
     leader.append(
         batch,
         0,

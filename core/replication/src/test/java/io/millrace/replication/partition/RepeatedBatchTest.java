@@ -35,14 +35,14 @@ class RepeatedBatchTest {
       assertThat(append(partition, i).error()).isEqualTo(Errors.NONE);
     }
 
-    AppendAnswer before = append(partition, 0);
+    AppendResult before = append(partition, 0);
     assertThat(before.error()).isEqualTo(Errors.DUPLICATE_SEQUENCE_NUMBER);
     assertThat(before.baseOffset()).isEqualTo(-1);
     assertThat(before.awaitOffset()).isEqualTo(4);
     assertThat(append(partition, 6).awaitOffset()).isEqualTo(7);
 
     fetch(partition, 4);
-    assertThat(append(partition, 0).awaitOffset()).isEqualTo(AppendAnswer.ACKED);
+    assertThat(append(partition, 0).awaitOffset()).isEqualTo(AppendResult.ACKED);
     assertThat(append(partition, 6).awaitOffset()).isEqualTo(7);
     world.runFor(1_000_000_000L);
     assertThat(append(partition, BATCHES + 1).error())
@@ -52,11 +52,11 @@ class RepeatedBatchTest {
   @Test
   void aBatchThatWasTruncatedBeforeItsWaitBeganIsNotAcknowledged() throws IOException {
     Partition partition = leader();
-    AppendAnswer truncated = append(partition, 0);
+    AppendResult truncated = append(partition, 0);
     elect(partition, FOLLOWER, 2);
     partition.cut(2, new CutPoint.LeaderEndsBelow(1, 0));
     elect(partition, LEADER, 3);
-    AppendAnswer stored = append(partition, 0);
+    AppendResult stored = append(partition, 0);
     fetch(partition, 1);
 
     assertThat(await(partition, truncated)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -65,7 +65,7 @@ class RepeatedBatchTest {
     assertThat(await(partition, stored)).isEqualTo(Errors.NONE);
   }
 
-  private static @Nullable Errors await(Partition partition, AppendAnswer append) {
+  private static @Nullable Errors await(Partition partition, AppendResult append) {
     return partition.awaitAck(append.leaderEpoch(), append.awaitOffset(), true, (_, _) -> {}, 0);
   }
 
@@ -86,7 +86,7 @@ class RepeatedBatchTest {
   }
 
   /// One record, numbered by its sequence.
-  private static AppendAnswer append(Partition partition, int sequence) {
+  private static AppendResult append(Partition partition, int sequence) {
     ByteBuffer batch =
         MemoryRecords.withIdempotentRecords(
                 Compression.NONE,
@@ -95,7 +95,7 @@ class RepeatedBatchTest {
                 sequence,
                 new SimpleRecord(1_000L, null, new byte[] {(byte) sequence}))
             .buffer();
-    AppendAnswer answer = new AppendAnswer();
+    AppendResult answer = new AppendResult();
     partition.append(
         batch,
         0,

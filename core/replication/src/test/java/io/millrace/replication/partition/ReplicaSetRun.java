@@ -189,7 +189,7 @@ final class ReplicaSetRun {
             .buffer();
     ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
     short acks = (short) (random.nextInt(4) == 0 ? 1 : -1);
-    AppendAnswer answer = new AppendAnswer();
+    AppendResult answer = new AppendResult();
     Partition partition = broker.partition();
     partition.append(
         bytes,
@@ -208,7 +208,7 @@ final class ReplicaSetRun {
     }
     StoredBatch batch =
         StoredBatch.of(MemoryRecords.readableRecords(bytes.duplicate().position(0)).firstBatch());
-    if (answer.awaitOffset() == AppendAnswer.ACKED) {
+    if (answer.awaitOffset() == AppendResult.ACKED) {
       acknowledge(batch);
       return;
     }

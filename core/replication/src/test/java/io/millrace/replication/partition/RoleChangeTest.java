@@ -80,7 +80,7 @@ class RoleChangeTest {
 
   @Test
   void whatNoAppendHasDecidedIsNoSuccess() {
-    assertThat(new AppendAnswer().error()).isNotEqualTo(Errors.NONE);
+    assertThat(new AppendResult().error()).isNotEqualTo(Errors.NONE);
   }
 
   private void apply(int leader, int leaderEpoch, int partitionEpoch) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.LocalPartitions;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadAnswer;
@@ -237,7 +237,7 @@ class FetchSessionTest {
     ByteBuffer source =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
     ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
-    AppendAnswer appended = new AppendAnswer();
+    AppendResult appended = new AppendResult();
     partitions
         .get(index)
         .append(

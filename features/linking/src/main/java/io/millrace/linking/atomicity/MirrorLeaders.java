@@ -7,12 +7,12 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.LedgerInvariants;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class MirrorLeaders {
       for (ScanPosition from : request.positions()) {
         if (batches < MAX_BATCHES
             && hosted(from.partition) instanceof Partition partition
-            && partition.link().position() instanceof PartitionLink.Position log
+            && new PartitionLink(partition).position() instanceof PartitionLink.Position log
             && from.offset < log.highWatermark()) {
           scans.add(
               from.offset == START
@@ -95,8 +95,8 @@ public final class MirrorLeaders {
   private CompletableFuture<Optional<Truncated>> truncate(TopicPartition id) {
     if (truncating.contains(id)
         || !(hosted(id) instanceof Partition partition)
-        || !(partition.link().finalCut() instanceof PartitionCut cut)
-        || !(partition.link().position() instanceof PartitionLink.Position log)) {
+        || !(new PartitionLink(partition).finalCut() instanceof PartitionCut cut)
+        || !(new PartitionLink(partition).position() instanceof PartitionLink.Position log)) {
       return completedFuture(Optional.empty());
     }
     boolean lostRecords = log.endOffset() < cut.offset();
@@ -106,7 +106,7 @@ public final class MirrorLeaders {
         .thenCompose(_ -> onWorker(() -> findTarget(partition, log, cut)))
         .thenApply(target -> {
           if (target.offset >= log.endOffset()) {
-            return partition.link().isReplicated(log);
+            return new PartitionLink(partition).isReplicated(log);
           }
           LedgerInvariants.checkCut(log.topic(), cut, target.offset);
           if (truncating.add(id)) {

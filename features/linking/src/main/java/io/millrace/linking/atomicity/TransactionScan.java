@@ -2,10 +2,10 @@ package io.millrace.linking.atomicity;
 
 import io.millrace.linking.cut.LogEvent;
 import io.millrace.linking.cut.ProducerEpoch;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.runtime.FileSlice;
@@ -57,7 +57,7 @@ public record TransactionScan(
   static TransactionScan read(
       Partition partition, PartitionLink.Position log, long from, long end) {
     TopicPartition id = partition.topicPartition();
-    if (from >= Math.min(end, partition.link().transactionalEnd())) {
+    if (from >= Math.min(end, new PartitionLink(partition).transactionalEnd())) {
       return new TransactionScan(id, List.of(), Math.max(from, end));
     }
     if (from < log.startOffset()) {

@@ -2,6 +2,7 @@ package io.millrace.linking.lease;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.replication.hosted.HostedTopic;
@@ -107,7 +108,7 @@ public final class LeaseRenewer {
       if (lease.key().equals(LinkConstraints.lease(host.image(), topic.name()))) {
         for (int index = 0; index < topic.bound(); index++) {
           if (topic.partition(index) instanceof Partition partition) {
-            partition.link().leaseUntil(end);
+            new PartitionLink(partition).leaseUntil(end);
           }
         }
       }

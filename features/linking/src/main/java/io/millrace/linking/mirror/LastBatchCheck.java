@@ -1,6 +1,6 @@
 package io.millrace.linking.mirror;
 
-import io.millrace.replication.partition.PartitionLink;
+import io.millrace.linking.partition.PartitionLink;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -12,7 +13,6 @@ import io.millrace.linking.tail.TailSaver;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -180,7 +180,7 @@ public final class LinkMirror {
   public List<LinkedPartitionStatus> status() {
     List<LinkedPartitionStatus> rows = new ArrayList<>();
     for (Partition partition : led) {
-      if (partition.link().position() instanceof PartitionLink.Position log) {
+      if (new PartitionLink(partition).position() instanceof PartitionLink.Position log) {
         MirrorPartition mirror = mirrored.get(partition);
         rows.add(
             new LinkedPartitionStatus(

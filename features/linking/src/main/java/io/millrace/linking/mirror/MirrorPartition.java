@@ -1,8 +1,8 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ final class MirrorPartition {
 
   MirrorPartition(Partition partition, long nowNanos) {
     this.partition = partition;
-    this.link = partition.link();
+    this.link = new PartitionLink(partition);
     this.key = new Key(partition.id().topicId(), partition.id().partition());
     this.createdNanos = nowNanos;
   }

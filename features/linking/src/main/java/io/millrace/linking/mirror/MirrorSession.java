@@ -1,8 +1,8 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.Pipelining;
-import io.millrace.replication.partition.PartitionLink;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -7,6 +7,7 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.LeaderEpochSteps;
@@ -14,7 +15,6 @@ import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.log.StartReason;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
-import io.millrace.replication.partition.PartitionLink;
 import io.millrace.runtime.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -101,12 +101,9 @@ final class MirrorShard {
         delay(partition, 0);
       } else if (partition.fetcher != null
           && partition.sourceStart > partition.partition.logStartOffset()) {
-        partition
-            .partition
-            .tier()
-            .raiseStart(
-                Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()),
-                StartReason.REPLICATED);
+        partition.partition.raiseLogStart(
+            Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()),
+            StartReason.REPLICATED);
       }
     }
     assigned = next;

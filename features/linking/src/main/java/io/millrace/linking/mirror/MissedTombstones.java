@@ -1,8 +1,8 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,11 +1,11 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.log.append.BatchFraming;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
-import io.millrace.replication.partition.PartitionLink;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;

@@ -3,12 +3,12 @@ package io.millrace.linking.mirror;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.Promotions;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class SwitchRecorder {
     MetadataImage image = host.image();
     Map<LinkedTopic, Map<Integer, Long>> changed = new LinkedHashMap<>();
     led.forEach(partition -> {
-      if (partition.link().unrecordedSwitch() instanceof PartitionLink.Position log
+      if (new PartitionLink(partition).unrecordedSwitch() instanceof PartitionLink.Position log
           && log.topic().equals(LinkedTopic.of(image, partition.id().topic()))) {
         changed
             .computeIfAbsent(log.topic(), _ -> new TreeMap<>())

@@ -6,6 +6,7 @@ import io.millrace.admin.link.LedgerEntry;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.ledger.LedgerInvariants;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -13,7 +14,6 @@ import io.millrace.linking.tail.TailSaver;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ record Truncation(
   ///
   /// @param waived whether the operator accepts that an unreadable batch is not compared
   CompletableFuture<Void> toDivergence(EpochEnd sourceEnd, boolean waived) {
-    long offset = partition.link().divergence(sourceEnd);
+    long offset = partition.rewrites().divergence(sourceEnd);
     int epoch = epochAt(offset - 1);
     if (epoch < 0 || epoch >= sourceEnd.epoch()) {
       return saveAndCut(offset, waived);
@@ -107,7 +107,7 @@ record Truncation(
           ? Math.min(offset, batch.baseOffset())
           : offset;
     } catch (KafkaStorageException e) {
-      if (partition.tier().unreadableAt(offset) == null) {
+      if (partition.unreadableRemoteRange(offset) == null) {
         throw e;
       }
       // The save reports it.
@@ -140,7 +140,7 @@ record Truncation(
             ? comparison.compareBatch(offset - 1)
             : completedFuture(null);
     return compared.thenCompose(_ ->
-        partition.link().mayBeCompacted()
+        new PartitionLink(partition).mayBeCompacted()
             ? comparison.commonEnd(Math.max(sourceStart, log.startOffset()), offset)
             : completedFuture(offset));
   }
@@ -223,7 +223,7 @@ record Truncation(
   /// them. Conversely, it may lack the records of a transaction that only a failover here aborted.
   private long firstAffectedByCompaction(
       long divergence, Map<Long, Long> aborted, SourceOutcomes outcomes) {
-    if (!partition.link().mayBeCompacted()) {
+    if (!new PartitionLink(partition).mayBeCompacted()) {
       return Long.MAX_VALUE;
     }
     if (endAfterCut(divergence) == divergence && mayUndoAbort(divergence, outcomes)) {
@@ -261,7 +261,7 @@ record Truncation(
     AtomicBoolean sealed = new AtomicBoolean();
     partition.query(
         log.leaderEpoch(), (stored, _) -> sealed.set(offset < stored.activeSegmentBaseOffset()));
-    return partition.link().mayBeCompacted() && sealed.get()
+    return new PartitionLink(partition).mayBeCompacted() && sealed.get()
         ? Math.min(offset, log.startOffset())
         : offset;
   }

@@ -3,11 +3,12 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
+import io.millrace.linking.partition.PartitionLink.PendingCompaction;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.Link;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink.PendingCompaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class MirrorCompaction {
   private CompletableFuture<?> check(Link link, List<Partition> replicas) {
     Map<String, List<Waiting>> byTopic = new TreeMap<>();
     for (Partition replica : replicas) {
-      if (replica.link().pendingCompaction() instanceof PendingCompaction pending) {
+      if (new PartitionLink(replica).pendingCompaction() instanceof PendingCompaction pending) {
         byTopic
             .computeIfAbsent(replica.id().topic(), _ -> new ArrayList<>())
             .add(new Waiting(replica, pending));
@@ -78,7 +79,7 @@ public final class MirrorCompaction {
           var copied = settings.stream().filter(it -> sync.follows(it.name())).toList();
           for (Waiting replica : byTopic.getOrDefault(name, List.of())) {
             if (copied.stream().allMatch(it -> permits(it, replica.compaction.config()))) {
-              replica.partition.link().permit(replica.compaction);
+              new PartitionLink(replica.partition).permit(replica.compaction);
             }
           }
           return completedFuture(null);

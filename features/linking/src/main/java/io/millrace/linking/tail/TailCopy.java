@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.log.LogRead;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.remote.RemoteLog;
@@ -73,7 +73,7 @@ record TailCopy(
               }
               return next;
             },
-            () -> partition.link().transactionalEnd() <= log.startOffset())
+            () -> new PartitionLink(partition).transactionalEnd() <= log.startOffset())
         .thenApply(_ -> open);
   }
 
@@ -136,7 +136,8 @@ record TailCopy(
       return next;
     }
     next = consumer.apply(load(offset), offset);
-    if (next == offset && partition.tier().unreadableAt(offset) instanceof RemoteLog.Range range) {
+    if (next == offset
+        && partition.unreadableRemoteRange(offset) instanceof RemoteLog.Range range) {
       unreadable.add(range);
       return range.to();
     }
@@ -154,7 +155,7 @@ record TailCopy(
     var answer = new ReadAnswer();
     partition.read(request, answer);
     if (answer.error() != Errors.KAFKA_STORAGE_ERROR
-        || partition.tier().unreadableAt(offset) == null) {
+        || partition.unreadableRemoteRange(offset) == null) {
       Requests.check(answer.error().code(), "read " + partition.topicPartition());
     }
     try {

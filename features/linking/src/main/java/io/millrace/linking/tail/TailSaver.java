@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
@@ -13,7 +14,6 @@ import io.millrace.metadata.link.LinkUpdate.EpochRaise;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.PartitionLink;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -138,7 +138,7 @@ public final class TailSaver {
       Partition partition, PartitionLink.Position log, CutPoint point) {
     return confirm(partition, log)
         .thenRunAsync(
-            () -> partition.link().truncate(log.leaderEpoch(), point),
+            () -> partition.rewrites().cutAsLeader(log.leaderEpoch(), point),
             host.broker().world().workers())
         .whenCompleteAsync((_, _) -> awaitingCut.remove(partition.id()), host.loop())
         .thenRun(() -> unreadable.remove(partition.id()))
@@ -155,7 +155,7 @@ public final class TailSaver {
 
   /// Requests the leader epoch that a truncated partition waits for, if any.
   public CompletableFuture<Void> resume(Partition partition) {
-    int epoch = partition.link().awaitedEpoch();
+    int epoch = new PartitionLink(partition).awaitedEpoch();
     return epoch < 0
         ? completedFuture(null)
         : host.update(

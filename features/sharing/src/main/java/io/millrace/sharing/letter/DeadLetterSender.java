@@ -8,7 +8,7 @@ import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.network.request.ErrorResponses;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.runtime.EventLoop;
@@ -210,7 +210,7 @@ public final class DeadLetterSender {
   }
 
   private CompletableFuture<Errors> append(Partition partition, MemoryRecords records) {
-    AppendAnswer appended = new AppendAnswer();
+    AppendResult appended = new AppendResult();
     partition.append(
         records.buffer(),
         0,

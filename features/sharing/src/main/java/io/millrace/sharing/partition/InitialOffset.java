@@ -25,13 +25,13 @@ final class InitialOffset {
     if (end.error() != Errors.NONE || end.highWatermark() < end.leaderEpochStart()) {
       return -1;
     }
-    long latest = partition.link().isMirror() ? end.lastStableOffset() : end.highWatermark();
+    long latest = partition.copiesUpstream() ? end.lastStableOffset() : end.highWatermark();
     if (!strategy.startsWith(BY_DURATION)) {
       return latest;
     }
     long ageMs = MILLISECONDS.convert(Duration.parse(strategy.substring(BY_DURATION.length())));
     TimestampSearch search = TimestampSearch.firstAtOrAfter(Math.max(0, nowMs - ageMs));
-    RemoteLog remote = partition.tier().remote();
+    RemoteLog remote = partition.remoteLog();
     if (remote != null) {
       search.include(remote);
     }

@@ -16,7 +16,7 @@ record LogDivergence(int logEpoch, long offset) {
 
   /// Null if this broker no longer leads in `leaderEpoch`.
   static @Nullable LogDivergence find(Partition partition, int leaderEpoch, ShareHistory stored) {
-    if (partition.link().isMirror()) {
+    if (partition.copiesUpstream()) {
       return new LogDivergence(-1, NONE);
     }
     AtomicReference<@Nullable LogDivergence> found = new AtomicReference<>();

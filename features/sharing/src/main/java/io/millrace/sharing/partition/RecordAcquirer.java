@@ -50,7 +50,7 @@ final class RecordAcquirer {
       LongConsumer retryAfterMs) {
     this.loop = loop;
     this.partition = partition;
-    this.mirror = partition.link().isMirror();
+    this.mirror = partition.copiesUpstream();
     this.settings = settings;
     this.retryAfterMs = retryAfterMs;
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));

@@ -1,4 +1,5 @@
-/// What all parts of tiered storage share on one broker: settings, threads, the store and counters.
+/// What all parts of tiered storage share on one broker: settings, threads, the store, counters,
+/// and the policy and operations of its partitions.
 @NullMarked
 package io.millrace.tiering.host;
 

@@ -99,8 +99,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   }
 
   private long stableOffset(TierView view) {
-    long local =
-        Math.min(view.partition().lastStableOffset(), view.partition().link().compactionLimit());
+    long local = Math.min(view.partition().lastStableOffset(), view.partition().compactionLimit());
     return remoteStable != null && remoteStable.chainEnd == view.chain().endOffset()
         ? Math.min(local, remoteStable.offset)
         : local;

@@ -6,6 +6,7 @@ import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogRecovery;
 import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.Completion;
@@ -204,7 +205,8 @@ final class Gaps implements Duty {
           .files()
           .submit(
               () -> {
-                view.partition().tier().regainLocal(Math.max(gap.from(), holder.start()), gap.to());
+                new PartitionTier(view.partition())
+                    .regainLocal(Math.max(gap.from(), holder.start()), gap.to());
                 return Done.DONE;
               },
               then);
@@ -248,7 +250,7 @@ final class Gaps implements Duty {
         view.partition().topicPartition(),
         offset,
         view.log().logStartOffset());
-    view.partition().tier().raiseStart(offset, StartReason.NOT_STORED);
+    view.partition().raiseLogStart(offset, StartReason.NOT_STORED);
   }
 
   private static IOException unreadable(TierView view, String reason) {

@@ -2,6 +2,7 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.hosted.Impairment;
 import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
@@ -185,14 +186,14 @@ public final class Leadership {
   }
 
   private void onClaimed() {
-    reign.partition().tier().setTakenOver(false);
+    new PartitionTier(reign.partition()).setTakenOver(false);
     beginNext(null);
   }
 
   /// An unavailable store neither stops producers nor admits them again.
   private void onClaimFailed(IOException failure) {
     if (failure instanceof NotOwnerException refusal && refusal.isTakenOver()) {
-      reign.partition().tier().setTakenOver(true);
+      new PartitionTier(reign.partition()).setTakenOver(true);
       // Makes a task due, whose failure is reported and repeats the check.
       gaps.invalidate();
     }

@@ -5,6 +5,7 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.trash.LogTrash;
 import io.millrace.log.trash.TrashImport;
 import io.millrace.tiering.catalog.LocalLog;
+import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
 import io.millrace.tiering.store.Completion;
@@ -76,7 +77,7 @@ public final class TrashDownload {
 
   private void next() {
     if (reign.partition().leaderEpoch() > reign.leaderEpoch()
-        || reign.partition().tier().hasLeft()) {
+        || new PartitionTier(reign.partition()).hasLeft()) {
       fail(Upload.overtaken());
     } else if (remaining.isEmpty()) {
       run(target::commit, this::onCommitted);

@@ -6,6 +6,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.catalog.RemoteSegment;
+import io.millrace.tiering.host.PartitionTier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps one replica's [Chain] up with its log and with the catalog, and tells the log what may
@@ -77,7 +78,7 @@ public final class ChainKeeper {
       current.checkContiguousFrom(now.extent.localStartOffset());
       basis = now.basis;
       chain = current;
-      partition.tier().wakeReaders();
+      new PartitionTier(partition).wakeReaders();
     }
     tellLog(now, current);
     return new TierView(partition, now.config, now.extent, segments, current);

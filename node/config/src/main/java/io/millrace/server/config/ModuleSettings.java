@@ -6,12 +6,12 @@ import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.metadata.config.RegionSettings;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.Usage;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.limits.ThrottledReplicas;
+import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.Clock;
 import java.util.Properties;
@@ -139,8 +139,7 @@ public final class ModuleSettings {
         unclean != null
             ? Boolean.parseBoolean(unclean.strip())
             : config.values().getBoolean(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG),
-        null,
-        LinkConstraints.NONE);
+        PartitionPolicy.DEFAULT);
   }
 
   private static ThrottledReplicas throttled(Properties topic, String key, int nodeId) {

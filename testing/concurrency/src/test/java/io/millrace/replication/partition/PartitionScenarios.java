@@ -89,7 +89,7 @@ public final class PartitionScenarios {
 
   private static void append(Partition partition, List<Long> offsets) {
     ByteBuffer batch = batch();
-    AppendAnswer answer = AppendAnswer.onWorker();
+    AppendResult answer = AppendResult.onWorker();
     partition.append(
         batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, (short) 9, -1, answer);
     partition.afterDiskCall();

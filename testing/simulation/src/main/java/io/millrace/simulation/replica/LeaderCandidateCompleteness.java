@@ -68,7 +68,7 @@ final class LeaderCandidateCompleteness {
   /// An empty replica that is elected continues after the remote segments, as this leader has.
   private static boolean wouldContinueAfterStore(Partition replica, Partition led) {
     return replica.hosted().log().tierable().mayNeedPrefix()
-        && led.tier().remote() != null
+        && led.remoteLog() != null
         && led.highWatermark() <= led.hosted().log().localStartOffset();
   }
 

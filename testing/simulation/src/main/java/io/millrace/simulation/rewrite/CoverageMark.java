@@ -11,7 +11,7 @@ public enum CoverageMark {
   FOLLOWER_TRUNCATES("io.millrace.log.LogTruncation", "markCut"),
   /// The metadata name another leader while a follower's log is being cut.
   LEADER_CHANGES_DURING_TRUNCATION(
-      "io.millrace.replication.partition.Following", "rewrite", "apply"),
+      "io.millrace.replication.partition.LogRewrites", "rewrite", "apply"),
   /// The controller does not take a change of the in-sync replicas.
   ISR_CHANGE_IS_REFUSED("io.millrace.replication.report.IsrReports", "takeResult", "onRejected"),
   /// A replica throws everything away and begins at its leader's log start.

@@ -28,7 +28,7 @@ final class IncidentMutants {
         Mutant.of(
                 "a restore applies an old retention",
                 RESTORE,
-                in("replication.state.TopicSettings", "withCleanupPaused").assumes(1, 0))
+                in("server.RestorePolicy", "extend").takes("isUnconfirmed", false))
             .caught(2, Mutant.LOST),
         Mutant.of(
                 "a restore elects from an old ISR",

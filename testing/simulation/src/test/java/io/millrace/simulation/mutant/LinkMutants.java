@@ -17,7 +17,8 @@ final class LinkMutants {
       "ClosedCutScenes.transactionsThatDependOnAHalfMirroredOneAreUndoneToo";
   private static final String OFFSETS = "MirrorScenes.topicsPartitionsSettingsAndOffsetsFollow";
   private static final String RULES = "linking.cut.CutRules";
-  private static final String LIMITS = "replication.partition.LinkLimits";
+  private static final String LIMITS = "linking.partition.LinkLimits";
+  private static final String HISTORY = "linking.partition.LinkedHistory";
 
   /// About one generated program in ten has such a failover.
   private static final String COPYING =
@@ -38,7 +39,7 @@ final class LinkMutants {
         scene(
             "a colliding producer id is taken for a retry",
             "SwitchScenes.aRetryIsDroppedButAnotherProducerWithTheSameIdIsStored",
-            in("replication.partition.PromotedProducers", "beforeAppend")
+            in("linking.partition.PromotedProducers", "beforeAppend")
                 .takes("hasProducerId", false)),
         scene(
             "the mirror's leader epoch is below the source's",
@@ -64,7 +65,7 @@ final class LinkMutants {
         scene(
             "healing keeps a log that was compacted in favor of its tail",
             "LinkStorageScenes.healingRestoresAValueThatTheTailHadReplaced",
-            in("replication.partition.FollowerReplica", "target").takes("mayBeCompacted", false)),
+            in(HISTORY, "truncationTarget").takes("mayBeCompacted", false)),
         scene(
             "healing keeps a log that was compacted in favor of an undone transaction",
             "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",
@@ -77,7 +78,7 @@ final class LinkMutants {
         scene(
             "a truncated tail returns from tiered storage",
             "LinkStorageScenes.remoteSegmentsAreMirroredAndATieredTailIsSaved",
-            in("replication.partition.PartitionTier", "skipCheck").isEmpty()),
+            in("tiering.host.TierPolicy", "hasJustTruncated").returns(false)),
         scene(
             "a new copy reuses compacted remote segments",
             "LinkStorageScenes.aTieredMirrorThatMissedATombstoneCopiesAgain",
@@ -93,7 +94,7 @@ final class LinkMutants {
         scene(
             "an offline replica keeps its old copy",
             "LinkStorageScenes.aReplicaThatWasOfflineAlsoCopiesAgain",
-            in("replication.partition.FollowerReplica", "mustCopyAgain").returns(false)),
+            in(HISTORY, "mustCopyAgain").returns(false)),
         scene(
             "healing relies on the source's compacted transaction index",
             "LinkStorageScenes.aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy",
@@ -101,7 +102,7 @@ final class LinkMutants {
         scene(
             "a replica that missed the healing keeps its compacted log",
             "LinkStorageScenes.aReplicaThatMissedTheHealingAndTheFailbackRestoresItsValues",
-            in("replication.partition.FollowerReplica", "mayHaveMissedHealing").returns(false)),
+            in(HISTORY, "mayHaveMissedHealing").returns(false)),
         scene(
             "a mirror of a mirror claims whole transactions",
             "ThirdClusterScenes.transactionsAreWholeOnlyWhileTheSourceIsThePrimary",
@@ -168,9 +169,11 @@ final class LinkMutants {
         scene(
             "a record is appended without the lease",
             "LeaseScenes.theLeaseFencesCommitsOfTransactionsAndOffsets",
-            in("replication.partition.Appends", "append").takes("lacksLease", false)),
+            in("linking.partition.LinkedAppends", "fence").takes("lacksLease", false)),
         scene(
-            "readers and compaction pass the cut", HALF_MIRRORED, in(LIMITS, "holdLog").isEmpty()),
+            "readers and compaction pass the cut",
+            HALF_MIRRORED,
+            in("replication.partition.Replica", "limitLog").isEmpty()),
         scene(
             "a failover does not wait for the lease",
             "LeaseScenes.aFailoverEndsTheLeaseOfAPrimaryThatStillReachesTheWitness",

@@ -27,7 +27,8 @@ final class RegionMutants {
                 "regions: a leader commits alone",
                 LONG_LINKS + "none",
                 in("replication.partition.LeaderReplica", "advance")
-                    .takes("FollowerProgress.logEndOffset", Long.MAX_VALUE))
+                    .takes("FollowerProgress.logEndOffset", Long.MAX_VALUE),
+                ReplicationMutants.UNCHECKED_COMMIT)
             .caught(1, Set.of("CommittedInRegions")),
         Mutant.of(
                 "pipelining: a diverged follower restarts without truncating",

@@ -18,6 +18,10 @@ final class ReplicationMutants {
       "nodes=3 durability=page-cache seconds=20 workloads=idempotent,reader,delete-records"
           + " faults=kill,cut,blackout";
 
+  /// Disables the replica's own assertion, so that the simulator's checks must find the bug.
+  static final Edit UNCHECKED_COMMIT =
+      in("replication.partition.ReplicaInvariants", "beforeCommit").isEmpty();
+
   private ReplicationMutants() {}
 
   static List<Mutant> all() {
@@ -31,13 +35,15 @@ final class ReplicationMutants {
                 "commits without the followers",
                 ANY + "kill,cut,pause",
                 in("replication.partition.LeaderReplica", "advance").takes("inMaximalIsr", false),
-                in("replication.partition.LeaderReplica", "advance").takes("isAboutToJoin", false))
+                in("replication.partition.LeaderReplica", "advance").takes("isAboutToJoin", false),
+                UNCHECKED_COMMIT)
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "commits a few offsets too many",
                 ANY + "kill,cut,pause",
                 in("replication.partition.LeaderReplica", "advance")
-                    .isOff("FollowerProgress.logEndOffset", 10))
+                    .isOff("FollowerProgress.logEndOffset", 10),
+                UNCHECKED_COMMIT)
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "serves consumers beyond the high watermark",
@@ -52,7 +58,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "does not cut a diverging follower",
                 ANY + "kill,cut,pause",
-                in("replication.partition.Following", "cutAt").isEmpty())
+                in("replication.partition.LogRewrites", "cutAt").isEmpty())
             .caught(1, Mutant.APART),
         Mutant.of(
                 "acknowledges what waits when it is deposed",

@@ -177,7 +177,7 @@ final class TierMutants {
             CALM,
             1,
             "NeverOutOfRange",
-            in("replication.partition.Reads", "remote").doesNotCall("PartitionTier.remote"),
+            in("replication.partition.Reads", "remote").doesNotCall("RemoteRules.remoteLog"),
             in("replication.partition.Reads", "remote")
                 .says("OFFSET_OUT_OF_RANGE", "KAFKA_STORAGE_ERROR")),
         of(

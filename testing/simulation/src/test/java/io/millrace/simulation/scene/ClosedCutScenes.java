@@ -221,8 +221,8 @@ public final class ClosedCutScenes {
         .workers()
         .execute(() ->
             mirror
-                .link()
-                .truncate(
+                .rewrites()
+                .cutAsLeader(
                     mirror.leaderEpoch(), new CutPoint.LeaderEndsBelow(mirror.logEndOffset(), 1)));
     pair.runSeconds(2);
 

@@ -387,7 +387,7 @@ public final class LinkStorageScenes {
 
     pair.await(() -> pair.west.leaderReplica(ORDERS).highWatermark() == end);
     pair.runSeconds(3);
-    assertThat(pair.west.leaderReplica(ORDERS).tier().remote().lastOffset()).isEqualTo(-1);
+    assertThat(pair.west.leaderReplica(ORDERS).remoteLog().lastOffset()).isEqualTo(-1);
     west.set("orders", "remote.log.copy.disable", "false");
     west.set("orders", "local.retention.ms", "500");
     writeUntil(pair, () -> localStart(pair.west) > end);

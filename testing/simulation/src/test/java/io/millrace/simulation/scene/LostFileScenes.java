@@ -140,7 +140,7 @@ public final class LostFileScenes {
       pair.write(100);
       pair.run(2);
     }
-    long lost = replica(pair.first).tier().remote().lastOffset() + 1;
+    long lost = replica(pair.first).remoteLog().lastOffset() + 1;
     check(lost == localStart(pair.first), "the first local segment is uploaded");
     pair.end(pair.second, "stop");
     pair.end(pair.first, "stop");
@@ -151,8 +151,7 @@ public final class LostFileScenes {
     pair.run(10);
 
     pair.start(pair.second);
-    clusters.await(
-        "the upload", () -> replica(pair.first).tier().remote().lastOffset() > lost + 100);
+    clusters.await("the upload", () -> replica(pair.first).remoteLog().lastOffset() > lost + 100);
     expectRepair(pair, pair.written);
   }
 
@@ -162,7 +161,7 @@ public final class LostFileScenes {
     pair.set("remote.storage.enable", "true");
     pair.run(10);
     pair.start(pair.second);
-    pair.clusters.await("the upload", () -> replica(pair.first).tier().remote().lastOffset() > 200);
+    pair.clusters.await("the upload", () -> replica(pair.first).remoteLog().lastOffset() > 200);
     expectRepair(pair, pair.written);
   }
 

@@ -4,6 +4,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.linking.Links;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
+import io.millrace.linking.partition.LinkPolicies;
 import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.runtime.metrics.MetricSource;
@@ -66,6 +67,7 @@ public final class LinkingFeature implements Feature {
 
   @Override
   public FeatureInstance create(BrokerContext broker) {
+    broker.partitions().addPolicySource(new LinkPolicies());
     var local =
         new LocalBroker(
             broker.world(),

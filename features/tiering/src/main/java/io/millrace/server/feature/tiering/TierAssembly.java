@@ -12,6 +12,7 @@ import io.millrace.tiering.Tiering;
 import io.millrace.tiering.catalog.CatalogTopic;
 import io.millrace.tiering.host.Scratch;
 import io.millrace.tiering.host.TierHost;
+import io.millrace.tiering.host.TierPolicy;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.lead.LeaderCheck;
 import io.millrace.tiering.store.SegmentStore;
@@ -57,7 +58,7 @@ final class TierAssembly {
             partitions::table,
             new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request,
             topicId -> Trash.of(partitions.directories()).rules().keepsDeleted(topicId));
-    partitions.tierTo(tiering::remoteLog);
+    partitions.addPolicySource(new TierPolicy(tiering::remoteLog));
     Trash.of(partitions.directories()).tierTo(tiering);
     return tiering;
   }

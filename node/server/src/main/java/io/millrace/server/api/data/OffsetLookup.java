@@ -44,7 +44,7 @@ final class OffsetLookup {
         asked.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP
             ? TimestampSearch.largest()
             : TimestampSearch.firstAtOrAfter(asked.timestamp());
-    this.remote = partition.tier().remote();
+    this.remote = partition.remoteLog();
     if (remote != null) {
       search.include(remote);
     }

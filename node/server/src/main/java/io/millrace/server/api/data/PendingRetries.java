@@ -1,6 +1,6 @@
 package io.millrace.server.api.data;
 
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -18,7 +18,7 @@ final class PendingRetries {
 
   private final Map<TopicPartition, Integer> followingBatches = new HashMap<>();
 
-  void onResult(TopicPartition partition, AppendAnswer result) {
+  void onResult(TopicPartition partition, AppendResult result) {
     Integer remaining = followingBatches.remove(partition);
     Errors error = result.error();
     if (error == Errors.NOT_ENOUGH_REPLICAS) {

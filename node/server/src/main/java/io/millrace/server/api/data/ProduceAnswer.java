@@ -13,7 +13,7 @@ import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.LeaderHints;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.AckWaiter;
 import io.millrace.runtime.Connection;
@@ -45,7 +45,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   private final WireConnection connection;
   private final ConnectionData home;
   private final ClusterTopics topics;
-  private final AppendAnswer scratch = new AppendAnswer();
+  private final AppendResult scratch = new AppendResult();
 
   private int correlationId;
   private short version;
@@ -127,7 +127,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     return acks;
   }
 
-  AppendAnswer scratch() {
+  AppendResult scratch() {
     return scratch;
   }
 
@@ -153,7 +153,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     return topicNames[topicCount - 1];
   }
 
-  void add(int index, @Nullable Partition partition, AppendAnswer result) {
+  void add(int index, @Nullable Partition partition, AppendResult result) {
     int row = rowCount;
     if (row == indexes.length) {
       growRows();
@@ -206,7 +206,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
     }
     connection.responses().add(this);
     for (int row = 0; row < rowCount; row++) {
-      if (awaited[row] != AppendAnswer.ACKED) {
+      if (awaited[row] != AppendResult.ACKED) {
         await(row);
       }
     }
@@ -263,7 +263,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   }
 
   private void complete(int row, Errors error) {
-    awaited[row] = AppendAnswer.ACKED;
+    awaited[row] = AppendResult.ACKED;
     if (error != Errors.NONE) {
       errors[row] = error;
       baseOffsets[row] = -1;
@@ -277,7 +277,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   }
 
   private void acked(int row, Errors error) {
-    if (awaited[row] == AppendAnswer.ACKED) {
+    if (awaited[row] == AppendResult.ACKED) {
       return;
     }
     complete(row, error);
@@ -292,7 +292,7 @@ final class ProduceAnswer extends Answer implements AckWaiter {
       return;
     }
     for (int row = 0; row < rowCount; row++) {
-      if (awaited[row] != AppendAnswer.ACKED) {
+      if (awaited[row] != AppendResult.ACKED) {
         stopWaiting(row);
         complete(row, Errors.REQUEST_TIMED_OUT);
       }
@@ -320,9 +320,9 @@ final class ProduceAnswer extends Answer implements AckWaiter {
   protected void discard() {
     cancelTimeout();
     for (int row = 0; row < rowCount; row++) {
-      if (awaited[row] != AppendAnswer.ACKED) {
+      if (awaited[row] != AppendResult.ACKED) {
         stopWaiting(row);
-        awaited[row] = AppendAnswer.ACKED;
+        awaited[row] = AppendResult.ACKED;
       }
     }
     waiting = 0;

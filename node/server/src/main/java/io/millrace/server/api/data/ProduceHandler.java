@@ -11,7 +11,7 @@ import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Workers;
 import io.millrace.security.Authorization;
@@ -149,7 +149,7 @@ public final class ProduceHandler implements WireHandler {
       }
       Partition partition = topic == null ? null : topic.partition(index);
       BatchOpening opened = progress.takeOpened();
-      AppendAnswer result = progress.takeAppended();
+      AppendResult result = progress.takeAppended();
       if (result != null) {
         ProduceRefusals.afterAppend(in.bytes(), at, result);
       } else {
@@ -212,7 +212,7 @@ public final class ProduceHandler implements WireHandler {
   /// sent here by the former leader. Told "not the leader" it would wait for its retry backoff,
   /// much longer than the metadata is on its way. Only as long as nothing of the request is stored.
   private static boolean isEarly(
-      @Nullable Partition partition, ProduceAnswer answer, AppendAnswer result) {
+      @Nullable Partition partition, ProduceAnswer answer, AppendResult result) {
     return result.error() == Errors.NOT_LEADER_OR_FOLLOWER
         && answer.isEmpty()
         && partition != null
@@ -230,7 +230,7 @@ public final class ProduceHandler implements WireHandler {
       ByteBuffer bytes,
       int at,
       int length) {
-    AppendAnswer result = answer.scratch();
+    AppendResult result = answer.scratch();
     if (answer.acks() < -1 || answer.acks() > 1) {
       result.refuse(Errors.INVALID_REQUIRED_ACKS, null);
     } else if (partition == null) {
@@ -263,7 +263,7 @@ public final class ProduceHandler implements WireHandler {
   }
 
   /// Decompresses before the partition's guard is taken. A batch that this loop does not finish
-  /// gets an [AppendAnswer#opening].
+  /// gets an [AppendResult#opening].
   ///
   /// @return as [#store]
   private boolean openAndStore(

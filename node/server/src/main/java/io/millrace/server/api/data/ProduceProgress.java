@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.append.BatchOpening;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.runtime.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class ProduceProgress {
   private @Nullable ProduceAnswer begun;
 
   private @Nullable BatchOpening opened;
-  private @Nullable AppendAnswer appended;
+  private @Nullable AppendResult appended;
 
   private void move(State to, State... from) {
     Invariant.check(
@@ -80,14 +80,14 @@ final class ProduceProgress {
   }
 
   /// A [SlowAppend] passes through the same states as an opening.
-  void appended(AppendAnswer result) {
+  void appended(AppendResult result) {
     move(State.OPENED, State.AWAITING_OPENING);
     appended = result;
   }
 
   /// Returns its result once, for the first partition that is not decided.
-  @Nullable AppendAnswer takeAppended() {
-    AppendAnswer taken = appended;
+  @Nullable AppendResult takeAppended() {
+    AppendResult taken = appended;
     appended = null;
     return taken;
   }

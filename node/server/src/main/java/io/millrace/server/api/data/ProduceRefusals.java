@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.format.BatchHeader;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
@@ -52,14 +52,14 @@ final class ProduceRefusals {
   /// The log rejects a transactional batch that lacks a verification. The coordinator has not
   /// rejected this one, so the partition has changed meanwhile: this broker has become its leader,
   /// or a truncation or a marker has discarded the verification. A retry is verified again.
-  static void afterAppend(ByteBuffer bytes, int at, AppendAnswer result) {
+  static void afterAppend(ByteBuffer bytes, int at, AppendResult result) {
     if (result.error() == Errors.INVALID_TXN_STATE && BatchHeader.isTransactional(bytes, at)) {
       later(Errors.NOT_LEADER_OR_FOLLOWER, result);
     }
   }
 
   /// Refuses the partition's batch, if there is something against it.
-  boolean apply(Partition partition, AppendAnswer result) {
+  boolean apply(Partition partition, AppendResult result) {
     Errors error = errors.isEmpty() ? null : errors.get(partition);
     if (error == null) {
       return false;
@@ -90,7 +90,7 @@ final class ProduceRefusals {
   }
 
   /// An error that every client repeats its request for, without asking for metadata first.
-  private static void later(Errors error, AppendAnswer result) {
+  private static void later(Errors error, AppendResult result) {
     result.refuse(
         Errors.NOT_ENOUGH_REPLICAS,
         "Unable to verify the partition has been added to the transaction. Underlying error: "

@@ -3,7 +3,7 @@ package io.millrace.server.api.data;
 import io.millrace.log.hosted.Impairment;
 import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.connection.WireConnection;
-import io.millrace.replication.partition.AppendAnswer;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,7 +39,7 @@ final class SlowAppend {
   }
 
   /// @param append must not use the connection's buffer
-  void begin(Consumer<AppendAnswer> append) {
+  void begin(Consumer<AppendResult> append) {
     answer.hold();
     progress().awaitOpening(answer);
     connection.pauses().hold(Pause.SLOW_DISK);
@@ -47,7 +47,7 @@ final class SlowAppend {
         .slowAppends(topics.directories())
         .execute(() -> {
           if (partition.awaitSteps() && !finished) {
-            AppendAnswer result = AppendAnswer.onWorker();
+            AppendResult result = AppendResult.onWorker();
             try {
               append.accept(result);
               partition.afterDiskCall();
@@ -65,7 +65,7 @@ final class SlowAppend {
 
   private void check() {
     if (connection.isClosed() || mustFail(partition, topics)) {
-      var unknown = new AppendAnswer();
+      var unknown = new AppendResult();
       unknown.refuse(Errors.REQUEST_TIMED_OUT, "The partition's disk does not respond");
       finish(unknown);
     } else if (!finished) {
@@ -73,7 +73,7 @@ final class SlowAppend {
     }
   }
 
-  private void finish(AppendAnswer result) {
+  private void finish(AppendResult result) {
     if (!finished) {
       finished = true;
       progress().appended(result);

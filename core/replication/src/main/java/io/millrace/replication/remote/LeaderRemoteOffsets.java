@@ -3,5 +3,5 @@ package io.millrace.replication.remote;
 /// What a leader tells of its tiered log.
 ///
 /// @param lastRemoteEpoch leader epoch of the record at `lastRemoteOffset`
-public record LeaderTier(
+public record LeaderRemoteOffsets(
     long logStartOffset, long localStartOffset, long lastRemoteOffset, int lastRemoteEpoch) {}

@@ -1,10 +1,11 @@
-package io.millrace.replication.partition;
+package io.millrace.linking.partition;
 
 import io.millrace.log.LogRead;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.log.producer.ProducerCollision;
+import io.millrace.replication.policy.GuardedReplica;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,27 +22,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// State that must not apply to a producer is reset by an ABORT marker with the producer epoch -1.
 /// Followers, recovery and other mirrors replay it like any marker, and consumers skip it.
-final class PromotedProducers {
+record PromotedProducers(GuardedReplica replica, LinkLimits limits) {
   private static final int PRODUCER_EPOCH_POSITION = 51;
-
-  private final Replica replica;
-
-  PromotedProducers(Replica replica) {
-    this.replica = replica;
-  }
 
   /// Ends the transactions that were open when mirroring ended. No coordinator here knows them.
   void endMirroredTransactions() {
-    long switchOffset = replica.switchOffset.inheritedBelow();
-    for (ActiveProducer producer : replica.log.producers().activeProducers()) {
+    long switchOffset = inheritedBelow();
+    for (ActiveProducer producer : replica.log().producers().activeProducers()) {
       long start = producer.currentTxnStartOffset();
       if (ProducerCollision.hasMirroredTransaction(
-          replica.log.producers().state(producer.producerId()),
+          replica.log().producers().state(producer.producerId()),
           switchOffset,
-          replica.log.logStartOffset())) {
+          replica.log().logStartOffset())) {
         reset(
             producer.producerId(),
-            replica.linkLimits.commits(producer.producerId(), start)
+            limits.commits(replica, producer.producerId(), start)
                 ? ControlRecordType.COMMIT
                 : ControlRecordType.ABORT);
       }
@@ -51,37 +46,35 @@ final class PromotedProducers {
   /// @return the error that refuses the transaction, or NONE
   Errors beforeTransaction(long producerId) {
     return ProducerCollision.ofTransaction(
-                replica.log.producers().state(producerId), replica.switchOffset.inheritedBelow())
+                replica.log().producers().state(producerId), inheritedBelow())
             == ProducerCollision.NONE
         ? Errors.NONE
         : reset(producerId);
   }
 
   /// @return the error that refuses the batch, or NONE
-  Errors beforeAppend(LeaderReplica leader, ByteBuffer bytes, int position, int length) {
-    if (length < BatchHeader.SIZE
-        || BatchHeader.magic(bytes, position) != 2
-        || !BatchHeader.hasProducerId(bytes, position)) {
+  Errors beforeAppend(ByteBuffer bytes, int position, int length) {
+    if (!hasProducerId(bytes, position, length)) {
       return Errors.NONE;
     }
     long producerId = BatchHeader.producerId(bytes, position);
     try {
       return switch (ProducerCollision.ofBatch(
-          replica.log.producers().state(producerId),
+          replica.log().producers().state(producerId),
           bytes,
           position,
-          replica.switchOffset.inheritedBelow(),
+          inheritedBelow(),
           this::header)) {
         case NONE -> Errors.NONE;
         case OTHER_PRODUCER -> reset(producerId);
         // A client retries its oldest unacknowledged batch first. Only then is the gap final.
         case GAP ->
-            leader.unknownProducers().repeats(bytes, position, length, replica.host.nanos())
+            replica.isFirstRetry(bytes, position, length)
                 ? reset(producerId)
                 : Errors.NOT_LEADER_OR_FOLLOWER;
       };
     } catch (IOException e) {
-      replica.effects.failDisk(e);
+      replica.failDisk(e);
       return Errors.KAFKA_STORAGE_ERROR;
     }
   }
@@ -90,22 +83,32 @@ final class PromotedProducers {
   /// too. After the error, a client starts a new epoch or reports the failure.
   Errors refuseFalseDuplicate(ByteBuffer bytes, int position, int length) {
     try {
-      return RefusedProducers.isIdempotent(bytes, position, length)
+      return hasProducerId(bytes, position, length)
               && ProducerCollision.isFalseDuplicate(
-                  replica.log.producers().state(BatchHeader.producerId(bytes, position)),
+                  replica.log().producers().state(BatchHeader.producerId(bytes, position)),
                   bytes,
                   position,
                   this::header)
           ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
           : Errors.NONE;
     } catch (IOException e) {
-      replica.effects.failDisk(e);
+      replica.failDisk(e);
       return Errors.KAFKA_STORAGE_ERROR;
     }
   }
 
+  private long inheritedBelow() {
+    return new SwitchOffset(replica, limits).inheritedBelow();
+  }
+
+  private static boolean hasProducerId(ByteBuffer bytes, int position, int length) {
+    return length >= BatchHeader.SIZE
+        && BatchHeader.magic(bytes, position) == RecordBatch.MAGIC_VALUE_V2
+        && BatchHeader.hasProducerId(bytes, position);
+  }
+
   private @Nullable ByteBuffer header(long offset) throws IOException {
-    if (replica.log.read(offset, 0, replica.log.logEndOffset(), true)
+    if (replica.log().read(offset, 0, replica.log().logEndOffset(), true)
         instanceof LogRead.Data data) {
       FileSlice batch = data.slice();
       ByteBuffer header =
@@ -121,11 +124,11 @@ final class PromotedProducers {
   }
 
   private Errors reset(long producerId, ControlRecordType type) {
-    int leaderEpoch = replica.state.leaderEpoch();
+    int leaderEpoch = replica.leaderEpoch();
     ByteBuffer marker =
         MemoryRecords.withEndTransactionMarker(
-                replica.log.logEndOffset(),
-                replica.log.nowMs(),
+                replica.log().logEndOffset(),
+                replica.log().nowMs(),
                 leaderEpoch,
                 producerId,
                 (short) 0,
@@ -135,7 +138,7 @@ final class PromotedProducers {
     // Kafka's builder refuses this epoch.
     marker.putShort(PRODUCER_EPOCH_POSITION, RecordBatch.NO_PRODUCER_EPOCH);
     BatchHeader.seal(marker, 0, size, new CRC32C());
-    return PartitionLink.appendUnchanged(replica, marker, 0, size) instanceof AppendOutcome.Appended
+    return replica.appendUnchanged(marker, 0, size) instanceof AppendOutcome.Appended
         ? Errors.NONE
         : Errors.KAFKA_STORAGE_ERROR;
   }

@@ -1,8 +1,8 @@
-package io.millrace.replication.partition;
+package io.millrace.linking.partition;
 
 import io.millrace.log.LogRead;
 import io.millrace.log.epoch.EpochEnd;
-import java.util.Objects;
+import io.millrace.replication.policy.GuardedReplica;
 
 /// The first offset of a promoted partition that was not mirrored. Used by the leader under the
 /// partition's guard.
@@ -10,24 +10,16 @@ import java.util.Objects;
 /// The leader epochs give an upper bound: it rises when the first local records are deleted, and in
 /// a log that was copied after their compaction. The recorded offset is too high after an unclean
 /// election has lost mirrored records. So the lower of the two applies.
-final class SwitchOffset {
-  private final Replica replica;
-
-  /// A bound that is known to follow a gap, so that periodic calls do not read the log again.
-  private long boundAfterGap = -1;
-
-  SwitchOffset(Replica replica) {
-    this.replica = replica;
-  }
+record SwitchOffset(GuardedReplica replica, LinkLimits limits) {
 
   /// For reports; -1 if unknown. May read the log while no offset is recorded.
   long known() {
     long bound = upperBound();
     // The promotion has recorded the high watermark, but its first leader knows the log end.
-    if (bound == 0 || (replica.state.leaderEpoch() == firstLocalEpoch() && tookOverAt(bound))) {
+    if (bound == 0 || (replica.leaderEpoch() == firstLocalEpoch() && tookOverAt(bound))) {
       return bound;
     }
-    long recorded = replica.linkLimits.recordedSwitchOffset();
+    long recorded = limits.recordedSwitchOffset(replica);
     if (recorded >= 0) {
       return Math.min(recorded, bound);
     }
@@ -37,7 +29,7 @@ final class SwitchOffset {
   /// Producer state below this offset is inherited. Every mirrored batch in the log lies below it.
   long inheritedBelow() {
     long bound = upperBound();
-    long recorded = hasMirroredEpoch() ? -1 : replica.linkLimits.recordedSwitchOffset();
+    long recorded = hasMirroredEpoch() ? -1 : limits.recordedSwitchOffset(replica);
     return recorded < 0 ? bound : Math.min(recorded, bound);
   }
 
@@ -47,44 +39,43 @@ final class SwitchOffset {
     if (end.epoch() >= firstLocalEpoch()) {
       return end;
     }
-    long recorded = replica.linkLimits.recordedSwitchOffset();
-    return recorded >= replica.log.localStartOffset()
+    long recorded = limits.recordedSwitchOffset(replica);
+    return recorded >= replica.log().localStartOffset()
             && recorded < Math.min(fetchOffset, end.endOffset())
-            && replica.log.read(recorded, 0, end.endOffset(), false).equals(LogRead.EMPTY)
+            && replica.log().read(recorded, 0, end.endOffset(), false).equals(LogRead.EMPTY)
         ? new EpochEnd(end.epoch(), recorded)
         : end;
   }
 
   /// Whether the log ended at the bound, with a mirrored batch, when this leader's epoch began.
   private boolean tookOverAt(long bound) {
-    return hasMirroredEpoch()
-        && replica.leader() instanceof LeaderReplica leader
-        && leader.epochStart() == bound;
+    return hasMirroredEpoch() && replica.leaderEpochStart() == bound;
   }
 
   /// A gap may have held local records, whatever `cleanup.policy` is now.
   private boolean followsMirroredBatch(long bound) {
-    if (!hasMirroredEpoch() || bound == boundAfterGap) {
+    ReplicaLinkState state = ReplicaLinkState.of(replica);
+    if (!hasMirroredEpoch() || bound == state.boundAfterGap) {
       return false;
     }
     // A read of zero bytes only reports whether the range has a batch.
-    LogRead read = replica.log.read(bound - 1, 0, bound, false);
+    LogRead read = replica.log().read(bound - 1, 0, bound, false);
     if (read.equals(LogRead.EMPTY)) {
-      boundAfterGap = bound;
+      state.boundAfterGap = bound;
     }
     return read.equals(LogRead.FULL);
   }
 
   private long upperBound() {
-    return replica.log.epochs().startOffsetFor(firstLocalEpoch(), replica.log.logEndOffset());
+    return replica.log().epochs().startOffsetFor(firstLocalEpoch(), replica.log().logEndOffset());
   }
 
   private boolean hasMirroredEpoch() {
-    int earliest = replica.log.epochs().earliestEpoch();
+    int earliest = replica.log().epochs().earliestEpoch();
     return earliest >= 0 && earliest < firstLocalEpoch();
   }
 
   private int firstLocalEpoch() {
-    return Objects.requireNonNull(replica.linked).sinceLeaderEpoch();
+    return limits.sinceLeaderEpoch();
   }
 }

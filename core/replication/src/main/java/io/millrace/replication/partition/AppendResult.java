@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What became of one partition's part of a produce request. Filled by [Partition#append], read by
 /// whoever passed it, then used again.
-public final class AppendAnswer {
+public final class AppendResult {
 
   /// [#awaitOffset] when there is nothing to wait for.
   public static final long ACKED = -1;
@@ -38,8 +38,8 @@ public final class AppendAnswer {
 
   /// For an append on the calling worker, which lets readers continue during its disk calls.
   /// [Partition#afterDiskCall] must follow it.
-  public static AppendAnswer onWorker() {
-    var answer = new AppendAnswer();
+  public static AppendResult onWorker() {
+    var answer = new AppendResult();
     answer.worker = Thread.currentThread();
     return answer;
   }

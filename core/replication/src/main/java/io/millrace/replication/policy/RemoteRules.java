@@ -1,0 +1,21 @@
+package io.millrace.replication.policy;
+
+import io.millrace.replication.remote.RemoteLog;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the offsets below the local log start (KIP-405). Each method runs under the guard.
+public interface RemoteRules {
+
+  /// All records are on the local disk.
+  RemoteRules NONE = new RemoteRules() {};
+
+  default @Nullable RemoteLog remoteLog(GuardedReplica replica) {
+    return null;
+  }
+
+  /// Whether an elected replica must not lead yet, because remote segments may hold offsets beyond
+  /// its log end. `LogRewrites.lead` ends the delay.
+  default boolean delaysLeader(GuardedReplica replica) {
+    return false;
+  }
+}
