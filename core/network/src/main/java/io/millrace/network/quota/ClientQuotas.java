@@ -41,6 +41,11 @@ public final class ClientQuotas implements ImageListener {
   /// Guarded by this.
   private final Map<Key, Usage> usages = new LinkedHashMap<>();
 
+  /// Usages that open connections have created again since they were last dropped. These do not
+  /// count towards [#MANY], or that many clients would cause one drop after another. Guarded by
+  /// this.
+  private int restored;
+
   private volatile Edition edition = NO_QUOTAS;
   private volatile @Nullable PluggedQuotas plugged;
   private volatile long askedMs;
@@ -85,6 +90,7 @@ public final class ClientQuotas implements ImageListener {
   private synchronized void change(@Nullable QuotaRules rules) {
     if (rules == null) {
       usages.clear();
+      restored = 0;
     }
     edition = rules == null ? NO_QUOTAS : new Edition(rules);
   }
@@ -104,13 +110,14 @@ public final class ClientQuotas implements ImageListener {
     if (last.isFor(now, principal, clientId)) {
       return last;
     }
+    boolean restores = last.isFor(principal, clientId);
     return new ClientShare(
         now,
         principal,
         clientId,
-        usage(ClientQuotaType.PRODUCE, principal, clientId),
-        usage(ClientQuotaType.FETCH, principal, clientId),
-        usage(ClientQuotaType.REQUEST, principal, clientId));
+        usage(ClientQuotaType.PRODUCE, principal, clientId, restores),
+        usage(ClientQuotaType.FETCH, principal, clientId, restores),
+        usage(ClientQuotaType.REQUEST, principal, clientId, restores));
   }
 
   private Edition renewed(PluggedQuotas deciding, Edition now) {
@@ -128,6 +135,11 @@ public final class ClientQuotas implements ImageListener {
   /// What a client and those who share its quota have used of it; null where it has none.
   public @Nullable Usage usage(
       ClientQuotaType type, KafkaPrincipal principal, @Nullable String clientId) {
+    return usage(type, principal, clientId, false);
+  }
+
+  private @Nullable Usage usage(
+      ClientQuotaType type, KafkaPrincipal principal, @Nullable String clientId, boolean restores) {
     QuotaRules rules = edition.rules();
     QuotaRules.Quota quota =
         rules == null ? null : rules.of(type, principal, Objects.requireNonNullElse(clientId, ""));
@@ -139,7 +151,11 @@ public final class ClientQuotas implements ImageListener {
       Key key = new Key(type, quota.sharedBy());
       Usage usage = usages.get(key);
       if (usage == null) {
-        makeRoom(nowMs);
+        if (restores) {
+          restored++;
+        } else {
+          makeRoom(nowMs);
+        }
         usage =
             new Usage(
                 type,
@@ -157,9 +173,10 @@ public final class ClientQuotas implements ImageListener {
   /// A client that calls itself by a new name each time must not fill the heap. Connections ask
   /// anew, so that no two count apart what they share.
   private void makeRoom(long nowMs) {
-    if (usages.size() < MANY) {
+    if (usages.size() - restored < MANY) {
       return;
     }
+    restored = 0;
     usages.values().removeIf(usage -> usage.isIdle(nowMs));
     if (usages.size() > MANY / 2) {
       usages.clear();

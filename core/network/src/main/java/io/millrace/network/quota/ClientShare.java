@@ -35,7 +35,12 @@ public final class ClientShare {
 
   @SuppressWarnings("ReferenceEquality")
   boolean isFor(ClientQuotas.Edition now, KafkaPrincipal who, @Nullable String id) {
-    return edition == now && principal == who && Objects.equals(clientId, id);
+    return edition == now && isFor(who, id);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  boolean isFor(KafkaPrincipal who, @Nullable String id) {
+    return edition != null && principal == who && Objects.equals(clientId, id);
   }
 
   /// Bytes of Produce requests. Null without a quota, as all of these.

@@ -2,6 +2,7 @@ package io.millrace.network.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -113,5 +114,22 @@ class ClientQuotasTest {
     }
     assertThat(quotas.read()).hasSizeLessThanOrEqualTo(ClientQuotas.MANY);
     assertThat(quotas.share(ANN, "first", first)).as("asked anew").isNotSameAs(first);
+  }
+
+  @Test
+  void connectedClientsKeepTheirUsageHoweverManyTheyAre() {
+    producer(null, "", 1_000);
+    ClientShare[] shares = new ClientShare[3 * ClientQuotas.MANY];
+    Arrays.fill(shares, ClientShare.UNLIMITED);
+    Runnable requestOfEach =
+        () -> Arrays.setAll(shares, i -> quotas.share(ANN, "app-" + i, shares[i]));
+    requestOfEach.run();
+    requestOfEach.run();
+    ClientShare[] settled = shares.clone();
+
+    requestOfEach.run();
+
+    assertThat(Arrays.equals(shares, settled)).as("no quota is looked up again").isTrue();
+    assertThat(quotas.read()).hasSize(shares.length);
   }
 }
