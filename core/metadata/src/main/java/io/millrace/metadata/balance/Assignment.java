@@ -101,6 +101,7 @@ final class Assignment {
 
   private final TreeMap<Integer, Seat> seats = new TreeMap<>();
   private final List<Piece> pieces = new ArrayList<>();
+  private final ReplicaPeers peers = new ReplicaPeers();
   private final int fullPercent;
   private final boolean spansRegions;
 
@@ -116,6 +117,7 @@ final class Assignment {
         hold(id, piece);
       }
       countLeader(piece, 1);
+      peers.count(piece.replicas, 1);
     }
     seats.values().forEach(seat -> seat.bytesAtFirst = seat.bytes);
   }
@@ -158,6 +160,36 @@ final class Assignment {
     return !to.pieces.contains(piece)
         && hasRoom(to, piece)
         && spreadIf(piece, from.id(), to.id()).compareTo(spread(piece)) >= 0;
+  }
+
+  /// Whether moves should keep the peers of each broker few.
+  boolean limitsPeers() {
+    return ReplicaPeers.areLimited(seats.size());
+  }
+
+  /// The lasting peers that `to` would gain with the replica of `from`; 0 unless [#limitsPeers].
+  int newPeers(Piece piece, int from, Seat to) {
+    int count = 0;
+    for (int id : limitsPeers() ? piece.replicas : List.<Integer>of()) {
+      boolean stays = seats.get(id) instanceof Seat seat && seat.broker.role() != Role.DRAINED;
+      count += id != from && stays && !peers.contains(to.id(), id) ? 1 : 0;
+    }
+    return count;
+  }
+
+  int commonPeers(Seat one, Seat other) {
+    return peers.inCommon(one.id(), other.id());
+  }
+
+  /// The replicas of an open broker after the others were drained and all are even, rounded down.
+  int evenShare() {
+    long replicas = 0;
+    int open = 0;
+    for (Seat seat : seats.values()) {
+      replicas += seat.broker.role() == Role.DOWN ? 0 : seat.replicas();
+      open += seat.takesReplicas() ? 1 : 0;
+    }
+    return (int) (replicas / Math.max(1, open));
   }
 
   /// By broker id.
@@ -220,7 +252,9 @@ final class Assignment {
   /// Gives the place of `from` in the piece's list of replicas to `to`.
   void replace(Piece piece, int from, int to, Plan.Goal goal, String reason) {
     countLeader(piece, -1);
+    peers.count(piece.replicas, -1);
     piece.replicas.set(piece.replicas.indexOf(from), to);
+    peers.count(piece.replicas, 1);
     countLeader(piece, 1);
     letGo(from, piece);
     hold(to, piece);

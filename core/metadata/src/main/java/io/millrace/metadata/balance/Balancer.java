@@ -5,8 +5,10 @@ import io.millrace.metadata.balance.Assignment.Seat;
 import io.millrace.metadata.balance.Layout.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///    ([ByteSpread]).
 /// 6. Preferred leaders are evened out by the order of replicas alone ([LeaderSpread]), and then
 ///    what is written to them ([TrafficSpread]). Both keep leaders in their preferred region.
+///
+/// In a large cluster, steps 1, 2, 4 and 5 prefer moves that add no [ReplicaPeers].
 ///
 /// What no step ever does: change a replication factor, put two replicas on a broker, lower the
 /// number of racks that a partition lies in, fill a disk to the high-water mark, or give anything
@@ -175,14 +179,18 @@ public final class Balancer {
   }
 
   /// Who had best take the replica of `from`: most racks, then fewest of the topic, then fewest
-  /// replicas, then fewest bytes.
+  /// replicas, then fewest bytes. In a large cluster, the fewest new peers come second, among the
+  /// brokers below their even share.
   private @Nullable Seat bestTaker(Piece piece, int from, Predicate<Seat> hasRoom) {
+    int share = assignment.limitsPeers() ? assignment.evenShare() : Integer.MAX_VALUE;
     return takers(piece)
         .filter(hasRoom)
         .min(
             Comparator.comparing(
                     (Seat seat) -> assignment.spreadIf(piece, from, seat.id()),
                     Comparator.<Spread>reverseOrder())
+                .thenComparingInt(seat -> Math.max(share - 1, seat.replicas()))
+                .thenComparingInt(seat -> assignment.newPeers(piece, from, seat))
                 .thenComparingInt(seat -> seat.ofTopic(piece))
                 .thenComparingInt(Seat::replicas)
                 .thenComparingLong(seat -> seat.bytes)
@@ -239,10 +247,7 @@ public final class Balancer {
             .sorted(Comparator.comparingInt(Seat::replicas).thenComparingInt(Seat::id))
             .toList();
     for (Seat from : byCount.reversed()) {
-      for (Seat to : byCount) {
-        if (from.replicas() - to.replicas() < 2) {
-          break;
-        }
+      for (Seat to : takersInOrder(from, byCount)) {
         if (!to.takesReplicas() || from.broker.role() == Role.DOWN) {
           continue;
         }
@@ -261,11 +266,28 @@ public final class Balancer {
     return false;
   }
 
+  /// In a large cluster, a broker below its even share collects the replicas of one neighbourhood.
+  private List<Seat> takersInOrder(Seat from, List<Seat> byCount) {
+    List<Seat> takers =
+        byCount.stream().takeWhile(to -> from.replicas() - to.replicas() >= 2).toList();
+    if (!assignment.limitsPeers()) {
+      return takers;
+    }
+    int share = assignment.evenShare();
+    Map<Seat, Integer> common = new HashMap<>();
+    takers.forEach(
+        to -> common.put(to, to.replicas() < share ? assignment.commonPeers(from, to) : 0));
+    return takers.stream()
+        .sorted(Comparator.comparingInt(to -> -common.getOrDefault(to, 0)))
+        .toList();
+  }
+
   private @Nullable Piece bestToMove(Seat from, Seat to) {
     return from.pieces.stream()
         .filter(piece -> assignment.fits(piece, from, to))
         .min(
-            Comparator.comparingInt((Piece piece) -> to.ofTopic(piece) - from.ofTopic(piece))
+            Comparator.comparingInt((Piece piece) -> assignment.newPeers(piece, from.id(), to))
+                .thenComparingInt(piece -> to.ofTopic(piece) - from.ofTopic(piece))
                 .thenComparingLong(Piece::bytes))
         .orElse(null);
   }

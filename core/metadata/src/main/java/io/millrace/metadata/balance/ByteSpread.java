@@ -13,6 +13,7 @@ final class ByteSpread implements Leveling.Load {
   private static final long LEAST_BYTES = 64 << 20;
 
   private final Assignment assignment;
+  private boolean keepsPeers;
 
   ByteSpread(Assignment assignment) {
     this.assignment = assignment;
@@ -21,7 +22,10 @@ final class ByteSpread implements Leveling.Load {
   /// @return whether anything was swapped
   boolean evenOut() {
     List<Seat> open = assignment.seats().stream().filter(Seat::takesReplicas).toList();
-    return new Leveling(open, this, LEAST_BYTES).run();
+    keepsPeers = true;
+    boolean swapped = assignment.limitsPeers() && new Leveling(open, this, LEAST_BYTES).run();
+    keepsPeers = false;
+    return new Leveling(open, this, LEAST_BYTES).run() || swapped;
   }
 
   @Override
@@ -45,6 +49,9 @@ final class ByteSpread implements Leveling.Load {
   }
 
   private List<Piece> movable(Seat from, Seat to) {
-    return from.pieces.stream().filter(piece -> assignment.fits(piece, from, to)).toList();
+    return from.pieces.stream()
+        .filter(piece -> !keepsPeers || assignment.newPeers(piece, from.id(), to) == 0)
+        .filter(piece -> assignment.fits(piece, from, to))
+        .toList();
   }
 }

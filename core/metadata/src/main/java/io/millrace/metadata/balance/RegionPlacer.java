@@ -17,7 +17,8 @@ import org.apache.kafka.metadata.placement.UsableBroker;
 import org.jspecify.annotations.Nullable;
 
 /// Places new partitions evenly over regions, then over the zones of each region. Clusters with
-/// plain racks get Kafka's placement. Runs on the controller's thread.
+/// plain racks get Kafka's placement, and large clusters that of [RingPlacer]. Runs on the
+/// controller's thread.
 ///
 /// A fenced broker is used where it improves the spread, so a topic that is created during an
 /// outage still spans all regions afterwards.
@@ -61,6 +62,14 @@ public final class RegionPlacer implements ReplicaPlacer {
     TopicAssignment striped = kafka.place(spec, cluster);
     List<Candidate> brokers = new ArrayList<>();
     cluster.usableBrokers().forEachRemaining(broker -> brokers.add(new Candidate(broker)));
+    if (ReplicaPeers.areLimited(brokers.size()) && spec.numReplicas() > 1) {
+      List<UsableBroker> usable = brokers.stream().map(it -> it.broker).toList();
+      return new TopicAssignment(
+          new RingPlacer(usable, spec.numReplicas(), random)
+              .place(spec.numPartitions()).stream()
+                  .map(replicas -> new PartitionAssignment(replicas, cluster))
+                  .toList());
+    }
     if (!Rack.spanRegions(brokers.stream().flatMap(it -> it.broker.rack().stream()).toList())) {
       return striped;
     }
