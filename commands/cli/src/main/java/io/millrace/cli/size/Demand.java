@@ -1,15 +1,17 @@
 package io.millrace.cli.size;
 
 import io.millrace.admin.sizing.CpuLoad;
+import io.millrace.log.budget.ProducerBudget;
 
 /// The resources that a workload needs from all nodes together. `docs/operate/sizing.md` derives
 /// the unit costs from benchmark rows.
 ///
 /// @param replicas online replicas per partition, on average
-record Demand(Workload workload, long partitions, double replicas, boolean tiered) {
+/// @param nodes online nodes
+record Demand(Workload workload, long partitions, double replicas, double nodes, boolean tiered) {
   private static final double CPU_SECONDS_PER_GB_UPLOADED = 5.6;
 
-  static final double BYTES_PER_REPLICA = 6_200;
+  private static final double BYTES_PER_REPLICA = 6_200;
 
   /// In bytes, bytes per second or cores.
   double of(Resource resource) {
@@ -18,22 +20,28 @@ record Demand(Workload workload, long partitions, double replicas, boolean tiere
       case DISK_WRITES, NETWORK_IN -> workload.bytesPerSecond() * replicas;
       case NETWORK_OUT -> workload.bytesPerSecond() * (fetchers() + (tiered ? 1 : 0));
       case CPU -> cores();
-      case HEAP -> partitions * replicas * BYTES_PER_REPLICA;
+      case HEAP -> partitions * replicas * heapBytesPerReplica();
+      case PRODUCER_STATE -> partitions * replicas * producerBytesPerReplica();
     };
   }
 
   private double cores() {
-    double gbPerSecond = workload.bytesPerSecond() / 1e9;
-    double cores =
-        new CpuLoad(
-                gbPerSecond,
-                workload.requestsPerSecond(),
-                workload.batchesPerRequest(),
-                replicas,
-                workload.readers,
-                workload.tls)
-            .cores();
-    return tiered ? cores + gbPerSecond * CPU_SECONDS_PER_GB_UPLOADED : cores;
+    CpuLoad load = requests().cpuLoad();
+    return load.cores() + (tiered ? load.gbPerSecond() * CPU_SECONDS_PER_GB_UPLOADED : 0);
+  }
+
+  Requests requests() {
+    return new Requests(workload, partitions, replicas, nodes);
+  }
+
+  double heapBytesPerReplica() {
+    return BYTES_PER_REPLICA + producerBytesPerReplica();
+  }
+
+  double producerBytesPerReplica() {
+    return workload.producers == null
+        ? 0
+        : (double) workload.producers * ProducerBudget.ENTRY_BYTES;
   }
 
   private double fetchers() {

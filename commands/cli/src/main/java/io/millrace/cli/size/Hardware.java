@@ -1,5 +1,6 @@
 package io.millrace.cli.size;
 
+import io.millrace.log.budget.BudgetSettings;
 import picocli.CommandLine.Option;
 
 /// The machine type of all nodes, and their zones.
@@ -33,6 +34,8 @@ final class Hardware {
       case NETWORK_IN, NETWORK_OUT -> networkGbit * 1e9 / Byte.SIZE;
       case CPU -> cores;
       case HEAP -> heapGb * 1e9;
+      case PRODUCER_STATE ->
+          BudgetSettings.DEFAULTS.producerBudget((long) (heapGb * 1e9)).limitBytes();
     };
   }
 }

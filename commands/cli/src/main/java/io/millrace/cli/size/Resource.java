@@ -10,7 +10,9 @@ enum Resource {
   NETWORK_IN(0.6),
   NETWORK_OUT(0.6),
   CPU(0.6),
-  HEAP(0.5);
+  HEAP(0.5),
+  /// A part of the heap. One topic may use three quarters, and a redeployment doubles the state.
+  PRODUCER_STATE(0.375);
 
   /// The rest absorbs bursts, skew and replicas that catch up.
   final double maxUtilization;
@@ -30,7 +32,7 @@ enum Resource {
   String format(double amount) {
     return switch (this) {
       case CPU -> String.format(Locale.ROOT, "%.2f cores", amount);
-      case DISK_SPACE, HEAP -> ByteCount.text((long) amount);
+      case DISK_SPACE, HEAP, PRODUCER_STATE -> ByteCount.text((long) amount);
       case DISK_WRITES, NETWORK_IN, NETWORK_OUT -> ByteCount.text((long) amount) + "/s";
     };
   }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Estimate nodes, disks, network and partitions, with and without tiering.")
 public final class SizeCommand implements Callable<Integer> {
-  private static final String ROW = "  %-12s %14s %13s %6s %15s";
+  private static final String ROW = "  %-14s %14s %13s %6s %15s";
 
   private final Console console;
 
@@ -44,6 +44,7 @@ public final class SizeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     spec.options().forEach(SizeCommand::validate);
+    rejectConflicts();
     List<Sizing> both =
         List.of(Sizing.of(workload, hardware, false), Sizing.of(workload, hardware, true));
     if (json.wanted()) {
@@ -58,7 +59,8 @@ public final class SizeCommand implements Callable<Integer> {
 
   private static void validate(OptionSpec option) {
     String name = option.longestName();
-    boolean mayBeZero = name.equals("--readers") || name.endsWith("-price");
+    boolean mayBeZero =
+        name.equals("--readers") || name.equals("--linger-ms") || name.endsWith("-price");
     if (option.getValue() instanceof Number number) {
       double value = number.doubleValue();
       if (value < 0 || (value == 0 && !mayBeZero)) {
@@ -66,6 +68,23 @@ public final class SizeCommand implements Callable<Integer> {
             name + " " + Counts.plain(value),
             mayBeZero ? "allowed: 0 or more" : "allowed: more than 0");
       }
+    }
+  }
+
+  private void rejectConflicts() {
+    var given = spec.commandLine().getParseResult();
+    if (workload.producers != null && given.hasMatchedOption("--partitions-per-request")) {
+      throw CommandFailure.usage(
+          "--partitions-per-request is derived from --producers", "omit one of them");
+    }
+    if (workload.producers == null && given.hasMatchedOption("--linger-ms")) {
+      throw CommandFailure.usage("--linger-ms needs --producers", "add --producers N");
+    }
+    if (workload.consumers != null
+        && (workload.readers == 0 || workload.consumers < workload.readers)) {
+      throw CommandFailure.usage(
+          "--consumers " + workload.consumers + " with --readers " + workload.readers,
+          "each consumer needs a group, and each group a consumer");
     }
   }
 
@@ -78,7 +97,7 @@ public final class SizeCommand implements Callable<Integer> {
         Counts.of(sizing.partitions(), "partition"),
         sizing.limit().label());
     line(ROW, "", "cluster total", "nodes needed", "used", "one zone lost");
-    for (Resource resource : Resource.values()) {
+    for (Resource resource : sizing.resources()) {
       line(
           ROW,
           resource.label(),
@@ -86,6 +105,9 @@ public final class SizeCommand implements Callable<Integer> {
           Counts.grouped((long) Math.ceil(sizing.nodesFor(resource))),
           percent(sizing.utilization(resource)),
           sizing.survivesZoneLoss() ? percent(sizing.utilizationAfterZoneLoss(resource)) : "-");
+    }
+    if (workload.producers != null) {
+      line("  messages per produce request: %,.2f", sizing.messagesPerRequest());
     }
     if (sizing.tiered()) {
       line("  object store: %s", ByteCount.text((long) sizing.storeBytes()));
@@ -103,7 +125,7 @@ public final class SizeCommand implements Callable<Integer> {
 
   private Map<String, Object> toJson(Sizing sizing) {
     Map<String, Object> resources = new LinkedHashMap<>();
-    for (Resource resource : Resource.values()) {
+    for (Resource resource : sizing.resources()) {
       Map<String, Object> usage =
           Json.object(
               "total", sizing.demand(resource),
@@ -123,6 +145,7 @@ public final class SizeCommand implements Callable<Integer> {
             "limit", sizing.limit().key(),
             "survives_zone_loss", sizing.survivesZoneLoss(),
             "resources", resources,
+            "messages_per_request", sizing.messagesPerRequest(),
             "store_bytes", sizing.storeBytes(),
             "cross_zone_bytes_per_second", sizing.crossZoneBytesPerSecond(),
             "monthly_cost", prices.monthly(sizing));

@@ -4,23 +4,25 @@ import io.millrace.admin.text.Counts;
 import io.millrace.toolkit.CommandFailure;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 
 /// The smallest cluster that carries a workload, also while one zone is lost.
 ///
 /// The totals give the number of nodes. A replica cannot span disks and a leader cannot span nodes,
-/// so partitions are then added until the busiest disk and node are within their limits too.
+/// so partitions are then added until the busiest disk and node are within their limits too. Both
+/// make requests smaller, which can require further nodes.
 record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, long partitions) {
   private static final int MAX_NODES = 1_000_000;
 
   /// @throws CommandFailure if no cluster of a plausible size suffices
   static Sizing of(Workload workload, Hardware hardware, boolean tiered) {
-    var totals = new Sizing(workload, hardware, tiered, 0, workload.partitions());
+    var totals = new Sizing(workload, hardware, tiered, workload.replicas, workload.partitions());
     double needed = Math.max(totals.nodesFor(totals.limit()), workload.replicas);
     for (double nodes = Math.ceil(needed / hardware.zones) * hardware.zones;
         nodes <= MAX_NODES;
         nodes += hardware.zones) {
       Sizing sizing = totals.with((long) nodes, totals.partitions).withEnoughPartitions();
-      if (sizing.fitsHeap()) {
+      if (sizing.fitsHeap() && sizing.nodesFor(Resource.CPU) <= nodes) {
         return sizing;
       }
     }
@@ -36,8 +38,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
   private Sizing withEnoughPartitions() {
     Sizing sizing = this;
     while (true) {
-      long needed =
-          Arrays.stream(Resource.values()).mapToLong(sizing::partitionsFor).max().orElseThrow();
+      long needed = resources().stream().mapToLong(sizing::partitionsFor).max().orElseThrow();
       if (needed <= sizing.partitions) {
         return sizing;
       }
@@ -59,7 +60,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
                   utilizationAfterZoneLoss(resource) / resource.maxUtilization,
                   Math.round(nodes * survivingShare()),
                   1));
-      case HEAP -> partitions;
+      case HEAP, PRODUCER_STATE -> partitions;
     };
   }
 
@@ -73,15 +74,28 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
 
   private boolean fitsHeap() {
     double onBusiest = Math.ceil((double) partitions * workload.replicas / nodes);
-    return onBusiest * Demand.BYTES_PER_REPLICA
-        <= hardware.capacity(Resource.HEAP) * Resource.HEAP.maxUtilization;
+    return fits(Resource.HEAP, onBusiest * demand(1).heapBytesPerReplica())
+        && fits(Resource.PRODUCER_STATE, onBusiest * demand(1).producerBytesPerReplica());
+  }
+
+  private boolean fits(Resource resource, double onOneNode) {
+    return onOneNode <= hardware.capacity(resource) * resource.maxUtilization;
+  }
+
+  /// Producer state is known only from the number of producers.
+  List<Resource> resources() {
+    return Arrays.stream(Resource.values())
+        .filter(it -> it != Resource.PRODUCER_STATE || workload.producers != null)
+        .toList();
+  }
+
+  double messagesPerRequest() {
+    return demand(1).requests().messagesPerRequest();
   }
 
   /// The resource that needs the most nodes.
   Resource limit() {
-    return Arrays.stream(Resource.values())
-        .max(Comparator.comparingDouble(this::nodesFor))
-        .orElseThrow();
+    return resources().stream().max(Comparator.comparingDouble(this::nodesFor)).orElseThrow();
   }
 
   double nodesFor(Resource resource) {
@@ -90,7 +104,12 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
   }
 
   double demand(Resource resource) {
-    return new Demand(workload, partitions, workload.replicas, tiered).of(resource);
+    return demand(1).of(resource);
+  }
+
+  private Demand demand(double onlineShare) {
+    return new Demand(
+        workload, partitions, workload.replicas * onlineShare, nodes * onlineShare, tiered);
   }
 
   double utilization(Resource resource) {
@@ -137,7 +156,6 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
   /// The cluster size at which the online nodes are fully utilized. They serve all clients; the
   /// replicas of offline nodes are not moved to them.
   private double busyNodes(Resource resource, double onlineShare) {
-    Demand demand = new Demand(workload, partitions, workload.replicas * onlineShare, tiered);
-    return demand.of(resource) / hardware.capacity(resource) / onlineShare;
+    return demand(onlineShare).of(resource) / hardware.capacity(resource) / onlineShare;
   }
 }

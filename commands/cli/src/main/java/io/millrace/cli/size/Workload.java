@@ -1,5 +1,6 @@
 package io.millrace.cli.size;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The traffic that a cluster must carry and retain.
@@ -14,7 +15,28 @@ final class Workload {
   @Option(names = "--message-bytes", paramLabel = "BYTES", description = "After compression.")
   double messageBytes = 1_000;
 
-  @Option(names = "--batch-bytes", paramLabel = "BYTES", description = "Per produce request.")
+  @Option(
+      names = "--producers",
+      paramLabel = "N",
+      description = "Each writes to all partitions. Determines the size of a request.")
+  @Nullable Integer producers;
+
+  @Option(
+      names = "--linger-ms",
+      paramLabel = "MS",
+      description = "With --producers: their linger.ms.")
+  double lingerMs = 5;
+
+  @Option(
+      names = "--consumers",
+      paramLabel = "N",
+      description = "Members of all groups together. Each needs a partition.")
+  @Nullable Integer consumers;
+
+  @Option(
+      names = "--batch-bytes",
+      paramLabel = "BYTES",
+      description = "Per produce request. With --producers: their batch.size.")
   double batchBytes = 16_384;
 
   @Option(
@@ -54,13 +76,9 @@ final class Workload {
     return messagesPerSecond * messageBytes;
   }
 
-  /// A batch has at least one message.
-  double batchesPerRequest() {
-    return Math.clamp(batchBytes / messageBytes, 1, partitionsPerRequest);
-  }
-
-  double requestsPerSecond() {
-    return bytesPerSecond() / Math.max(batchBytes, messageBytes);
+  /// 1 if it is not known.
+  int membersPerGroup() {
+    return consumers == null || readers == 0 ? 1 : Math.ceilDiv(consumers, readers);
   }
 
   /// One copy of all retained messages.
@@ -77,6 +95,8 @@ final class Workload {
 
   /// The number that the clients need. A [Sizing] may have more.
   long partitions() {
-    return Math.max(minPartitions, (long) Math.ceil(bytesPerSecond() / 1e6 / partitionMbPerSecond));
+    return Math.max(
+        Math.max(minPartitions, membersPerGroup()),
+        (long) Math.ceil(bytesPerSecond() / 1e6 / partitionMbPerSecond));
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CommandRun;
+import io.millrace.log.budget.ProducerBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,43 @@ class SizeCommandTest {
   }
 
   @Test
+  void manyProducersSendAboutOneMessagePerRequest() throws IOException {
+    JsonNode many = untiered("--producers 5000 --cores 1000 --heap-gb 100");
+    JsonNode few = untiered("--producers 2 --cores 1000 --heap-gb 100");
+
+    // Each sends 200 messages a second to 78 leaders, and lingers for 5 ms.
+    assertThat(many.path("nodes").asInt()).isEqualTo(78);
+    assertThat(many.path("messages_per_request").asDouble())
+        .isCloseTo(1 + 1.0 / 78, withinPercentage(0.01));
+    assertThat(few.path("messages_per_request").asDouble())
+        .isCloseTo(1 + 2_500.0 / 78, withinPercentage(0.01));
+    assertThat(many.at("/resources/cpu/total").asDouble())
+        .isGreaterThan(3 * few.at("/resources/cpu/total").asDouble());
+    assertThat(untiered("--producers 2 --linger-ms 0").path("messages_per_request").asDouble())
+        .isOne();
+  }
+
+  @Test
+  void eachConsumerNeedsAPartitionAndFetchesOnItsOwn() throws IOException {
+    JsonNode many = untiered("--producers 5000 --consumers 5000");
+    JsonNode few = untiered("--producers 5000 --consumers 2");
+
+    assertThat(many.path("partitions").asInt()).isGreaterThanOrEqualTo(2_500);
+    assertThat(many.at("/resources/cpu/total").asDouble())
+        .isGreaterThan(few.at("/resources/cpu/total").asDouble());
+  }
+
+  @Test
+  void producerStateCanLimitACluster() throws IOException {
+    JsonNode sizing = untiered("--producers 100000 --min-partitions 10000");
+
+    assertThat(sizing.path("limit").asText()).isEqualTo("producer_state");
+    assertThat(sizing.at("/resources/producer_state/total").asDouble())
+        .isEqualTo(1e5 * sizing.path("partitions").asInt() * 3 * ProducerBudget.ENTRY_BYTES);
+    assertThat(untiered("").path("resources").has("producer_state")).isFalse();
+  }
+
+  @Test
   void twoZonesDoNotSurviveTheLossOfOne() {
     assertThat(size("--zones 2").out()).contains("a lost zone can stop writes");
   }
@@ -75,7 +113,16 @@ class SizeCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--zones 0", "--cores NaN", "--readers -1", "--disk-tb Infinity"})
+  @ValueSource(
+      strings = {
+        "--zones 0",
+        "--cores NaN",
+        "--readers -1",
+        "--disk-tb Infinity",
+        "--producers 0",
+        "--consumers 1",
+        "--consumers 5 --readers 0"
+      })
   void anImpossibleValueIsNamed(String option) {
     CommandRun run = size(option);
 
@@ -84,9 +131,20 @@ class SizeCommandTest {
   }
 
   @Test
+  void anOptionThatWouldBeIgnoredIsRejected() {
+    assertThat(size("--linger-ms 10").err()).contains("--linger-ms needs --producers");
+    assertThat(size("--producers 9 --partitions-per-request 2").err()).contains("is derived from");
+  }
+
+  @Test
   void theManualShowsTheCurrentOutput() throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/operate/sizing.md")))
-        .contains(size("--tls").out());
+    Path manual = Path.of("../../docs/operate/sizing.md");
+    String block = "```text\n" + size("--producers 5000 --consumers 5000 --tls").out() + "```";
+    if (Boolean.getBoolean("reference.update")) {
+      Files.writeString(manual, Files.readString(manual).replaceFirst("(?s)```text.*?```", block));
+    }
+
+    assertThat(Files.readString(manual)).as("-Dreference.update=true updates it").contains(block);
   }
 
   private static double cores(int replicas, int partitionsPerRequest) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.cli.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.budget.ProducerBudget;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -15,8 +16,13 @@ class SizingTest {
   void everyPlanIsFeasible() {
     var random = new Random(1);
     for (int i = 0; i < 2_000; i++) {
-      assertFeasible(
-          "plan " + i, Sizing.of(workload(random), hardware(random), random.nextBoolean()));
+      Workload workload = workload(random);
+      Hardware hardware = hardware(random);
+      if (i % 2 == 0 && hardware.heapGb > 0.1) {
+        workload.producers = (int) logUniform(random, 1, 1e4);
+        workload.consumers = (int) logUniform(random, 100, 1e4);
+      }
+      assertFeasible("plan " + i, Sizing.of(workload, hardware, random.nextBoolean()));
     }
   }
 
@@ -43,7 +49,9 @@ class SizingTest {
     assertFits(name + " disk space", onDisk * bytes, 0.8 * hardware.diskTb * 1e12);
     assertFits(name + " disk writes", onDisk * rate, 0.6 * hardware.diskMbPerSecond * 1e6);
     assertFits(name + " network in", onNode * rate, 0.6 * hardware.networkGbit * 1e9 / 8);
-    assertFits(name + " heap", onNode * 6_200.0, 0.5 * hardware.heapGb * 1e9);
+    double state = workload.producers == null ? 0 : workload.producers * ProducerBudget.ENTRY_BYTES;
+    assertFits(name + " heap", onNode * (6_200 + state), 0.5 * hardware.heapGb * 1e9);
+    assertFits(name + " producer state", onNode * state, 0.375 * hardware.heapGb * 1e9 / 4);
 
     assertLeadersFit(name, plan, nodes);
     if (plan.survivesZoneLoss()) {
@@ -53,7 +61,7 @@ class SizingTest {
 
   private static void assertLeadersFit(String name, Sizing plan, int online) {
     double replicas = (double) plan.workload().replicas * online / plan.nodes();
-    var demand = new Demand(plan.workload(), plan.partitions(), replicas, plan.tiered());
+    var demand = new Demand(plan.workload(), plan.partitions(), replicas, online, plan.tiered());
     double share = (double) Math.ceilDiv(plan.partitions(), online) / plan.partitions();
     for (Resource resource : List.of(Resource.NETWORK_OUT, Resource.CPU)) {
       assertFits(
