@@ -98,12 +98,12 @@ class PackageCirclesTest {
         .should()
         .onlyDependOnClassesThat(allowed)
         .check(CLASSES);
-    // Two classes assemble a run. No fault or observer of nodes can reach the model.
+    // These classes assemble a run. No fault or observer of nodes can reach the model.
     noClasses()
         .that()
         .resideOutsideOfPackages(inputs)
         .and()
-        .haveNameNotMatching(".*\\.(ProgramRun|SharedWork)")
+        .haveNameNotMatching(".*\\.(ProgramRun|ClusterRun|SharedWork|Workloads)")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(simulation("model"))

@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.AcknowledgedStays;
 import io.millrace.simulation.audit.Acts;
 import io.millrace.simulation.audit.AnsweredSoon;
@@ -33,11 +34,12 @@ import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
+import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.queue.QueueWork;
 import io.millrace.simulation.replica.CommittedInRegions;
+import io.millrace.simulation.replica.OneFailureIsSurvivable;
 import io.millrace.simulation.replica.ReplicaProbe;
-import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -60,9 +62,6 @@ final class ClusterRun {
 
   private static final long SECOND = 1_000_000_000L;
 
-  /// One seed in so many is looked at after every event; that would slow all of them down.
-  private static final int SEEDS_A_CLOSE_LOOK = 8;
-
   private static final long PROBE_NANOS = 50_000_000L;
   private static final long FORMING_NANOS = 60 * SECOND;
 
@@ -76,9 +75,9 @@ final class ClusterRun {
   private final Scenario scenario;
   private final Timeline timeline;
   private final Agenda agenda;
-  private final Program program;
+  private final Explanations explanations;
   private final List<String> sharedTopics;
-  private final boolean mayMirror;
+
   final SimulatedCluster cluster;
   final QuorumOperator quorum;
   private final ElectionOperator elections;
@@ -89,7 +88,9 @@ final class ClusterRun {
   final WallClocks clocks;
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
-  private final SyncedSurvives synced = new SyncedSurvives();
+  private final SyncedSurvives synced;
+  private final OneFailureIsSurvivable redundancy;
+  private final NoHandlerFails handlers = new NoHandlerFails();
   private final DurableEndHolds durable = new DurableEndHolds();
   private final LeaderStory leaders;
   final Ledger ledger;
@@ -100,35 +101,36 @@ final class ClusterRun {
   private final Optional<QueueWork> queue;
   private final MinimumContent content;
 
-  /// Whether the observers run less often. The checks of response times need them after every
-  /// event, but apply only to workloads.
-  private final boolean isLight;
+  /// The checks of response times need frequent looks, but apply only to workloads.
+  private final long lookNanos;
 
   private int scheduledFaults;
   private boolean chaos;
 
-  /// Readers may be sent corrupt batches, and have to notice.
-  private boolean mayBeCorrupt;
+  private boolean repaired;
 
-  ClusterRun(Program program, String name, VirtualWorld world, Agenda agenda, Timeline timeline) {
+  ClusterRun(
+      Program program,
+      Explanations explanations,
+      VirtualWorld world,
+      Agenda agenda,
+      Timeline timeline) {
+    String name = explanations.cluster();
     boolean first = name.equals(Topology.ORIGIN);
     boolean shared = !program.topics().isEmpty();
-    this.program = program;
+    this.explanations = explanations;
     this.sharedTopics =
         program.topicNames().stream().map(it -> program.topology().localName(name, it)).toList();
-    this.mayMirror =
-        !first || program.steps().stream().anyMatch(step -> step.options().has("link"));
     this.world = world;
     this.scenario =
         first || program.scenario().hasDefaultTimers()
             ? program.scenario()
             : program.scenario().withWorkloads(Set.of());
-    this.isLight =
-        shared
-            && scenario.workloads().isEmpty()
-            && !scenario.spansRegions()
-            && world.seed() % SEEDS_A_CLOSE_LOOK != 0;
-    this.probe = new ReplicaProbe(this::mayBeTruncated);
+    this.lookNanos =
+        shared && scenario.workloads().isEmpty() && !scenario.spansRegions()
+            ? 4 * PROBE_NANOS
+            : PROBE_NANOS;
+    this.probe = new ReplicaProbe(explanations::mayTruncateMirror, explanations::uncleanElections);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
@@ -155,13 +157,15 @@ final class ClusterRun {
     // repaired.
     Scenario bounds = shared ? scenario.withWorkloads(Set.of(Workload.DELETE_RECORDS)) : scenario;
     this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, agenda, timeline);
+    this.synced = new SyncedSurvives(injector::hasFlippedBit);
+    this.redundancy = new OneFailureIsSurvivable(injector::couldKeepUp, !scenario.spansRegions());
     this.ledger =
         new Ledger(
-            new DeletionStays(partition -> probe.newestEpoch(cluster.nodes(), partition)),
+            new DeletionStays(probe::newestEpoch),
             new Acts(world::nanos),
             new AnsweredSoon(world::nanos, probe::committedSinceNanos, this::isQuick));
-    this.clients = new Clients(audited, cluster, scenario, ledger, quotas, () -> mayBeCorrupt);
-    var circumstances = new TieredWork.Circumstances(this::isQuick, () -> mayBeCorrupt, clocks);
+    this.clients = new Clients(audited, cluster, scenario, ledger, quotas, this::mayBeCorrupt);
+    var circumstances = new TieredWork.Circumstances(this::isQuick, this::mayBeCorrupt, clocks);
     this.tiered =
         scenario.isTiered()
             ? Optional.of(
@@ -184,13 +188,9 @@ final class ClusterRun {
     return settings;
   }
 
-  /// Links and unclean elections remove committed records. The model checks those topics.
-  private boolean mayBeTruncated(String topic) {
-    return (mayMirror || electsUncleanly()) && sharedTopics.contains(topic);
-  }
-
-  private boolean electsUncleanly() {
-    return program.steps().stream().anyMatch(step -> step.options().is("type", "unclean"));
+  /// Whether readers may be sent corrupt batches, and have to notice.
+  private boolean mayBeCorrupt() {
+    return !repaired && injector.hasCorruptedBatches();
   }
 
   private boolean mayFail(SimulatedNode node) {
@@ -262,10 +262,7 @@ final class ClusterRun {
   void start(List<Fault> faults, long to) {
     clients.start();
     scheduledFaults = faults.size();
-    mayBeCorrupt =
-        faults.stream()
-            .anyMatch(fault ->
-                fault.kind() == FaultKind.BIT_FLIP || fault.kind() == FaultKind.CORRUPT_JOURNAL);
+
     injector.schedule(faults, to);
     chaos = true;
   }
@@ -300,7 +297,7 @@ final class ClusterRun {
 
   void audit() {
     timeline.tell("run", "everything is read back");
-    mayBeCorrupt = false;
+    repaired = true;
     ReaderClient auditor = clients.auditor();
     auditor.start();
     within(HEALING_NANOS, auditor::isAtEnd, "everything can be read");
@@ -322,7 +319,9 @@ final class ClusterRun {
     LogMatching.check(cluster.nodes(), sharedTopics);
     LeaderWasInSync.check(
         cluster.nodes(),
-        (topic, index) -> elections.hasAskedFor(topic, index) || electsUncleanly());
+        id ->
+            elections.hasAskedFor(id.topicId(), id.partition())
+                || explanations.uncleanElections(id.topicPartition()) > 0);
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");
@@ -342,30 +341,33 @@ final class ClusterRun {
     leaks.check();
   }
 
+  /// An event changes only the node that it belongs to.
   void afterEvent() {
-    if (isLight) {
-      return;
-    }
-    if (scenario.spansRegions()) {
-      stalls.observe(cluster.nodes(), world.nanos());
-    }
-    if (scenario.durability() == Durability.FSYNC) {
-      durable.check(cluster.nodes());
-    }
-    tiered.ifPresent(TieredWork::glance);
-    if (world.seed() % SEEDS_A_CLOSE_LOOK == 0) {
-      glance();
+    VirtualNode ran = world.lastRan();
+    for (SimulatedNode node : cluster.nodes()) {
+      if (node.machine().equals(ran)) {
+        glance(node);
+        tiered.ifPresent(TieredWork::glance);
+      }
     }
   }
 
-  /// What can be seen of leaders at little cost: after every event in some seeds.
-  private void glance() {
-    probe.glance(cluster.nodes());
+  private void glance(SimulatedNode node) {
+    if (node.assembly() instanceof NodeAssembly assembly) {
+      probe.glance(node, assembly.hosted());
+      durable.check(node, assembly.hosted());
+      if (assembly.image() instanceof MetadataImage image) {
+        redundancy.check(node, image);
+        if (scenario.spansRegions()) {
+          stalls.observe(node.name(), image, world.nanos());
+        }
+      }
+    }
   }
 
   /// Looks into the nodes, again and again.
   private void look() {
-    glance();
+    cluster.nodes().forEach(this::glance);
     MetadataImage image = cluster.image();
     if (image != null) {
       if (scenario.spansRegions()) {
@@ -378,22 +380,18 @@ final class ClusterRun {
     }
     clocks.look(cluster.nodes());
     images.look(cluster.nodes());
-    if (!mayBeCorrupt) {
-      synced.look(cluster.nodes());
-    }
+    synced.look(cluster.nodes());
     leaders.look(cluster.nodes());
     tiered.ifPresent(TieredWork::look);
-    if (scenario.possibleFaults().isEmpty()) {
-      NoHandlerFails.check(cluster.nodes());
-    }
+    handlers.look(cluster.nodes(), injector::hasBadDisk);
     if (chaos) {
       content.look(cluster.nodes().stream().anyMatch(SimulatedNode::isUp), cluster.isLed());
       if (FaultKind.areMostlySlow(scenario.possibleFaults())) {
         slow.look(cluster.nodes(), world.nanos());
       }
     }
-    long intervalNanos = isLight ? 4 * PROBE_NANOS : PROBE_NANOS;
-    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : intervalNanos, this::look);
+
+    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : lookNanos, this::look);
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {

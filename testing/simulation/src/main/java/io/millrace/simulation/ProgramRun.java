@@ -12,6 +12,7 @@ import io.millrace.simulation.generator.Features;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -52,7 +53,7 @@ final class ProgramRun {
     model = new Model(program, world::nanos);
     Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
     for (String name : program.topology().clusters()) {
-      var run = new ClusterRun(program, name, world, agenda, timeline);
+      var run = new ClusterRun(program, new Explanations(model, name), world, agenda, timeline);
       clusters.put(name, run);
       nodes.put(name, run.cluster);
     }

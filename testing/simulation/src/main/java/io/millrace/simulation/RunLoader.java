@@ -14,13 +14,10 @@ import java.util.Arrays;
 ///
 /// One thing the loader cannot reach: identity hashes, which enums have for their hash codes, and
 /// by which hash tables are walked. They are drawn by each thread from a stream that goes on from
-/// run to run, so a JVM for runs has to be started with [#JVM_FLAGS], which make all the same: then
-/// tables are walked in the order of insertion. Without it some traces differ. The price is that a
-/// big table with such keys is slow, so the simulator keeps none.
+/// run to run, so a JVM for runs has to be started with `ToolProcess.CONSTANT_HASHES`. Then tables
+/// are walked in the order of insertion. Without it some traces differ. The price is that a big
+/// table with such keys is slow, so the simulator keeps none.
 public final class RunLoader {
-
-  /// What the JVM has to be started with. The build's tests have them from their `pom.xml`.
-  public static final String JVM_FLAGS = "-XX:+UnlockExperimentalVMOptions -XX:hashCode=2";
 
   private final ClassLoader loader;
 

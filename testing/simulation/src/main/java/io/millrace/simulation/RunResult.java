@@ -33,35 +33,11 @@ public record RunResult(
     List<String> story,
     List<String> effects) {
 
-  /// A run without shared topics.
-  public RunResult(
-      long seed,
-      String scenario,
-      String failure,
-      String summary,
-      long trace,
-      long events,
-      long virtualNanos,
-      long requests,
-      Map<String, Integer> faults,
-      int scheduledFaults,
-      Map<String, Long> figures,
-      List<String> coverageMarks,
-      List<String> story) {
-    this(
-        seed,
-        scenario,
-        failure,
-        summary,
-        trace,
-        events,
-        virtualNanos,
-        requests,
-        faults,
-        scheduledFaults,
-        figures,
-        coverageMarks,
-        story,
+  /// A result with only an outcome.
+  public static RunResult of(long seed, String scenario, String failure, List<String> story) {
+    String summary = "seed " + seed + ": " + (failure.isEmpty() ? "passed" : "FAILED: " + failure);
+    return new RunResult(
+        seed, scenario, failure, summary, 0, 0, 0, 0, Map.of(), 0, Map.of(), List.of(), story,
         List.of());
   }
 
@@ -76,20 +52,7 @@ public record RunResult(
   public static RunResult broken(long seed, String scenario, Throwable cause) {
     StringWriter stack = new StringWriter();
     cause.printStackTrace(new PrintWriter(stack));
-    return new RunResult(
-        seed,
-        scenario,
-        BROKEN + ": " + cause,
-        "seed " + seed + ": the simulator itself failed",
-        0,
-        0,
-        0,
-        0,
-        Map.of(),
-        0,
-        Map.of(),
-        List.of(),
-        stack.toString().lines().toList());
+    return of(seed, scenario, BROKEN + ": " + cause, stack.toString().lines().toList());
   }
 
   public boolean failed() {

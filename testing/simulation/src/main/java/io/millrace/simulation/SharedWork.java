@@ -173,9 +173,8 @@ final class SharedWork {
               world.node(SimulatedCluster.CLIENTS),
               name,
               site.cluster.bootstrap(),
-              model.clients,
-              pauseNanos,
-              program.topology());
+              model,
+              pauseNanos);
       List<Application> local =
           program.clients().stream().map(client -> Application.of(client, context)).toList();
       applications.addAll(local);

@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.toolkit.process.ToolProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class DeterminismTest {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of(RunLoader.JVM_FLAGS.split(" ")));
+    command.addAll(ToolProcess.CONSTANT_HASHES);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(DeterminismTest.class.getName(), Long.toString(seed)));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

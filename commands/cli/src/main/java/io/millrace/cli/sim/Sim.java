@@ -18,9 +18,7 @@ public final class Sim implements Callable<Integer> {
 
   private static final List<String> JVM_FLAGS =
       List.of(
-          // Identity hashes that depend on nothing: see the simulator's RunLoader.
-          "-XX:+UnlockExperimentalVMOptions",
-          "-XX:hashCode=2",
+
           // All runs share the heap, and each collection stops them all. With a small heap and one
           // core, collections took a quarter of an exploration's time.
           "-XX:+UseParallelGC",
@@ -53,7 +51,8 @@ public final class Sim implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<String> flags = new ArrayList<>(JVM_FLAGS);
+    List<String> flags = new ArrayList<>(ToolProcess.CONSTANT_HASHES);
+    flags.addAll(JVM_FLAGS);
     if (Files.isReadable(HUGE_PAGES) && Files.readString(HUGE_PAGES).contains("[madvise]")) {
       flags.add("-XX:+UseTransparentHugePages");
     }

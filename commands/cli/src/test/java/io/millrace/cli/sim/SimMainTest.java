@@ -72,7 +72,8 @@ class SimMainTest {
         2,
         Map.of(),
         List.of(),
-        List.of("the story"));
+        List.of("the story"),
+        List.of());
   }
 
   @Test

@@ -14,6 +14,10 @@ import java.util.concurrent.CompletableFuture;
 /// `lib/tools`, off a node's class path, because they rewrite classes, send malformed requests and
 /// download code.
 public final class ToolProcess {
+  /// JVM flags that make all identity hashes equal, which the simulator needs to be deterministic.
+  public static final List<String> CONSTANT_HASHES =
+      List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
+
   private ToolProcess() {}
 
   /// Runs a main class on this terminal and returns its exit status.

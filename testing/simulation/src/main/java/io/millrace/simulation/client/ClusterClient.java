@@ -38,7 +38,7 @@ public final class ClusterClient {
   private final int patienceMs;
   private final @Nullable String user;
   private int bootstrapTurn;
-  private boolean toleratesLostState;
+  private ExpectedErrors expected = ExpectedErrors.NONE;
 
   /// A partition's leader as last told.
   private record Leader(int id, int epoch) {}
@@ -88,15 +88,13 @@ public final class ClusterClient {
     return new WireClient(world, loop, name, host, port, patienceMs, known);
   }
 
-  /// For runs in which a failover or an operator may remove producer state. The resulting errors
-  /// then end the producer, not the run.
-  public ClusterClient toleratingLostState() {
-    toleratesLostState = true;
+  public ClusterClient expecting(ExpectedErrors errors) {
+    expected = errors;
     return this;
   }
 
-  public boolean toleratesLostState() {
-    return toleratesLostState;
+  public ExpectedErrors expected() {
+    return expected;
   }
 
   public EventLoop loop() {

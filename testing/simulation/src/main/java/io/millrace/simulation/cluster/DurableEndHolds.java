@@ -4,11 +4,9 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.journal.Journal;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
-import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /// A log's `durableEnd` never passes its end, and passes its recovery point only as far as an entry
@@ -19,26 +17,20 @@ public final class DurableEndHolds {
 
   private final Map<String, Hosted> byNode = new HashMap<>();
 
-  public void check(List<SimulatedNode> nodes) {
-    for (SimulatedNode node : nodes) {
-      NodeAssembly assembly = node.assembly();
-      if (assembly == null) {
-        continue;
-      }
-      TopicTable table = assembly.hosted();
-      Hosted hosted = byNode.get(node.name());
-      if (hosted == null || hosted.table() != table) {
-        hosted =
-            new Hosted(
-                table,
-                table.partitions().stream()
-                    .map(each -> new Tracker(node, each))
-                    .toArray(Tracker[]::new));
-        byNode.put(node.name(), hosted);
-      }
-      for (Tracker tracker : hosted.trackers()) {
-        tracker.check();
-      }
+  /// After an event of this node.
+  public void check(SimulatedNode node, TopicTable table) {
+    Hosted hosted = byNode.get(node.name());
+    if (hosted == null || hosted.table() != table) {
+      hosted =
+          new Hosted(
+              table,
+              table.partitions().stream()
+                  .map(each -> new Tracker(node, each))
+                  .toArray(Tracker[]::new));
+      byNode.put(node.name(), hosted);
+    }
+    for (Tracker tracker : hosted.trackers()) {
+      tracker.check();
     }
   }
 

@@ -5,14 +5,17 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -37,19 +40,20 @@ public final class LeaderWasInSync {
 
   private record Place(Uuid topic, int partition) {}
 
+  private final Map<Uuid, String> names = new HashMap<>();
   private final MetadataRecordSerde serde = new MetadataRecordSerde();
   private final Map<Place, PartitionRegistration> partitions = new LinkedHashMap<>();
 
-  private final BiPredicate<Uuid, Integer> isElectedByHand;
+  private final Predicate<TopicIdPartition> isElectedByHand;
 
-  private LeaderWasInSync(BiPredicate<Uuid, Integer> isElectedByHand) {
+  private LeaderWasInSync(Predicate<TopicIdPartition> isElectedByHand) {
     this.isElectedByHand = isElectedByHand;
   }
 
   /// By the first node that has the whole log: one with a new disk begins with a snapshot.
   ///
   /// @param isElectedByHand whether an operator has asked for a partition's unclean election
-  public static void check(List<SimulatedNode> nodes, BiPredicate<Uuid, Integer> isElectedByHand) {
+  public static void check(List<SimulatedNode> nodes, Predicate<TopicIdPartition> isElectedByHand) {
     for (SimulatedNode node : nodes) {
       List<Path> files =
           node.machine().disk().filesBelow(FOLDER).stream()
@@ -84,7 +88,9 @@ public final class LeaderWasInSync {
 
   /// @param registering brokers whose new registration is in the same batch
   private void replay(ApiMessage message, int[] registering) {
-    if (message instanceof PartitionRecord made) {
+    if (message instanceof TopicRecord topic) {
+      names.put(topic.topicId(), topic.name());
+    } else if (message instanceof PartitionRecord made) {
       partitions.put(
           new Place(made.topicId(), made.partitionId()), new PartitionRegistration(made));
     } else if (message instanceof PartitionChangeRecord change) {
@@ -94,7 +100,9 @@ public final class LeaderWasInSync {
         PartitionRegistration after = before.merge(change);
         String wrong = wrong(before, after, registering);
         boolean byHand =
-            before.isr.length == 0 && isElectedByHand.test(place.topic, place.partition);
+            before.isr.length == 0
+                && isElectedByHand.test(
+                    new TopicIdPartition(place.topic, place.partition, names.get(place.topic)));
         if (wrong != null && !byHand) {
           throw new InvariantBroken(LeaderWasInSync.class, place + ": " + wrong);
         }

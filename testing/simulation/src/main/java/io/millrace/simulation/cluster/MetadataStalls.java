@@ -1,7 +1,5 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.server.NodeAssembly;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.image.MetadataImage;
@@ -16,17 +14,12 @@ public final class MetadataStalls {
   private final Map<String, Update> updates = new TreeMap<>();
   private final Map<String, Long> lastStalledNanos = new TreeMap<>();
 
-  public void observe(List<SimulatedNode> nodes, long nowNanos) {
-    for (SimulatedNode node : nodes) {
-      if (node.assembly() instanceof NodeAssembly running
-          && running.image() instanceof MetadataImage image) {
-        Update last = updates.get(node.name());
-        if (last == null || last.offset != image.offset()) {
-          updates.put(node.name(), new Update(image.offset(), nowNanos));
-        } else if (nowNanos - last.nanos > STALL_NANOS) {
-          lastStalledNanos.put(node.name(), nowNanos);
-        }
-      }
+  public void observe(String host, MetadataImage image, long nowNanos) {
+    Update last = updates.get(host);
+    if (last == null || last.offset != image.offset()) {
+      updates.put(host, new Update(image.offset(), nowNanos));
+    } else if (nowNanos - last.nanos > STALL_NANOS) {
+      lastStalledNanos.put(host, nowNanos);
     }
   }
 

@@ -2,21 +2,32 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
-/// Whatever comes in, no request fails by a fault of the node.
+/// No request fails with an internal error, except on a node whose disk is failing or corrupt.
 public final class NoHandlerFails {
+  private record Excused(NodeAssembly process, long faults) {}
 
-  private NoHandlerFails() {}
+  private final Map<String, Excused> excused = new HashMap<>();
+
+  /// For a cluster with sound disks.
+  public static void check(List<SimulatedNode> nodes) {
+    new NoHandlerFails().look(nodes, _ -> false);
+  }
 
   /// Looks between two steps.
-  public static void check(List<SimulatedNode> nodes) {
+  public void look(List<SimulatedNode> nodes, Predicate<SimulatedNode> hasBadDisk) {
     for (SimulatedNode node : nodes) {
-      NodeAssembly assembly = node.assembly();
-      long faults = assembly == null ? 0 : assembly.requestPath().counters().handlerFaults();
-      if (faults > 0) {
-        throw new InvariantBroken(
-            NoHandlerFails.class, faults + " requests failed by a fault of " + node.name());
+      if (node.assembly() instanceof NodeAssembly process) {
+        long faults = process.requestPath().counters().handlerFaults();
+        Excused now = new Excused(process, faults);
+        if (faults > 0 && !now.equals(excused.put(node.name(), now)) && !hasBadDisk.test(node)) {
+          throw new InvariantBroken(
+              NoHandlerFails.class, faults + " requests failed by a fault of " + node.name());
+        }
       }
     }
   }

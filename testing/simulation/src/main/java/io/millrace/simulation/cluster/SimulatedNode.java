@@ -259,6 +259,11 @@ public final class SimulatedNode {
     return damaged != null && log.startsWith(damaged);
   }
 
+  /// Whether that is true of any log.
+  public boolean isDamaged() {
+    return damaged != null;
+  }
+
   /// @param directory contains the affected logs; null after their repair
   public void setDamaged(@Nullable Path directory) {
     damaged = directory;

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /// Whatever a log takes for synced survives a power failure. `flush.messages=1` acknowledges by
 /// that, so that a slip is seen without any power failing at the worst moment.
 ///
-/// Looks at the segments that are appended to, and past the log at what the device has. Not for
-/// runs in which bits flip: those differ from the device, too. A log with lost files is skipped
-/// until its repair.
+/// Looks at the segments that are appended to, and past the log at what the device has. A segment
+/// with a flipped bit cannot be parsed, and a log with lost files is skipped until its repair.
 public final class SyncedSurvives {
 
   private static final int HEADER = 12;
@@ -27,6 +27,12 @@ public final class SyncedSurvives {
 
   /// A batch that begins below everything that is not safe.
   private record Place(PartitionLog log, long baseOffset, Path file, int position) {}
+
+  private final BiPredicate<SimulatedNode, Path> hasFlippedBit;
+
+  public SyncedSurvives(BiPredicate<SimulatedNode, Path> hasFlippedBit) {
+    this.hasFlippedBit = hasFlippedBit;
+  }
 
   public void look(List<SimulatedNode> nodes) {
     for (SimulatedNode node : nodes) {
@@ -52,6 +58,9 @@ public final class SyncedSurvives {
       before = new Place(log, base, log.dir().resolve(LogFiles.name(base, LogFiles.LOG)), 0);
     }
     Path file = before.file;
+    if (hasFlippedBit.test(node, file)) {
+      return;
+    }
     int safe = disk.safeBytes(file);
     int at = before.position <= safe ? before.position : 0;
     byte[] header = disk.peek(file, at, HEADER);

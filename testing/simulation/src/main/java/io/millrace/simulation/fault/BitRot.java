@@ -9,9 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -42,6 +45,9 @@ final class BitRot {
   private final int replicas;
   private final Predicate<String> mayRot;
   private final List<Flip> flips = new ArrayList<>();
+
+  /// By node, the files in which a bit was ever flipped.
+  private final Map<String, Set<Path>> flippedFiles = new HashMap<>();
 
   /// A batch as it lies in a file.
   private record Place(SimulatedNode node, Path file, int position, int size, long baseOffset) {
@@ -152,7 +158,12 @@ final class BitRot {
         "the header of the last batch, at offset %d of %s", place.baseOffset, place.file);
   }
 
-  private static void flipBit(Place place, int at, int bit) {
+  Set<Path> flippedFiles(SimulatedNode node) {
+    return flippedFiles.getOrDefault(node.name(), Set.of());
+  }
+
+  private void flipBit(Place place, int at, int bit) {
+    flippedFiles.computeIfAbsent(place.node.name(), _ -> new HashSet<>()).add(place.file);
     try {
       place.node.machine().disk().flipBit(place.file, 8L * (place.position + at) + bit);
     } catch (IOException e) {

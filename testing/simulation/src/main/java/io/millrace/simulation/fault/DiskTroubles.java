@@ -47,6 +47,10 @@ final class DiskTroubles {
     return lacking.isEmpty();
   }
 
+  boolean isBad(SimulatedNode node) {
+    return bad.contains(node.id());
+  }
+
   /// Whether a node may find its disk unusable now.
   boolean mayStop(SimulatedNode node) {
     return mayStop.contains(node);

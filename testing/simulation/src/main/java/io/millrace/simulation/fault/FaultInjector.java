@@ -14,6 +14,8 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,16 @@ public final class FaultInjector {
   /// From one slice to the next.
   private static final long STARVED_NANOS = 10 * SLICE_NANOS;
 
+  /// The shortest silence that ends Kafka's session of 9 s, with a heartbeat every 2 s.
+  private static final long SESSION_NANOS = 7_000_000_000L;
+
+  /// By then the metadata shows what a restart has changed.
+  private static final long STARTING_NANOS = 3_000_000_000L;
+
+  /// A fault that can delay heartbeats.
+  private record Delay(long fromNanos, long toNanos) {}
+
+  private final List<Delay> delays = new ArrayList<>();
   private final VirtualWorld world;
   private final SimulatedCluster cluster;
   private final QuorumOperator quorum;
@@ -143,6 +155,42 @@ public final class FaultInjector {
     return disks.mayStop(node) || activeIncident().filter(it -> it.mayStop(node)).isPresent();
   }
 
+  /// Whether a fault has made the node's disk fail, or has changed its files while it runs.
+  public boolean hasBadDisk(SimulatedNode node) {
+    return mayFail(node)
+        || disks.isBad(node)
+        || node.isDamaged()
+        || !corruption.flippedFiles(node).isEmpty()
+        || activeIncident()
+            .filter(it -> it.fault.kind() == FaultKind.FULL_TRANSACTION_LOG)
+            .isPresent();
+  }
+
+  public boolean hasFlippedBit(SimulatedNode node, Path file) {
+    return corruption.flippedFiles(node).contains(file);
+  }
+
+  /// Whether a broker may serve batches with a wrong checksum.
+  public boolean hasCorruptedBatches() {
+    return done.containsKey(FaultKind.BIT_FLIP) || done.containsKey(FaultKind.CORRUPT_JOURNAL);
+  }
+
+  /// Whether Kafka would keep the broker's replicas in sync now.
+  public boolean couldKeepUp(int broker) {
+    long now = world.nanos();
+    return cluster.nodes().stream()
+            .anyMatch(node ->
+                node.id() == broker
+                    && node.hasServedSince(now - STARTING_NANOS)
+                    && !hasBadDisk(node)
+                    && activeIncident()
+                        .filter(it -> it instanceof PermanentFault && it.target == node)
+                        .isEmpty())
+        && delays.stream()
+            .noneMatch(
+                it -> it.fromNanos <= now - SESSION_NANOS && it.toNanos >= now - 2 * SESSION_NANOS);
+  }
+
   /// Whether the node has served since then, and nothing kept its answers from the clients.
   ///
   /// @param sinceNanos virtual time
@@ -188,6 +236,9 @@ public final class FaultInjector {
     SimulatedNode node = cluster.nodes().get(fault.node());
     if (fault.kind().isFeltByClients()) {
       disturbances.last(node.name(), fault.lastsNanos());
+    }
+    if (fault.kind().onlyDelays() && fault.kind() != FaultKind.SLOW_DISK) {
+      delays.add(new Delay(world.nanos(), world.nanos() + fault.lastsNanos()));
     }
     if (!fault.kind().isIncident()) {
       lastFaultEndNanos = Math.max(lastFaultEndNanos, world.nanos() + fault.lastsNanos());

@@ -8,11 +8,14 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /// Impairs one of two replicas under load, for less than Kafka's timeouts, and crashes the other
 /// one. Kafka would have kept both in sync, so the impaired replica must lead without an operator,
 /// and have every acknowledged record. The replicas are on new brokers.
+///
+/// Half of the time, the other replica is two replicas in one zone, which fails as a whole.
 final class SecondFailure extends TopicIncident {
   private static final long ELECTION_NANOS = 10 * SECOND;
 
@@ -44,15 +47,20 @@ final class SecondFailure extends TopicIncident {
   }
 
   private void plan() {
-    List<SimulatedNode> brokers = createOnNewBrokers(steps, 2);
+    boolean zones = fault.detail() % 2 == 1 && !context.scenario().spansRegions();
+    List<SimulatedNode> brokers = createOnNewBrokers(steps, zones ? 3 : 2);
+    if (zones) {
+      brokers.forEach(
+          it -> it.configure(Map.of("broker.rack", it == brokers.getFirst() ? "eu/a" : "eu/b")));
+    }
     steps.run(() -> producers.addAll(startProducers("before", PRODUCERS)));
     steps.pause(1, 3);
-    steps.await("both replicas in sync", cluster::isWhole);
-    steps.run(() -> impairAndCrash(brokers.getFirst(), brokers.getLast()));
+    steps.await("all replicas in sync", cluster::isWhole);
+    steps.run(() -> impairAndCrash(brokers.getFirst(), brokers.subList(1, brokers.size())));
     steps.proceed();
   }
 
-  private void impairAndCrash(SimulatedNode impaired, SimulatedNode other) {
+  private void impairAndCrash(SimulatedNode impaired, List<SimulatedNode> others) {
     String kind = pick(List.of("slow", "hanging", "frozen"));
     long nanos = random.nextLong(3 * SECOND, (kind.equals("frozen") ? 7 : 15) * SECOND);
     long untilNanos = world.nanos() + nanos;
@@ -65,7 +73,7 @@ final class SecondFailure extends TopicIncident {
       default -> context.disturbances().freeze(impaired, nanos);
     }
     impairment.run();
-    after(nanos - SECOND / 2, () -> takeDown(other));
+    after(nanos - SECOND / 2, () -> others.forEach(Incident::takeDown));
     after(nanos + ELECTION_NANOS, () -> recover(impaired));
   }
 

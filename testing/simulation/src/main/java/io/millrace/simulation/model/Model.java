@@ -18,7 +18,7 @@ public final class Model {
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
   public final MissingKeysReturn keys = new MissingKeysReturn();
   final RestoresAreReported restores = new RestoresAreReported();
-  final Program program;
+  public final Program program;
   final LongSupplier nanos;
 
   private final Set<String> hadAcls = new TreeSet<>();

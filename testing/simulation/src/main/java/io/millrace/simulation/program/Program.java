@@ -65,6 +65,11 @@ public record Program(
     steps = steps.stream().sorted(Comparator.comparingLong(Step::atNanos)).toList();
   }
 
+  /// A part of a run, which has the seed and the hardware.
+  public static Program of(String scenario, List<SharedTopic> topics, List<Client> clients) {
+    return new Program(0, 1, 0, false, Scenario.parse(scenario), topics, clients, List.of());
+  }
+
   public Topology topology() {
     return scenario.topology();
   }

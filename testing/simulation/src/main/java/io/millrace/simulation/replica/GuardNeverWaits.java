@@ -6,7 +6,6 @@ import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +20,9 @@ final class GuardNeverWaits {
   private @Nullable InvariantBroken broken;
 
   /// Between two events.
-  void check(List<SimulatedNode> nodes) {
-    for (SimulatedNode node : nodes) {
-      if (watched.add(node.name())) {
-        watch(node);
-      }
+  void check(SimulatedNode node) {
+    if (watched.add(node.name())) {
+      watch(node);
     }
     InvariantBroken found = broken;
     if (found != null) {

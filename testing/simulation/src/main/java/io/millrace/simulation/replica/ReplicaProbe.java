@@ -2,56 +2,65 @@ package io.millrace.simulation.replica;
 
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 
 /// Shows the leaders of all partitions to the invariants over them.
 public final class ReplicaProbe {
-
-  private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private final HighWatermarkStays highWatermarkStays = new HighWatermarkStays();
-  private LeaderCompleteness leaderCompleteness = new LeaderCompleteness();
   private final MinIsrHeld minIsrHeld = new MinIsrHeld();
   private final Passages passages = new Passages();
   private final GuardNeverWaits guardNeverWaits = new GuardNeverWaits();
-  private final Map<TopicPartition, Integer> epochs = new LinkedHashMap<>();
-
-  /// By broker, what a glance found last at each leader.
-  private final Map<Integer, Map<TopicPartition, Seen>> seen = new LinkedHashMap<>();
-
-  /// By broker, the partitions of its last table.
-  private final Map<Integer, Hosted> hosted = new LinkedHashMap<>();
-
+  private final Map<TopicPartition, Integer> epochs = new HashMap<>();
+  private final Map<Integer, Hosted> hosted = new HashMap<>();
+  private final Predicate<TopicPartition> mayTruncateMirror;
+  private final ToLongFunction<TopicPartition> uncleanElections;
+  private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
+  private LeaderCompleteness leaderCompleteness;
   private int rollbacks;
 
-  private record Hosted(TopicTable table, List<Partition> partitions) {}
+  private record Hosted(TopicTable table, Watched[] replicas) {}
 
-  private record Seen(Partition partition, int epoch, long highWatermark, long logEndOffset) {
-    boolean isNow(Partition led) {
-      return partition == led
-          && epoch == led.leaderEpoch()
-          && highWatermark == led.highWatermark()
-          && logEndOffset == led.logEndOffset();
+  /// A replica, and its state when it was last checked as a leader.
+  private static final class Watched {
+    final Partition partition;
+    int epoch = -1;
+    long highWatermark;
+    long logEndOffset;
+
+    Watched(Partition partition) {
+      this.partition = partition;
+    }
+
+    /// @return whether the state has changed
+    boolean update() {
+      int epochNow = partition.leaderEpoch();
+      long committedNow = partition.highWatermark();
+      long endNow = partition.logEndOffset();
+      boolean changed =
+          epochNow != epoch || committedNow != highWatermark || endNow != logEndOffset;
+      epoch = epochNow;
+      highWatermark = committedNow;
+      logEndOffset = endNow;
+      return changed;
     }
   }
 
-  private interface Look {
-    void at(SimulatedNode node, Partition led);
-  }
-
-  private final Predicate<String> exempt;
-
-  /// @param exempt topics that are not checked
-  public ReplicaProbe(Predicate<String> exempt) {
-    this.exempt = exempt;
+  /// @param mayTruncateMirror whether a link may have removed committed records by now
+  /// @param uncleanElections how many an operator has requested by now
+  public ReplicaProbe(
+      Predicate<TopicPartition> mayTruncateMirror,
+      ToLongFunction<TopicPartition> uncleanElections) {
+    this.mayTruncateMirror = mayTruncateMirror;
+    this.uncleanElections = uncleanElections;
+    this.leaderCompleteness = new LeaderCompleteness(mayTruncateMirror, uncleanElections);
   }
 
   /// Reigns of leaders seen so far.
@@ -59,68 +68,60 @@ public final class ReplicaProbe {
     return oneLeaderAnEpoch.reigns();
   }
 
-  /// The highest leader epoch of a partition that was seen at any node until now.
-  public int newestEpoch(List<SimulatedNode> nodes, TopicPartition partition) {
-    glance(nodes);
+  /// The highest epoch in which any node has led the partition.
+  public int newestEpoch(TopicPartition partition) {
     return epochs.getOrDefault(partition, 0);
   }
 
-  /// Between two events, as often as after each: a leader of which nothing has changed since the
-  /// last one is passed over.
-  public void glance(List<SimulatedNode> nodes) {
-    guardNeverWaits.check(nodes);
-    if (rollbacks != nodes.getFirst().rollbacks()) {
-      rollbacks = nodes.getFirst().rollbacks();
+  /// After an event of this node. Checks only the leaders that have changed.
+  public void glance(SimulatedNode node, TopicTable table) {
+    guardNeverWaits.check(node);
+    if (node.rollbacks() > rollbacks) {
+      rollbacks = node.rollbacks();
       oneLeaderAnEpoch = new OneLeaderAnEpoch();
-      leaderCompleteness = new LeaderCompleteness();
+      leaderCompleteness = new LeaderCompleteness(mayTruncateMirror, uncleanElections);
     }
-    each(
-        nodes,
-        (node, led) -> {
-          if (!isNew(node, led)) {
-            return;
-          }
-          Reign reign = new Reign(led.id(), led.leaderEpoch());
-          VirtualNode process = node.machine();
-          long highWatermark = led.highWatermark();
-          long logEndOffset = led.logEndOffset();
-          epochs.merge(led.topicPartition(), reign.epoch(), Math::max);
-          oneLeaderAnEpoch.leads(node.id(), reign);
-          highWatermarkStays.at(reign, process, highWatermark, logEndOffset);
-          if (node.isReady()) {
-            // While it starts it leads by metadata of before, and serves nobody.
-            leaderCompleteness.at(reign, process, highWatermark, logEndOffset);
-          }
-        });
+    for (Watched replica : replicas(node, table)) {
+      if (replica.partition.isLeader() && replica.update()) {
+        check(node, replica);
+      }
+    }
   }
 
-  private boolean isNew(SimulatedNode node, Partition led) {
-    Map<TopicPartition, Seen> there = seen.computeIfAbsent(node.id(), _ -> new HashMap<>());
-    Seen last = there.get(led.topicPartition());
-    if (last != null && last.isNow(led)) {
-      return false;
+  private void check(SimulatedNode node, Watched led) {
+    Reign reign = new Reign(led.partition.id(), led.epoch);
+    epochs.merge(led.partition.topicPartition(), led.epoch, Math::max);
+    oneLeaderAnEpoch.leads(node.id(), reign);
+    highWatermarkStays.at(reign, node.machine(), led.highWatermark, led.logEndOffset);
+    if (node.isReady()) {
+      // While it starts it leads by metadata of before, and serves nobody.
+      leaderCompleteness.at(reign, node.machine(), led.highWatermark, led.logEndOffset);
     }
-    there.put(
-        led.topicPartition(),
-        new Seen(led, led.leaderEpoch(), led.highWatermark(), led.logEndOffset()));
-    return true;
   }
 
-  /// Many times a virtual second.
+  /// Many times a virtual second: compares leaders with each other and with their followers.
   ///
   /// @param image the newest of any node
   /// @param nanos virtual time
   public void look(List<SimulatedNode> nodes, MetadataImage image, long nanos) {
-    // What an earlier leader has done since may count against one that has not changed.
-    seen.clear();
-    each(
-        nodes,
-        (node, led) -> {
-          Reign reign = new Reign(led.id(), led.leaderEpoch());
-          minIsrHeld.at(reign, node.machine(), led.status());
-          passages.at(node.id(), reign, node.machine(), led.highWatermark(), nanos);
-          LeaderCandidateCompleteness.check(nodes, node, led, image);
-        });
+    for (SimulatedNode node : nodes) {
+      if (node.assembly() instanceof NodeAssembly assembly) {
+        glance(node, assembly.hosted());
+        for (Watched replica : replicas(node, assembly.hosted())) {
+          Partition led = replica.partition;
+          if (led.isLeader()) {
+            // An earlier leader may have committed more since this one last changed.
+            check(node, replica);
+            Reign reign = new Reign(led.id(), replica.epoch);
+            passages.at(node.id(), reign, node.machine(), replica.highWatermark, nanos);
+            if (!mayTruncateMirror.test(led.topicPartition())) {
+              minIsrHeld.at(reign, node.machine(), led.status());
+              LeaderCandidateCompleteness.check(nodes, node, led, image);
+            }
+          }
+        }
+      }
+    }
   }
 
   /// When a leader was seen first whose high watermark is above the offset.
@@ -128,30 +129,13 @@ public final class ReplicaProbe {
     return passages.sinceNanos(broker, partition, offset);
   }
 
-  private List<Partition> hosted(int node, TopicTable table) {
-    Hosted last = hosted.get(node);
-    if (last == null || last.table() != table) {
+  private Watched[] replicas(SimulatedNode node, TopicTable table) {
+    Hosted last = hosted.get(node.id());
+    if (last == null || last.table != table) {
       last =
-          new Hosted(
-              table,
-              table.partitions().stream()
-                  .filter(it -> !exempt.test(it.topicPartition().topic()))
-                  .toList());
-      hosted.put(node, last);
+          new Hosted(table, table.partitions().stream().map(Watched::new).toArray(Watched[]::new));
+      hosted.put(node.id(), last);
     }
-    return last.partitions();
-  }
-
-  private void each(List<SimulatedNode> nodes, Look look) {
-    for (SimulatedNode node : nodes) {
-      NodeAssembly assembly = node.assembly();
-      if (assembly != null) {
-        for (Partition partition : hosted(node.id(), assembly.hosted())) {
-          if (partition.isLeader()) {
-            look.at(node, partition);
-          }
-        }
-      }
-    }
+    return last.replicas;
   }
 }

@@ -36,7 +36,8 @@ class ShrinkerTest {
 
   private static RunResult result(long seed, String scenario, String failure) {
     return new RunResult(
-        seed, scenario, failure, "", 0, 0, 0, 0, Map.of(), FAULTS, Map.of(), List.of(), List.of());
+        seed, scenario, failure, "", 0, 0, 0, 0, Map.of(), FAULTS, Map.of(), List.of(), List.of(),
+        List.of());
   }
 
   @Test

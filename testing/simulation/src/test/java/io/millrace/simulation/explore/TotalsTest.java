@@ -28,6 +28,7 @@ class TotalsTest {
             9,
             Map.of(),
             List.of("log-is-compacted"),
+            List.of(),
             List.of()));
   }
 

@@ -2,19 +2,31 @@ package io.millrace.simulation.mutant;
 
 import static io.millrace.simulation.mutant.Edit.in;
 import static io.millrace.simulation.mutant.Edit.inKafka;
+import static io.millrace.simulation.mutant.Mutant.ANY;
 
 import java.util.List;
+import java.util.Set;
 
-/// Bugs of consensus, the controller and what brokers ask of it.
+/// Bugs of consensus, the controller, what brokers ask of it, and ACLs.
 final class ControlMutants {
 
-  private static final String ANY =
-      "nodes=3 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=";
+  private static final String STRANGERS =
+      "nodes=3 seconds=10 workloads=idempotent,reader,stranger faults=kill";
 
   private ControlMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.of(
+                "a connection keeps a right that was taken",
+                STRANGERS,
+                in("server.NodeAuthorizer", "follower").doesNotCall("onAcls"))
+            .caught(1, Set.of("RightsHeld")),
+        Mutant.of(
+                "a fetch is answered without asking for rights",
+                STRANGERS,
+                in("server.api.data.AllowedTopics", "allows").returns(true))
+            .caught(1, Set.of("RightsHeld")),
         Mutant.of(
                 "gives a block of producer ids twice",
                 ANY + "kill",

@@ -7,7 +7,6 @@ import io.millrace.simulation.scene.LogScenes;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
-import java.util.Map;
 
 /// Where the bugs are planted: runs with one of them awake, or none. For one thread at a time.
 final class Garden {
@@ -49,34 +48,17 @@ final class Garden {
       int dot = scene.indexOf('.');
       String type = LogScenes.class.getPackageName() + "." + scene.substring(0, dot);
       Class.forName(type, true, loader).getMethod(scene.substring(dot + 1)).invoke(null);
-      return result(seed, scenario, "");
+      return RunResult.of(seed, scenario, "", List.of());
     } catch (InvocationTargetException e) {
       // A fault in a step of the virtual world hides what it was.
       Throwable cause = e;
       for (Throwable next = e; next != null; next = next.getCause()) {
         cause = next;
       }
-      return result(seed, scenario, "Scene: " + cause);
+      return RunResult.of(seed, scenario, "Scene: " + cause, List.of());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("no such scene: " + scene, e);
     }
-  }
-
-  private static RunResult result(long seed, String scenario, String failure) {
-    return new RunResult(
-        seed,
-        scenario,
-        failure,
-        failure.isEmpty() ? "goes as it must" : failure,
-        0,
-        0,
-        0,
-        0,
-        Map.of(),
-        0,
-        Map.of(),
-        List.of(),
-        List.of());
   }
 
   private RunResult run(int number, long seed, String scenario) {

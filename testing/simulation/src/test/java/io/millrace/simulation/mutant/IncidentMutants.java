@@ -87,7 +87,12 @@ final class IncidentMutants {
                 "an impaired replica leaves a single copy in sync",
                 ALONE + "second-failure",
                 in("metadata.impairment.Redundancy", "survivesFailure").returns(true))
-            .caught(1, Set.of("SecondFailure")),
+            .caught(1, Set.of("OneFailureIsSurvivable")),
+        Mutant.of(
+                "an impaired replica leaves all copies in one zone",
+                ALONE + "second-failure",
+                in("metadata.impairment.Redundancy", "survivesFailure").takes("countRegions", 2))
+            .caught(1, Set.of("OneFailureIsSurvivable")),
         Mutant.of(
                 "trusts files that were restored in place",
                 ALONE + "restore-files",

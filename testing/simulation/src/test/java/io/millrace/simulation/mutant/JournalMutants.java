@@ -1,6 +1,7 @@
 package io.millrace.simulation.mutant;
 
 import static io.millrace.simulation.mutant.Edit.in;
+import static io.millrace.simulation.mutant.Mutant.ONE_SYNCED;
 
 import java.util.List;
 import java.util.Set;
@@ -8,8 +9,6 @@ import java.util.Set;
 /// Bugs of a log directory's journal, and of what follows a failed sync.
 final class JournalMutants {
 
-  private static final String ONE =
-      "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=";
   private static final String THREE =
       "nodes=3 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=";
 
@@ -19,38 +18,38 @@ final class JournalMutants {
     return List.of(
         Mutant.of(
                 "the journal's claim has no backup",
-                ONE + "kill,cleanup",
+                ONE_SYNCED + "kill,cleanup",
                 in("log.journal.Claim", "writeBackup").isEmpty())
             .caught(2, Mutant.LOST),
         Mutant.of(
                 "the journal acknowledges more than it wrote",
-                ONE + "power",
+                ONE_SYNCED + "power",
                 in("log.journal.Coverage", "onJournaled").isOff("Extent.endOffset", 1))
             .caught(1, Set.of("DurableEndHolds", "Violation")),
         Mutant.of(
                 "the journal acknowledges a group that it never wrote",
-                ONE + "kill",
+                ONE_SYNCED + "kill",
                 in("log.journal.Journal", "commit").doesNotCall("DiskFile.write"))
             .caught(1, Set.of("DurableEndHolds")),
         Mutant.of(
                 "the journal is not synced",
-                ONE + "power",
+                ONE_SYNCED + "power",
                 in("log.journal.Journal", "commit").doesNotCall("DiskFile.sync"))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "the journal is not replayed",
-                ONE + "power",
+                ONE_SYNCED + "power",
                 in("log.journal.JournalReplay", "onEntry").isEmpty())
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "the journal is trimmed before segments are synced",
-                ONE + "power",
+                ONE_SYNCED + "power",
                 in("log.directory.FlushRound", "flush").doesNotCall("FlushQueue.flush"),
                 in("log.directory.DirectoryJournal", "endTrim").takes("isEmpty", true))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "the journal has no claim on what it takes",
-                ONE + "power",
+                ONE_SYNCED + "power",
                 in("log.journal.Claim", "create").isEmpty())
             .caught(1, Mutant.LOST),
         Mutant.of(

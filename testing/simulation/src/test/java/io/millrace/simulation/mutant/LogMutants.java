@@ -1,6 +1,10 @@
 package io.millrace.simulation.mutant;
 
 import static io.millrace.simulation.mutant.Edit.in;
+import static io.millrace.simulation.mutant.Mutant.ANY;
+import static io.millrace.simulation.mutant.Mutant.ONE;
+import static io.millrace.simulation.mutant.Mutant.ONE_SYNCED;
+import static io.millrace.simulation.mutant.Mutant.QUIET;
 
 import java.util.List;
 import java.util.Set;
@@ -8,19 +12,9 @@ import java.util.Set;
 /// Bugs of one log on one disk: producers, recovery, durability.
 final class LogMutants {
 
-  private static final String THREE =
-      "nodes=3 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=";
-  private static final String ONE =
-      "nodes=1 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=";
-  private static final String ONE_SYNCED =
-      "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=";
-
   /// What is synced and committed, and so may be corrupted, is written down every ten seconds.
   private static final String ROT =
       "nodes=3 durability=fsync seconds=24 " + Mutant.PLAIN + " faults=bit-flip";
-
-  private static final String QUIET =
-      "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none";
 
   private static final String TRANSACTIONS =
       "nodes=3 durability=page-cache seconds=20 workloads=transactions faults=";
@@ -47,18 +41,18 @@ final class LogMutants {
             .caught(1, Set.of("HeaderCoversRecords")),
         Mutant.of(
                 "stores a repeated batch again",
-                THREE + "kill,cut,pause,reset",
+                ANY + "kill,cut,pause,reset",
                 in("log.producer.ProducerTable", "check").takes("sequenceFits", true),
                 in("log.producer.ProducerTable", "check").takes("duplicateOf", -1))
             .caught(1, Mutant.REPEATED),
         Mutant.of(
                 "does not know a repeated batch again",
-                THREE + "kill,cut,pause,reset",
+                ANY + "kill,cut,pause,reset",
                 in("log.producer.ProducerTable", "check").takes("duplicateOf", -1))
             .caught(1, Mutant.REPEATED),
         Mutant.of(
                 "does not know an old batch again",
-                THREE + "cut,cut-one-way",
+                ANY + "cut,cut-one-way",
                 in("log.producer.ProducerTable", "check").takes("isBehind", false))
             .caught(2, Mutant.REPEATED),
         Mutant.of(
@@ -78,12 +72,12 @@ final class LogMutants {
             .caught(1, Mutant.UNFENCED),
         Mutant.of(
                 "a follower does not note producers",
-                THREE + "kill,cut,pause,reset",
+                ANY + "kill,cut,pause,reset",
                 in("log.LogAppender", "noteBatches").doesNotCall("replay"))
             .caught(1, Mutant.REPEATED),
         Mutant.of(
                 "keeps a torn batch",
-                THREE + "power,kill",
+                ANY + "power,kill",
                 in("log.segment.SegmentRecovery", "run").passes(false, "scan"))
             .caught(4, Mutant.LOST),
         Mutant.of(
@@ -115,7 +109,7 @@ final class LogMutants {
             .caught(1, Set.of("EveryRequestAnswered", "OffsetsAgree", "LogMatching", "Progress")),
         Mutant.of(
                 "answers a repeated batch with a wrong offset",
-                THREE + "kill,cut,pause,reset",
+                ANY + "kill,cut,pause,reset",
                 in("log.LogAppender", "asLeader").isOff("duplicateFirstOffset", 1))
             .caught(1, Mutant.LOST));
   }

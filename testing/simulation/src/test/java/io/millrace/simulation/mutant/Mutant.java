@@ -18,6 +18,12 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
   /// No groups: they cost time, and most bugs do not need them.
   static final String PLAIN = "workloads=idempotent,at-least-once,unsafe,reader";
 
+  // Clusters with these clients. All but the last end before their list of faults.
+  static final String ANY = "nodes=3 seconds=20 " + PLAIN + " faults=";
+  static final String ONE = "nodes=1 seconds=20 " + PLAIN + " faults=";
+  static final String ONE_SYNCED = "durability=fsync " + ONE;
+  static final String QUIET = "nodes=1 seconds=6 " + PLAIN + " faults=none";
+
   /// What was promised is gone, or is not the same everywhere.
   static final Set<String> LOST =
       Set.of(

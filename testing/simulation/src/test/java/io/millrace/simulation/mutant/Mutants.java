@@ -23,23 +23,23 @@ final class Mutants {
   private Mutants() {}
 
   static List<Mutant> all() {
-    return Stream.of(
-            ReplicationMutants.all(),
-            RegionMutants.all(),
-            LinkMutants.all(),
-            LogMutants.all(),
-            JournalMutants.all(),
-            ControlMutants.all(),
-            GroupMutants.all(),
-            IncidentMutants.all(),
-            LateMutants.all(),
-            QueueMutants.all(),
-            RightsMutants.all(),
-            SceneMutants.all(),
-            TierMutants.all(),
-            TransactionMutants.all())
-        .flatMap(List::stream)
-        .toList();
+    List<Mutant> bugs =
+        Stream.of(
+                ReplicationMutants.all(),
+                RegionMutants.all(),
+                LinkMutants.all(),
+                LogMutants.all(),
+                JournalMutants.all(),
+                ControlMutants.all(),
+                IncidentMutants.all(),
+                LateMutants.all(),
+                QueueMutants.all(),
+                SceneMutants.all(),
+                TierMutants.all(),
+                TransactionMutants.all())
+            .flatMap(List::stream)
+            .toList();
+    return Stream.concat(bugs.stream(), ObserverMutants.all(bugs).stream()).toList();
   }
 
   static List<Mutant> few() {

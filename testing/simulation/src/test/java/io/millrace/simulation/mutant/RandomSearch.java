@@ -28,6 +28,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
           single("trusts a restored replica", "faults=restore-node"),
           single("trusts a quorum of empty voters", "faults=empty-voters"),
           single("an impaired replica leaves a single copy in sync", "faults=second-failure"),
+          single("an impaired replica leaves all copies in one zone", "faults=second-failure"),
           single("trusts a clone", "faults=clone"),
           single(
               "trusts a log with a missing segment",

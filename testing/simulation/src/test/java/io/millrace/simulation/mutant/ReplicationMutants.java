@@ -1,18 +1,14 @@
 package io.millrace.simulation.mutant;
 
 import static io.millrace.simulation.mutant.Edit.in;
+import static io.millrace.simulation.mutant.Mutant.ANY;
+import static io.millrace.simulation.mutant.Mutant.QUIET;
 
 import java.util.List;
 import java.util.Set;
 
 /// Bugs of leaders and followers: acknowledgement, high watermark, in-sync replicas, truncation.
 final class ReplicationMutants {
-
-  private static final String ANY =
-      "nodes=3 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=";
-
-  private static final String QUIET =
-      "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none";
 
   private static final String DELETING =
       "nodes=3 durability=page-cache seconds=20 workloads=idempotent,reader,delete-records"

@@ -6,7 +6,7 @@ import static io.millrace.simulation.mutant.Edit.inKafka;
 import java.util.List;
 import java.util.Set;
 
-/// Bugs of transactions: their coordinator, their markers, and what readers are told of them.
+/// Bugs of groups and transactions: their coordinators, markers, and what readers are told of them.
 final class TransactionMutants {
 
   private static final String ANY =
@@ -19,6 +19,11 @@ final class TransactionMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.of(
+                "commits an offset before its record is replicated",
+                "seconds=20 workloads=idempotent,classic-group,consumer-group faults=kill,cut,pause",
+                in("coordination.log.HostedPartitionLog", "follow").takes("awaitAck", "NONE"))
+            .caught(1, Set.of("CommitStays")),
         Mutant.of(
                 "serves open transactions as committed",
                 ANY + "none",

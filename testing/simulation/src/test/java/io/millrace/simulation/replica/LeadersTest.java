@@ -1,5 +1,6 @@
 package io.millrace.simulation.replica;
 
+import static io.millrace.simulation.program.Step.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,8 +46,20 @@ class LeadersTest {
   }
 
   @Test
+  void anUncleanElectionExcusesOneLeader() {
+    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, _ -> 1);
+    invariant.at(FIRST, "n1#1", 7, 12);
+    invariant.at(SECOND, "n2#1", 5, 5);
+    invariant.at(FIRST, "n1#1", 8, 12);
+    invariant.at(new Reign(PARTITION, 3), "n3#1", 5, 5);
+
+    assertThatThrownBy(() -> invariant.at(new Reign(PARTITION, 4), "n1#2", 4, 4))
+        .hasMessageContaining("5 was committed in epoch 2");
+  }
+
+  @Test
   void whoComesToLeadHasWhatWasCommitted() {
-    LeaderCompleteness invariant = new LeaderCompleteness();
+    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, _ -> 0);
     invariant.at(FIRST, "n1#1", 7, 12);
     invariant.at(SECOND, "n2#1", 5, 7);
     invariant.at(SECOND, "n2#1", 9, 9);

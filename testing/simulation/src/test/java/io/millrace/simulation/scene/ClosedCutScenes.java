@@ -17,10 +17,9 @@ import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
-import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +158,8 @@ public final class ClosedCutScenes {
   public static void aProducerThatReusesItsEpochIsCoveredOnceItPauses() {
     var pair = new LinkPair(1);
     pair.east.createTopic("orders", Program.SharedTopic.OUTPUT + 1, Map.of());
-    var history = new ClientHistory(pair.clusters.world::nanos);
+    var model =
+        new Model(Program.of("topology=pair", List.of(), List.of()), pair.clusters.world::nanos);
     var client = new Program.Client(ClientKind.OLD_TRANSACTIONAL, "orders");
     var producer =
         Application.of(
@@ -168,11 +168,10 @@ public final class ClosedCutScenes {
                 pair.clusters.world.node(SimulatedCluster.CLIENTS),
                 "east",
                 pair.east.cluster.bootstrap(),
-                history,
-                120 * LinkedClusters.MS,
-                Topology.PAIR));
+                model,
+                120 * LinkedClusters.MS));
     producer.setRunning(true);
-    pair.await(() -> history.hasWorked(client, "east"));
+    pair.await(() -> model.clients.hasWorked(client, "east"));
 
     pair.west.apply(LinkOperations.CREATE, SPEC);
     awaitAtomicity(pair, "pause or restart: 'orders-old-transactional'");

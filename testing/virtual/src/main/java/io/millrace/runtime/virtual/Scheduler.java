@@ -29,6 +29,8 @@ final class Scheduler {
   /// Looks at the world after each event, and changes nothing.
   private Runnable afterEvent = () -> {};
 
+  private @Nullable VirtualNode lastOwner;
+
   /// Whether the running job holds nothing that others need while it waits for a device.
   private boolean lettingGo;
 
@@ -119,6 +121,7 @@ final class Scheduler {
       thrownMeanwhile = null;
       throw Scheduler.<RuntimeException>unchecked(thrown);
     }
+    lastOwner = owner;
     afterEvent.run();
     return true;
   }
@@ -128,7 +131,12 @@ final class Scheduler {
     throw (T) thrown;
   }
 
+  @Nullable VirtualNode lastOwner() {
+    return lastOwner;
+  }
+
   /// Has something done after each event from now on.
+
   void afterEvent(Runnable look) {
     afterEvent = look;
   }

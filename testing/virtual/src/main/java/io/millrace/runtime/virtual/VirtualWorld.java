@@ -61,6 +61,11 @@ public final class VirtualWorld {
     return loop == null ? null : loop.node();
   }
 
+  /// The node whose event ended last; null if that event came from outside.
+  public @Nullable VirtualNode lastRan() {
+    return scheduler.lastOwner();
+  }
+
   /// A clock that nobody's faults touch, for what belongs to no machine.
   public Clock clock() {
     return clock;

@@ -9,12 +9,14 @@ import io.millrace.simulation.audit.transaction.TransactionLedger;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.ExpectedErrors;
 import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.ClientHistory;
+import io.millrace.simulation.model.Explanations;
+import io.millrace.simulation.model.Model;
 import io.millrace.simulation.model.Write;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.Topology;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.IsolationLevel;
@@ -29,12 +31,11 @@ public abstract class Application {
 
   /// @param maxPauseNanos between two steps
   public record Context(
-      World machine,
-      String cluster,
-      List<String> bootstrap,
-      ClientHistory history,
-      long maxPauseNanos,
-      Topology topology) {}
+      World machine, String cluster, List<String> bootstrap, Model model, long maxPauseNanos) {
+    Explanations explanations() {
+      return new Explanations(model, cluster);
+    }
+  }
 
   final Program.Client client;
   final String name;
@@ -52,9 +53,9 @@ public abstract class Application {
   Application(Program.Client client, ClientSoftware software, Context context) {
     this.client = client;
     this.name = client.name();
-    this.topic = context.topology().localName(context.cluster(), client.topic());
+    this.topic = context.model().program.topology().localName(context.cluster(), client.topic());
     this.context = context;
-    this.history = context.history();
+    this.history = context.model().clients;
     this.process = new ClientProcess(context.machine(), software);
     this.cluster = connect();
   }
@@ -84,7 +85,20 @@ public abstract class Application {
             process.loops().getFirst(),
             name + "-" + context.cluster() + "-" + starts++,
             context.bootstrap())
-        .toleratingLostState();
+        .expecting(new Explained(context.explanations(), topic, context.explanations().nanos()));
+  }
+
+  private record Explained(Explanations explanations, String topic, long startNanos)
+      implements ExpectedErrors {
+    @Override
+    public boolean allowsSequenceError(TopicPartition partition, long lastOffset) {
+      return explanations.mayHaveLostProducer(partition, lastOffset, startNanos);
+    }
+
+    @Override
+    public boolean allowsRefusal() {
+      return explanations.mayRefuse(topic);
+    }
   }
 
   abstract void run();

@@ -46,6 +46,9 @@ public final class BatchWriter {
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
   private final Map<Integer, Integer> sequences = new TreeMap<>();
 
+  /// By partition, the base offset of the last acknowledged batch.
+  private final Map<Integer, Long> offsets = new TreeMap<>();
+
   /// Hears of the first batch in line. A repetition may be known again, by a leader that has not
   /// heard of the next epoch, although nothing is written any more: so what counts is when the
   /// batch left first.
@@ -169,6 +172,7 @@ public final class BatchWriter {
 
   private void onAnswer(
       @Nullable Object answer, FencedWritesNothing.Answer asked, Consumer<Boolean> then) {
+    TopicPartition partition = batches.element().partition();
     Errors error = Errors.NETWORK_EXCEPTION;
     if (answer instanceof ProduceResponseData data) {
       var result = data.responses().iterator().next().partitionResponses().getFirst();
@@ -179,12 +183,15 @@ public final class BatchWriter {
     }
     switch (error) {
       case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
+        offsets.merge(partition.partition(), lastOffset, Math::max);
         batches.remove();
         heard = null;
         write(then);
       }
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
-        if (!cluster.toleratesLostState()) {
+        if (!cluster
+            .expected()
+            .allowsSequenceError(partition, offsets.getOrDefault(partition.partition(), -1L))) {
           throw new InvariantBroken(
               StoredOnceInOrder.class, cluster.name() + " writes one by one and is told " + last);
         }

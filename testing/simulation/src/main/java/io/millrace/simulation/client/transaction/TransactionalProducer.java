@@ -173,7 +173,7 @@ public final class TransactionalProducer {
   }
 
   private void fenced(Errors error, boolean repeated) {
-    if (!isFenced(error) && !cluster.toleratesLostState()) {
+    if (!isFenced(error) && !cluster.expected().allowsRefusal()) {
       throw EveryRequestAnswered.refused(toString(), error);
     }
     owner.onFenced().run();

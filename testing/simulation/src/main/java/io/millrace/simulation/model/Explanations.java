@@ -1,0 +1,103 @@
+package io.millrace.simulation.model;
+
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.scenario.Topology;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+
+/// Whether a recorded command or fault explains an anomaly that a client or an observer sees in one
+/// cluster during the run. A command counts from when it is sent, and a refused one never.
+///
+/// Partitions have the names that they have in this cluster.
+public record Explanations(Model model, String cluster) {
+  private static final String[] CLUSTER_LOSSES = {
+    "restore-cluster", "restore-metadata", "lost-quorum", "empty-cluster", "empty-voters"
+  };
+
+  /// Commands after which every valid request still succeeds.
+  private static final String[] HARMLESS = {
+    "alter-broker-configs", "alter-partition-reassignments", "delete-records", "elect-leaders"
+  };
+
+  /// Whether committed offsets of the partition may have been used again.
+  public boolean mayHaveRewound(TopicPartition partition) {
+    return mayTruncateMirror(partition)
+        || uncleanElections(partition) > 0
+        || local(CLUSTER_LOSSES).findAny().isPresent()
+        || local("delete-topics").anyMatch(it -> names(it, partition));
+  }
+
+  /// Each may elect one leader that lacks committed records.
+  public long uncleanElections(TopicPartition partition) {
+    return local("elect-leaders")
+        .filter(it -> it.has("type", "unclean") && names(it, partition))
+        .count();
+  }
+
+  /// Whether a link may have replaced this copy of the partition, or a part of it: the roles or the
+  /// source's log may have changed, or the source may have removed records that the mirror lacks.
+  public boolean mayTruncateMirror(TopicPartition partition) {
+    int index = model.program.topicNames().indexOf(Topology.sharedName(partition.topic()));
+    if (index < 0 || model.program.topology() == Topology.SINGLE) {
+      return false;
+    }
+    if (model.operator.any(it -> it.step.options().has("link") && !it.is("links/pause"))) {
+      return true;
+    }
+    Options settings = model.program.topics().get(index).settings();
+    return !cluster.equals(Topology.ORIGIN)
+        && (settings.has("retention.ms")
+            || settings.has("retention.bytes")
+            || settings.has("delete.retention.ms")
+            || model.operator.any(it -> it.is(CLUSTER_LOSSES) || names(it, partition)));
+  }
+
+  /// Whether the partition may have lost the state of a producer.
+  ///
+  /// @param lastOffset of its last batch before the rejected one; -1 if unknown
+  /// @param startNanos when the producer started
+  public boolean mayHaveLostProducer(TopicPartition partition, long lastOffset, long startNanos) {
+    return mayHaveRewound(partition)
+        || local("delete-records")
+            .anyMatch(it ->
+                names(it, partition)
+                    && it.acceptedNanos > startNanos
+                    && trimOffset(it) > lastOffset)
+        || local("incremental-alter-configs", "alter-configs", "change")
+            .anyMatch(it ->
+                names(it, partition) && it.step.options().text("set").startsWith("retention."));
+  }
+
+  /// Whether a valid request of a client of this topic may fail with an error that is not
+  /// retriable. A link rejects writes whenever it has no lease or is not the primary.
+  public boolean mayRefuse(String topic) {
+    return model.program.topology() != Topology.SINGLE
+        || model.operator.any(it ->
+            it.step.isFault()
+                ? it.is(CLUSTER_LOSSES)
+                : it.has("type", "unclean")
+                    || (!it.is(HARMLESS)
+                        && (!it.step.options().has("topic") || it.has("topic", topic))));
+  }
+
+  /// The virtual time, as the history records it.
+  public long nanos() {
+    return model.nanos.getAsLong();
+  }
+
+  private static long trimOffset(Attempt trim) {
+    long offset = trim.step.options().number("offset");
+    return offset == DeleteRecordsRequest.HIGH_WATERMARK ? Long.MAX_VALUE : offset;
+  }
+
+  private Stream<Attempt> local(String... actions) {
+    return model.operator.all(actions).filter(it -> it.isAt(cluster));
+  }
+
+  private static boolean names(Attempt attempt, TopicPartition partition) {
+    return attempt.has("topic", Topology.sharedName(partition.topic()))
+        && (!attempt.step.options().has("partition")
+            || attempt.step.options().integer("partition") == partition.partition());
+  }
+}
