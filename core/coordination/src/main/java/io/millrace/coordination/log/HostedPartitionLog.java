@@ -9,7 +9,7 @@ import io.millrace.replication.partition.PartitionQuery;
 import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.partition.Verification;
-import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.FileSlice;
 import java.io.EOFException;
 import java.io.IOException;
@@ -230,25 +230,17 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   @Override
   public void awaitCommit(long endOffset, Runnable then) {
-    if (partition.awaitAck(leaderEpoch, endOffset, true, (_, _) -> then.run(), 0) != null) {
+    if (partition.awaitAck(leaderEpoch, endOffset, true, PendingAck.of(_ -> then.run())) != null) {
       then.run();
     }
   }
 
   /// Has the listeners told once everything below `endOffset` is committed.
   private void follow(long endOffset) {
-    Errors outcome =
-        partition.awaitAck(leaderEpoch, endOffset, true, new Wait(listeners, endOffset), 0);
+    PendingAck ack = PendingAck.of(error -> listeners.onAck(endOffset, error));
+    Errors outcome = partition.awaitAck(leaderEpoch, endOffset, true, ack);
     if (outcome != null) {
       listeners.onAck(endOffset, outcome);
-    }
-  }
-
-  /// One append that is to be committed.
-  private record Wait(HighWatermarkListeners listeners, long endOffset) implements AckWaiter {
-    @Override
-    public void onAck(int ticket, Errors error) {
-      listeners.onAck(endOffset, error);
     }
   }
 }

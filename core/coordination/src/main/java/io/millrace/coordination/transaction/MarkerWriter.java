@@ -4,6 +4,7 @@ import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.Clock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -81,7 +82,8 @@ public final class MarkerWriter {
             new EndTransactionMarker(
                 marker.commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT,
                 marker.coordinatorEpoch));
-    AppendResult answer = new AppendResult();
+    AppendResult result = new AppendResult();
+    result.acknowledgeTo(PendingAck.of(then));
     partition.append(
         batch.buffer(),
         0,
@@ -90,19 +92,9 @@ public final class MarkerWriter {
         CoordinatorLog.originOf(marker.version),
         ApiKeys.PRODUCE.latestVersion(),
         -1,
-        answer);
-    Errors now = answer.error();
-    if (now == Errors.NONE && answer.awaitOffset() != AppendResult.ACKED) {
-      now =
-          partition.awaitAck(
-              answer.leaderEpoch(),
-              answer.awaitOffset(),
-              true,
-              (_, error) -> then.accept(error),
-              0);
-    }
-    if (now != null) {
-      then.accept(now);
+        result);
+    if (result.awaitOffset() == AppendResult.ACKED) {
+      then.accept(result.error());
     }
   }
 }

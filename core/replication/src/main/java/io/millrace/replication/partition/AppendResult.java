@@ -2,24 +2,24 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.append.BatchOpening;
 import io.millrace.log.append.RecordError;
+import io.millrace.replication.waiting.PendingAck;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// What became of one partition's part of a produce request. Filled by [Partition#append], read by
-/// whoever passed it, then used again.
+/// The result of one [Partition#append]. The caller owns it, and may use it again.
 public final class AppendResult {
 
   /// [#awaitOffset] when there is nothing to wait for.
   public static final long ACKED = -1;
 
-  /// What a client is answered where no append has said otherwise: never a success.
+  /// The error until an append has decided otherwise: never a success.
   private static final Errors UNDECIDED = Errors.UNKNOWN_SERVER_ERROR;
 
-  /// Of the append that fills this answer.
+  /// Of the append that fills this result.
   short requiredAcks;
 
-  /// Of the append that fills this answer: bytes.
+  /// Of the append that fills this result: bytes.
   int length;
 
   Errors error = UNDECIDED;
@@ -35,16 +35,23 @@ public final class AppendResult {
   long waitNanos;
 
   @Nullable Thread worker;
+  @Nullable PendingAck ack;
 
   /// For an append on the calling worker, which lets readers continue during its disk calls.
   /// [Partition#afterDiskCall] must follow it.
   public static AppendResult onWorker() {
-    var answer = new AppendResult();
-    answer.worker = Thread.currentThread();
-    return answer;
+    var result = new AppendResult();
+    result.worker = Thread.currentThread();
+    return result;
   }
 
-  /// Another append begins to fill this answer.
+  /// From now on, an append that has an [#awaitOffset] queues `pending` in the same step, and
+  /// `pending` completes exactly once. The caller then needs no [Partition#awaitAck].
+  public void acknowledgeTo(PendingAck pending) {
+    ack = pending;
+  }
+
+  /// Another append begins to fill this result.
   void begin(short acks, int bytes) {
     clear();
     requiredAcks = acks;
@@ -90,7 +97,7 @@ public final class AppendResult {
     return opening;
   }
 
-  /// What to answer, once [#awaitOffset] is reached: DUPLICATE_SEQUENCE_NUMBER waits like a
+  /// The error to report once [#awaitOffset] is reached: DUPLICATE_SEQUENCE_NUMBER waits like a
   /// success.
   public Errors error() {
     return error;
@@ -124,7 +131,7 @@ public final class AppendResult {
     return logStartOffset;
   }
 
-  /// The offset that [Partition#awaitAck] must wait for before the client is answered, or [#ACKED].
+  /// The offset that must be acknowledged before the response, or [#ACKED].
   public long awaitOffset() {
     return awaitOffset;
   }

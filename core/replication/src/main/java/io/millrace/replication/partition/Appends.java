@@ -6,12 +6,13 @@ import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.policy.AppendRules.Refusal;
 import io.millrace.replication.policy.PartitionPolicy;
-import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.replication.waiting.PendingAck;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Appends for clients, and what their acknowledgements wait for.
+/// Appends for clients and coordinators. One step admits a batch, validates and writes it, and
+/// queues its acknowledgement.
 final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
 
   private final Partition partition;
@@ -103,6 +104,12 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
     }
     result.error = outcome.match(this, result);
     noteStorageRefusal(bytes, position, length, origin, result.error);
+    if (result.awaitOffset != AppendResult.ACKED && result.ack instanceof PendingAck ack) {
+      Errors now = queueAck(result.leaderEpoch, result.awaitOffset, result.requiredAcks == -1, ack);
+      if (now != null) {
+        replica.effects().completedAcks().addCompleted(ack, now);
+      }
+    }
   }
 
   /// The disk may recover before the producer's next batch, which must not overtake this one.
@@ -278,24 +285,22 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
     return waits ? endOffset : AppendResult.ACKED;
   }
 
-  @Nullable Errors await(
-      int leaderEpoch, long endOffset, boolean all, AckWaiter waiter, int ticket) {
-    synchronized (replica) {
-      Errors error = replica.leaderError();
-      if (error != Errors.NONE) {
-        return error;
-      }
-      if (!replica.hasLedSince(leaderEpoch)) {
-        return Errors.NOT_LEADER_OR_FOLLOWER;
-      }
-      long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
-      if (reached >= endOffset) {
-        return (all && replica.underMinInSync()) || !replica.policy().mayAcknowledge(replica.view())
-            ? Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND
-            : Errors.NONE;
-      }
-      replica.acks().add(endOffset, all, waiter, ticket);
-      return null;
+  /// See [Partition#awaitAck]. Under the guard.
+  @Nullable Errors queueAck(int leaderEpoch, long endOffset, boolean all, PendingAck ack) {
+    Errors error = replica.leaderError();
+    if (error != Errors.NONE) {
+      return error;
     }
+    if (!replica.hasLedSince(leaderEpoch)) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+    long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
+    if (reached >= endOffset) {
+      return (all && replica.underMinInSync()) || !replica.policy().mayAcknowledge(replica.view())
+          ? Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND
+          : Errors.NONE;
+    }
+    replica.acks().add(ack, endOffset, all);
+    return null;
   }
 }

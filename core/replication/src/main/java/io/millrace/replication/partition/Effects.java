@@ -3,10 +3,9 @@ package io.millrace.replication.partition;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.RoleChange;
-import io.millrace.replication.waiting.AckQueue;
+import io.millrace.replication.waiting.AckList;
 import java.io.IOException;
 import java.util.List;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// What follows a step under a partition's guard. The step fills it while it holds the guard, and
@@ -29,6 +28,7 @@ final class Effects {
 
   private static final long NONE = -1;
 
+  private final AckList completedAcks = new AckList();
   private long progressBefore;
   private @Nullable IsrProposal proposedBefore;
   private boolean wakesReaders;
@@ -41,9 +41,6 @@ final class Effects {
 
   private @Nullable RoleChange roleChange;
   private boolean flushes;
-  private List<AckQueue.Entry> reached = List.of();
-  private List<AckQueue.Entry> failed = List.of();
-  private Errors failure = Errors.NONE;
   private boolean proposes;
   private boolean requestsTick;
   private boolean storesLogStart;
@@ -62,9 +59,6 @@ final class Effects {
     asked = false;
     roleChange = null;
     flushes = false;
-    reached = List.of();
-    failed = List.of();
-    failure = Errors.NONE;
     proposes = false;
     requestsTick = false;
     storesLogStart = false;
@@ -104,27 +98,9 @@ final class Effects {
     roleChange = change;
   }
 
-  /// These waits end: what they wait for may be acknowledged.
-  void acknowledge(List<AckQueue.Entry> waits) {
-    if (waits.isEmpty()) {
-      return;
-    }
-    asked = true;
-    if (reached.isEmpty()) {
-      reached = waits;
-    } else {
-      reached.addAll(waits);
-    }
-  }
-
-  /// These waits end with an error.
-  void fail(List<AckQueue.Entry> waits, Errors error) {
-    if (waits.isEmpty()) {
-      return;
-    }
-    asked = true;
-    failed = waits;
-    failure = error;
+  /// The acknowledgements that have left the partition's queue in this step.
+  AckList completedAcks() {
+    return completedAcks;
   }
 
   /// The log is to be synced soon.
@@ -179,9 +155,9 @@ final class Effects {
     if (wakesReaders) {
       replica.watchers().signal(uncommitted);
     }
+    completedAcks.complete();
     if (asked) {
       runAsked(partition, replica.host());
-      // What is used again must not hold on to those who waited.
       clear();
     }
     replica.reuse(this);
@@ -191,8 +167,6 @@ final class Effects {
     if (flushes) {
       host.requestFlush(partition);
     }
-    AckQueue.finish(reached, Errors.NONE);
-    AckQueue.finish(failed, failure);
     if (proposes) {
       host.onProposal(partition);
     }

@@ -22,7 +22,7 @@ import io.millrace.replication.state.ReplicaView;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
-import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.replication.waiting.Watcher;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.DiskStalledException;
@@ -283,17 +283,19 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// @param leaderEpoch of the append. If this replica has stopped leading since, the offsets may
   ///   belong to other records, and the result is NOT_LEADER_OR_FOLLOWER
   /// @param all whether the whole ISR must have it (acks=all), or this replica's disk is enough
-  /// @return the error to answer now, NONE when it may be acknowledged now, null when `waiter` will
-  ///   be told
-  public @Nullable Errors awaitAck(
-      int leaderEpoch, long endOffset, boolean all, AckWaiter waiter, int ticket) {
-    return appends.await(leaderEpoch, endOffset, all, waiter, ticket);
+  /// @return the outcome if it is known now; null if `ack` is queued
+  public @Nullable Errors awaitAck(int leaderEpoch, long endOffset, boolean all, PendingAck ack) {
+    synchronized (replica) {
+      return appends.queueAck(leaderEpoch, endOffset, all, ack);
+    }
   }
 
-  /// Stops waiting, after a timeout or when the client is gone.
-  public void forgetAcks(AckWaiter waiter) {
+  /// Stops waiting, after a timeout or a disconnect.
+  ///
+  /// @return false if `ack` has its outcome already, which may not have been reported yet
+  public boolean cancelAck(PendingAck ack) {
     synchronized (replica) {
-      replica.acks().forget(waiter);
+      return replica.acks().remove(ack);
     }
   }
 

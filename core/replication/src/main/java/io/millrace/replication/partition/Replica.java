@@ -504,7 +504,7 @@ final class Replica {
     if (leader != null) {
       leader.advance();
       failForbiddenAcks();
-      effects.acknowledge(acks.takeReached(highWatermark, acknowledgedEnd()));
+      acks.takeReached(highWatermark, acknowledgedEnd(), effects.completedAcks());
     }
   }
 
@@ -516,7 +516,7 @@ final class Replica {
   }
 
   void failAcks(Errors error) {
-    effects.fail(acks.takeAll(), error);
+    acks.takeAll(error, effects.completedAcks());
   }
 
   /// Any thread.

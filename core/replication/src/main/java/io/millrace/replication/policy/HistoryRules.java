@@ -37,7 +37,7 @@ public interface HistoryRules {
     return false;
   }
 
-  /// The last stable offset does not pass this offset.
+  /// The last stable offset does not pass this offset while transactional batches follow it.
   default long stableLimit(GuardedReplica replica) {
     return Long.MAX_VALUE;
   }

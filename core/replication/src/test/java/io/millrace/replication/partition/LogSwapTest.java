@@ -7,6 +7,7 @@ import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,10 +56,8 @@ class LogSwapTest {
               long end = append(partition).awaitOffset();
               assertThat(end).isEqualTo(2);
               assertThat(partition.highWatermark()).isEqualTo(1);
-              assertThat(partition.awaitAck(0, end, true, (_, error) -> told.add(error), 0))
-                  .isNull();
-              assertThat(partition.awaitAck(0, end, false, (_, error) -> told.add(error), 0))
-                  .isNull();
+              assertThat(partition.awaitAck(0, end, true, PendingAck.of(told::add))).isNull();
+              assertThat(partition.awaitAck(0, end, false, PendingAck.of(told::add))).isNull();
             });
     assertThat(told).isEmpty();
 

@@ -6,7 +6,7 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
-import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.real.RealWorld;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ class PartitionStressTest {
   }
 
   /// What one producer's waits came to.
-  private final class Acks implements AckWaiter {
+  private final class Acks {
     private final Partition partition;
     private final AtomicInteger told = new AtomicInteger();
     private final AtomicInteger early = new AtomicInteger();
@@ -99,8 +99,7 @@ class PartitionStressTest {
       this.partition = partition;
     }
 
-    @Override
-    public void onAck(int ticket, Errors error) {
+    void onAck(int ticket, Errors error) {
       if (error != Errors.NONE
           || partition.highWatermark() < ends[ticket]
           || followerHas.get() < ends[ticket]) {
@@ -125,6 +124,7 @@ class PartitionStressTest {
         ByteBuffer source =
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
         ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
+        int ticket = i;
         partition.append(
             bytes,
             0,
@@ -137,7 +137,12 @@ class PartitionStressTest {
         assertThat(answer.error()).isEqualTo(Errors.NONE);
         acks.ends[i] = answer.lastOffset() + 1;
         acks.asked++;
-        Errors now = partition.awaitAck(answer.leaderEpoch(), acks.ends[i], true, acks, i);
+        Errors now =
+            partition.awaitAck(
+                answer.leaderEpoch(),
+                acks.ends[i],
+                true,
+                PendingAck.of(error -> acks.onAck(ticket, error)));
         if (now != null) {
           acks.onAck(i, now);
         }

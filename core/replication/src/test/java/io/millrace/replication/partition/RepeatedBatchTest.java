@@ -7,6 +7,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +67,8 @@ class RepeatedBatchTest {
   }
 
   private static @Nullable Errors await(Partition partition, AppendResult append) {
-    return partition.awaitAck(append.leaderEpoch(), append.awaitOffset(), true, (_, _) -> {}, 0);
+    return partition.awaitAck(
+        append.leaderEpoch(), append.awaitOffset(), true, PendingAck.of(_ -> {}));
   }
 
   private static void elect(Partition partition, int leader, int epoch) {

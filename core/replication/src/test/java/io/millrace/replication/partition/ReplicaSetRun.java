@@ -10,6 +10,7 @@ import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.state.LeaderState;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
@@ -217,12 +218,11 @@ final class ReplicaSetRun {
             answer.leaderEpoch(),
             answer.awaitOffset(),
             true,
-            (_, error) -> {
+            PendingAck.of(error -> {
               if (error == Errors.NONE) {
                 acknowledge(batch);
               }
-            },
-            0);
+            }));
     if (now == Errors.NONE) {
       acknowledge(batch);
     }

@@ -10,7 +10,7 @@ import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.waiting.AckWaiter;
+import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Timer;
@@ -221,12 +221,11 @@ public final class DeadLetterSender {
         -1,
         appended);
     CompletableFuture<Errors> result = new CompletableFuture<>();
-    AckWaiter waiter = (_, error) -> result.complete(error);
+    PendingAck ack = PendingAck.of(result::complete);
     Errors immediate =
         appended.error() != Errors.NONE
             ? appended.error()
-            : partition.awaitAck(
-                appended.leaderEpoch(), appended.lastOffset() + 1, true, waiter, 0);
+            : partition.awaitAck(appended.leaderEpoch(), appended.lastOffset() + 1, true, ack);
     if (immediate != null) {
       return CompletableFuture.completedFuture(immediate);
     }
@@ -234,7 +233,7 @@ public final class DeadLetterSender {
         loop.schedule(
             MILLISECONDS.toNanos(TIMEOUT_MS),
             () -> {
-              partition.forgetAcks(waiter);
+              partition.cancelAck(ack);
               result.complete(Errors.REQUEST_TIMED_OUT);
             });
     return result.whenComplete((_, _) -> timeout.cancel());

@@ -10,14 +10,18 @@ import java.lang.classfile.MethodModel;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/// Lets a fault suspend a request between its append and its wait for replication, where it holds
-/// no lock.
+/// Lets a fault suspend a request after its append and before its response, where it holds no lock.
 public final class StallPoints {
-  private static final String OWNER = "io.millrace.replication.partition.Partition";
-  private static final String METHOD = "awaitAck";
+  /// The method by class.
+  private static final Map<String, String> POINTS =
+      Map.of(
+          "io.millrace.replication.partition.Partition", "awaitAck",
+          "io.millrace.server.api.data.ConnectionProduces", "await");
+
   private static final List<Runnable> LISTENERS = new CopyOnWriteArrayList<>();
 
   private StallPoints() {}
@@ -42,13 +46,14 @@ public final class StallPoints {
 
   /// @param name as in [Class#getName]
   static byte[] insert(String name, byte[] classFile) {
-    if (!name.equals(OWNER)) {
+    String point = POINTS.get(name);
+    if (point == null) {
       return classFile;
     }
     ClassModel type = ClassFile.of().parse(classFile);
-    Predicate<MethodModel> isTarget = method -> method.methodName().equalsString(METHOD);
+    Predicate<MethodModel> isTarget = method -> method.methodName().equalsString(point);
     if (type.methods().stream().noneMatch(isTarget)) {
-      throw new IllegalStateException(OWNER + " has no method " + METHOD);
+      throw new IllegalStateException(name + " has no method " + point);
     }
     return ClassFile.of()
         .transformClass(type, ClassTransform.transformingMethodBodies(isTarget, new Prologue()));

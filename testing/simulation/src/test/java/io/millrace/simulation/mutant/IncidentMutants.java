@@ -127,7 +127,10 @@ final class IncidentMutants {
         Mutant.of(
                 "trusts the high watermark of a later epoch",
                 WITH + "stall",
-                in("replication.partition.Appends", "await").takes("hasLedSince", true))
+                in("replication.partition.Appends", "queueAck").takes("hasLedSince", true),
+                in("replication.partition.RoleTransitions", "takeOver").doesNotCall("failAcks"),
+                in("replication.partition.RoleTransitions", "postpone").doesNotCall("failAcks"),
+                in("replication.partition.ReplicaInvariants", "afterStep").isEmpty())
             .caught(3, Mutant.LOST));
   }
 }

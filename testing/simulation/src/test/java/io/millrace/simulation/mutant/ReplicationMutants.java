@@ -104,7 +104,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "does not answer a produce that nobody replicates",
                 ANY + "kill,cut,pause",
-                in("server.api.data.ProduceAnswer", "onTimeout").isEmpty())
+                in("server.api.data.PendingProduce", "onTimeout").isEmpty())
             .caught(1, Mutant.SILENT),
         Mutant.of(
                 "does not answer a fetch that finds nothing",

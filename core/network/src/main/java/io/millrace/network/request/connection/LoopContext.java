@@ -53,6 +53,11 @@ public final class LoopContext {
     return loop;
   }
 
+  /// [Clock#nanos].
+  public long nanos() {
+    return clock.nanos();
+  }
+
   /// Where other loops leave what concerns this one.
   public Mailbox mailbox() {
     return mailbox;

@@ -5,17 +5,16 @@ import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /// What Produce and Fetch keep with a connection so that a request costs no garbage: the topic that
-/// was named last, topics that the client may use, and answers to use again. Belongs to the
+/// was named last, topics that the client may use, and pending requests. Belongs to the
 /// connection's loop.
 final class ConnectionData {
 
-  private final ArrayDeque<ProduceAnswer> spareAnswers = new ArrayDeque<>();
+  private @Nullable ConnectionProduces produces;
   private @Nullable TopicTable table;
   private @Nullable HostedTopic lastTopic;
 
@@ -50,20 +49,13 @@ final class ConnectionData {
     return data;
   }
 
-  /// The answer to the request that is handled now, from its beginning or from where it stopped.
-  ProduceAnswer answer(WireConnection connection, ClusterTopics topics) {
-    ProduceAnswer begun = progress.takeBegun();
-    if (begun != null) {
-      return begun;
-    }
-    ProduceAnswer spare = spareAnswers.poll();
-    return spare != null ? spare : new ProduceAnswer(connection, this, topics);
+  /// Null before the first Produce request.
+  @Nullable ConnectionProduces produces() {
+    return produces;
   }
 
-  void giveBack(ProduceAnswer answer) {
-    if (spareAnswers.isEmpty()) {
-      spareAnswers.add(answer);
-    }
+  void produces(ConnectionProduces created) {
+    produces = created;
   }
 
   /// The topic whose name stands in the request, without making a string of it when it is the same

@@ -13,11 +13,14 @@ import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.Workers;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// its offsets set in place, before the next field is read.
 ///
 /// A request that turns out malformed half-way may have stored what stood before: its connection is
-/// closed without an answer, and for the client everything it contained is in doubt, as with any
+/// closed without a response, and for the client everything it contained is in doubt, as with any
 /// broken connection.
 public final class ProduceHandler implements WireHandler {
 
@@ -53,6 +56,7 @@ public final class ProduceHandler implements WireHandler {
   private final Authorization authorization;
   private final ProduceVerification verification;
   private final ProduceOpenings openings;
+  private final Map<Mailbox, ProducePool> poolsByLoop = new ConcurrentHashMap<>();
 
   /// @param verification for requests with a transactional id
   /// @param workers for batches that take long to open
@@ -84,11 +88,13 @@ public final class ProduceHandler implements WireHandler {
         return;
       }
     }
-    ProduceAnswer answer = data.answer(connection, topics);
-    answer.begin(header.correlationId(), version, acks);
+    ConnectionProduces produces = produces(connection, data);
+    PendingProduce response =
+        progress.takeBegun() instanceof PendingProduce begun ? begun : produces.pool().take();
+    response.begin(produces, header.correlationId(), version, acks);
     TopicTable hosted = topics.hosted();
     for (int n = in.arrayLength(flexible, 5); n > 0; n--) {
-      if (!readTopic(connection, header, hosted, data, answer, in, flexible)) {
+      if (!readTopic(connection, header, hosted, data, response, in, flexible)) {
         return;
       }
     }
@@ -96,7 +102,18 @@ public final class ProduceHandler implements WireHandler {
       in.skipTaggedFields();
     }
     progress.end();
-    answer.finish(timeoutMs);
+    response.finish(timeoutMs);
+  }
+
+  private ConnectionProduces produces(WireConnection connection, ConnectionData data) {
+    ConnectionProduces produces = data.produces();
+    if (produces == null) {
+      ProducePool pool =
+          poolsByLoop.computeIfAbsent(connection.context().mailbox(), ProducePool::new);
+      produces = new ConnectionProduces(connection, topics, pool);
+      data.produces(produces);
+    }
+    return produces;
   }
 
   private boolean mayWrite(Caller caller, String transactionalId) {
@@ -110,7 +127,7 @@ public final class ProduceHandler implements WireHandler {
       WireHeader header,
       TopicTable hosted,
       ConnectionData data,
-      ProduceAnswer answer,
+      PendingProduce response,
       WireReader in,
       boolean flexible) {
     HostedTopic topic;
@@ -118,7 +135,7 @@ public final class ProduceHandler implements WireHandler {
       long most = in.int64();
       long least = in.int64();
       topic = data.topic(hosted, most, least);
-      answer.topic(topic, topic == null ? new Uuid(most, least) : topic.id(), null);
+      response.addTopic(topic, topic == null ? new Uuid(most, least) : topic.id(), null);
     } else {
       int length = Math.max(0, in.length(flexible, 2));
       int at = in.position();
@@ -129,12 +146,12 @@ public final class ProduceHandler implements WireHandler {
         unknownName = new byte[length];
         in.bytes().get(at, unknownName);
       }
-      answer.topic(topic, Uuid.ZERO_UUID, unknownName);
+      response.addTopic(topic, Uuid.ZERO_UUID, unknownName);
     }
     ProduceProgress progress = data.progress();
     Errors refusal = progress.refusals().ofAll();
     if (refusal == Errors.NONE) {
-      refusal = refusal(header.caller(), topic, data, answer);
+      refusal = refusal(header.caller(), topic, data, response);
     }
     for (int n = in.arrayLength(flexible, 5); n > 0; n--) {
       int index = in.int32();
@@ -144,7 +161,7 @@ public final class ProduceHandler implements WireHandler {
       if (flexible) {
         in.skipTaggedFields();
       }
-      if (answer.isDecided()) {
+      if (response.skipDecided()) {
         continue;
       }
       Partition partition = topic == null ? null : topic.partition(index);
@@ -153,28 +170,28 @@ public final class ProduceHandler implements WireHandler {
       if (result != null) {
         ProduceRefusals.afterAppend(in.bytes(), at, result);
       } else {
-        result = answer.scratch();
+        result = response.nextResult();
         if (refusal != Errors.NONE) {
           result.refuse(refusal, null);
         } else if (!append(
-            connection, partition, progress, opened, answer, index, in.bytes(), at, length)) {
+            connection, partition, progress, opened, response, index, in.bytes(), at, length)) {
           return false;
         }
       }
-      if (isEarly(partition, answer, result) && connection.pauses().awaitMetadata()) {
-        answer.abandon();
+      if (isEarly(partition, response, result) && connection.pauses().awaitMetadata()) {
+        response.release();
         progress.restart();
         return false;
       }
       if (result.opening() != null) {
-        answer.hold();
-        openings.begin(connection, progress, answer, result.opening(), in.bytes(), at, length);
+        response.hold();
+        openings.begin(connection, progress, response, result.opening(), in.bytes(), at, length);
         return false;
       }
       if (partition != null && progress.isTransactional()) {
         progress.retries().onResult(partition.topicPartition(), result);
       }
-      answer.add(index, partition, result);
+      response.addPartition(index, partition, result);
       connection.throttle().demand(result.waitNanos());
     }
     if (flexible) {
@@ -185,9 +202,9 @@ public final class ProduceHandler implements WireHandler {
 
   /// Why the client may not write to the current topic of the request, or NONE.
   private Errors refusal(
-      Caller caller, @Nullable HostedTopic topic, ConnectionData data, ProduceAnswer answer) {
+      Caller caller, @Nullable HostedTopic topic, ConnectionData data, PendingProduce response) {
     if (topic == null) {
-      String name = absentName(answer);
+      String name = absentName(response);
       return name == null
               || authorization.allows(caller, AclOperation.WRITE, ResourceType.TOPIC, name)
           ? Errors.NONE
@@ -202,19 +219,19 @@ public final class ProduceHandler implements WireHandler {
   }
 
   /// The name of a topic that is not hosted here; null for an id that does not exist.
-  private @Nullable String absentName(ProduceAnswer answer) {
-    return answer.version() >= FIRST_TOPIC_ID_VERSION
-        ? topics.nameOf(answer.currentTopicId())
-        : new String(answer.currentTopicName(), StandardCharsets.UTF_8);
+  private @Nullable String absentName(PendingProduce response) {
+    return response.version() >= FIRST_TOPIC_ID_VERSION
+        ? topics.nameOf(response.currentTopic().id)
+        : new String(response.currentTopic().name, StandardCharsets.UTF_8);
   }
 
   /// Whether the client seems to know of this broker's leadership before the broker does: it was
   /// sent here by the former leader. Told "not the leader" it would wait for its retry backoff,
   /// much longer than the metadata is on its way. Only as long as nothing of the request is stored.
   private static boolean isEarly(
-      @Nullable Partition partition, ProduceAnswer answer, AppendResult result) {
+      @Nullable Partition partition, PendingProduce response, AppendResult result) {
     return result.error() == Errors.NOT_LEADER_OR_FOLLOWER
-        && answer.isEmpty()
+        && response.partitionCount() == 0
         && partition != null
         && partition.maySoonLead();
   }
@@ -225,23 +242,23 @@ public final class ProduceHandler implements WireHandler {
       @Nullable Partition partition,
       ProduceProgress progress,
       @Nullable BatchOpening opened,
-      ProduceAnswer answer,
+      PendingProduce response,
       int index,
       ByteBuffer bytes,
       int at,
       int length) {
-    AppendResult result = answer.scratch();
-    if (answer.acks() < -1 || answer.acks() > 1) {
+    AppendResult result = response.nextResult();
+    if (response.acks() < -1 || response.acks() > 1) {
       result.refuse(Errors.INVALID_REQUIRED_ACKS, null);
     } else if (partition == null) {
-      result.refuse(absent(answer, index), null);
+      result.refuse(absent(response, index), null);
     } else if (opened != null) {
-      if (!storeOpened(connection, partition, answer, opened)) {
+      if (!storeOpened(connection, partition, response, opened)) {
         return false;
       }
       ProduceRefusals.afterAppend(bytes, at, result);
     } else {
-      String fault = batchFault(bytes, at, length, answer.version());
+      String fault = batchFault(bytes, at, length, response.version());
       if (fault != null) {
         result.refuse(Errors.INVALID_RECORD, fault);
       } else if (!progress.refusals().allow(bytes, at)) {
@@ -249,10 +266,10 @@ public final class ProduceHandler implements WireHandler {
       } else {
         int attributes = bytes.getShort(at + ATTRIBUTES_OFFSET);
         if ((attributes & CODEC_MASK) == CompressionType.ZSTD.id
-            && answer.version() < FIRST_ZSTD_VERSION) {
+            && response.version() < FIRST_ZSTD_VERSION) {
           result.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
         } else if (!progress.refusals().apply(partition, result)) {
-          if (!openAndStore(connection, partition, answer, bytes, at, length)) {
+          if (!openAndStore(connection, partition, response, bytes, at, length)) {
             return false;
           }
           ProduceRefusals.afterAppend(bytes, at, result);
@@ -269,7 +286,7 @@ public final class ProduceHandler implements WireHandler {
   private boolean openAndStore(
       WireConnection connection,
       Partition partition,
-      ProduceAnswer answer,
+      PendingProduce response,
       ByteBuffer bytes,
       int at,
       int length) {
@@ -280,32 +297,35 @@ public final class ProduceHandler implements WireHandler {
     if ((keepsCodec && codec == CompressionType.NONE.id)
         || length > config.maxMessageBytes()
         || !partition.isLeader()) {
-      return store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT);
+      return store(connection, partition, response, bytes, at, length, AppendOrigin.CLIENT);
     }
     InlineValidator validator = ConnectionData.of(connection).validator();
     long nowMs = partition.nowMs();
     if (keepsCodec && validator.accepts(bytes, at, length, config, nowMs)) {
-      return store(connection, partition, answer, bytes, at, length, AppendOrigin.CLIENT_OPENED);
+      return store(connection, partition, response, bytes, at, length, AppendOrigin.CLIENT_OPENED);
     }
-    BatchOpening opening = new BatchOpening(config, answer.version(), nowMs);
+    BatchOpening opening = new BatchOpening(config, response.version(), nowMs);
     if (!keepsCodec && validator.recompresses(opening, bytes, at, length)) {
-      return storeOpened(connection, partition, answer, opening);
+      return storeOpened(connection, partition, response, opening);
     }
-    answer.scratch().defer(opening);
+    response.nextResult().defer(opening);
     return true;
   }
 
   /// @return as [#store]
   private boolean storeOpened(
-      WireConnection connection, Partition partition, ProduceAnswer answer, BatchOpening opened) {
+      WireConnection connection,
+      Partition partition,
+      PendingProduce response,
+      BatchOpening opened) {
     if (opened.error() != Errors.NONE) {
-      partition.refuse(opened, answer.scratch());
+      partition.refuse(opened, response.nextResult());
       return true;
     }
     return store(
         connection,
         partition,
-        answer,
+        response,
         opened.bytes(),
         opened.position(),
         opened.length(),
@@ -316,21 +336,21 @@ public final class ProduceHandler implements WireHandler {
   private boolean store(
       WireConnection connection,
       Partition partition,
-      ProduceAnswer answer,
+      PendingProduce response,
       ByteBuffer bytes,
       int at,
       int length,
       AppendOrigin origin) {
-    short acks = answer.acks();
-    short version = answer.version();
+    short acks = response.acks();
+    short version = response.version();
     // An append sets these fields in place, even if it fails.
     long baseOffset = bytes.getLong(at);
     long crcAndAttributes = bytes.getLong(at + MAGIC_OFFSET);
     long maxTimestamp = bytes.getLong(at + MAX_TIMESTAMP_OFFSET);
     if (!SlowAppend.isNeeded(partition, topics)) {
-      partition.append(bytes, at, length, acks, origin, version, -1, answer.scratch());
-      if (answer.scratch().error() != Errors.KAFKA_STORAGE_ERROR
-          || !SlowAppend.isNeeded(partition, topics)) {
+      AppendResult result = response.nextResult();
+      partition.append(bytes, at, length, acks, origin, version, -1, result);
+      if (result.error() != Errors.KAFKA_STORAGE_ERROR || !SlowAppend.isNeeded(partition, topics)) {
         return true;
       }
     }
@@ -339,16 +359,16 @@ public final class ProduceHandler implements WireHandler {
         .putLong(0, baseOffset)
         .putLong(MAGIC_OFFSET, crcAndAttributes)
         .putLong(MAX_TIMESTAMP_OFFSET, maxTimestamp);
-    new SlowAppend(connection, topics, answer, partition)
+    new SlowAppend(connection, topics, response, partition)
         .begin(result -> partition.append(batch, 0, length, acks, origin, version, -1, result));
     return false;
   }
 
-  private Errors absent(ProduceAnswer answer, int index) {
-    if (answer.version() >= FIRST_TOPIC_ID_VERSION) {
-      return topics.absent(answer.currentTopicId(), index);
+  private Errors absent(PendingProduce response, int index) {
+    if (response.version() >= FIRST_TOPIC_ID_VERSION) {
+      return topics.absent(response.currentTopic().id, index);
     }
-    return topics.absent(new String(answer.currentTopicName(), StandardCharsets.UTF_8), index);
+    return topics.absent(new String(response.currentTopic().name, StandardCharsets.UTF_8), index);
   }
 
   /// From version 3 on a partition's records are exactly one batch of format 2.

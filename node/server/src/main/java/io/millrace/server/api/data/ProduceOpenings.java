@@ -18,18 +18,18 @@ final class ProduceOpenings {
 
   /// Holds the request until the batch is opened.
   ///
-  /// @param answer what became of the partitions before
+  /// @param response what became of the partitions before
   void begin(
       WireConnection connection,
       ProduceProgress progress,
-      ProduceAnswer answer,
+      PendingProduce response,
       BatchOpening opening,
       ByteBuffer bytes,
       int at,
       int length) {
     // The connection may close, and its buffer go, while a worker reads.
     ByteBuffer batch = ByteBuffer.allocate(length).put(0, bytes, at, length);
-    progress.awaitOpening(answer);
+    progress.awaitOpening(response);
     connection.pauses().hold(Pause.DECOMPRESSION);
     Runnable open =
         () -> {

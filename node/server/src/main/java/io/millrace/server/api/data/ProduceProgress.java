@@ -37,7 +37,7 @@ final class ProduceProgress {
   private ProduceRefusals refusals = ProduceRefusals.NONE;
 
   /// The response so far, of a request that waits for a worker.
-  private @Nullable ProduceAnswer begun;
+  private @Nullable PendingProduce begun;
 
   private @Nullable BatchOpening opened;
   private @Nullable AppendResult appended;
@@ -74,7 +74,7 @@ final class ProduceProgress {
     return retries;
   }
 
-  void awaitOpening(ProduceAnswer soFar) {
+  void awaitOpening(PendingProduce soFar) {
     move(State.AWAITING_OPENING, State.NEW, State.VERIFIED, State.OPENED);
     begun = soFar;
   }
@@ -98,8 +98,8 @@ final class ProduceProgress {
   }
 
   /// Gives the response so far once; null where the request is at its beginning.
-  @Nullable ProduceAnswer takeBegun() {
-    ProduceAnswer taken = begun;
+  @Nullable PendingProduce takeBegun() {
+    PendingProduce taken = begun;
     begun = null;
     return taken;
   }

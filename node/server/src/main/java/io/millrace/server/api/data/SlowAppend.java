@@ -15,15 +15,18 @@ final class SlowAppend {
 
   private final WireConnection connection;
   private final ClusterTopics topics;
-  private final ProduceAnswer answer;
+  private final PendingProduce response;
   private final Partition partition;
   private volatile boolean finished;
 
   SlowAppend(
-      WireConnection connection, ClusterTopics topics, ProduceAnswer answer, Partition partition) {
+      WireConnection connection,
+      ClusterTopics topics,
+      PendingProduce response,
+      Partition partition) {
     this.connection = connection;
     this.topics = topics;
-    this.answer = answer;
+    this.response = response;
     this.partition = partition;
   }
 
@@ -40,8 +43,8 @@ final class SlowAppend {
 
   /// @param append must not use the connection's buffer
   void begin(Consumer<AppendResult> append) {
-    answer.hold();
-    progress().awaitOpening(answer);
+    response.hold();
+    progress().awaitOpening(response);
     connection.pauses().hold(Pause.SLOW_DISK);
     partition
         .slowAppends(topics.directories())

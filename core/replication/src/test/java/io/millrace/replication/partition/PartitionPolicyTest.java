@@ -1,0 +1,136 @@
+package io.millrace.replication.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.log.RecordRemoval;
+import io.millrace.log.TruncationReason;
+import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.config.LogConfig;
+import io.millrace.replication.policy.AppendRules;
+import io.millrace.replication.policy.GuardedReplica;
+import io.millrace.replication.policy.PartitionPolicy.Cleanup;
+import io.millrace.replication.policy.PartitionPolicy;
+import io.millrace.replication.policy.RemoteRules;
+import io.millrace.replication.state.LeaderState;
+import io.millrace.replication.state.TopicSettings;
+import io.millrace.replication.waiting.PendingAck;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.virtual.VirtualWorld;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/// A partition follows whatever rules its policy has, and checks its invariants after their steps.
+class PartitionPolicyTest {
+
+  private static final TopicSettings PLAIN = new TopicSettings(LogConfig.DEFAULTS, 1);
+
+  private final Partition partition =
+      new TwoDirectories(VirtualWorld.builder(1).build(), LogConfig.DEFAULTS, TwoDirectories.FIRST)
+          .partition();
+
+  PartitionPolicyTest() throws IOException {}
+
+  @Test
+  void theFirstRuleThatRefusesAnAppendDecides() {
+    apply(
+        PartitionPolicy.DEFAULT
+            .withAppends(new AppendRules() {})
+            .withAppends(fence("first"))
+            .withAppends(fence("second")));
+    assertThat(append().message()).isEqualTo("first");
+    assertThat(partition.logEndOffset()).isZero();
+
+    apply(PartitionPolicy.DEFAULT);
+    assertThat(append().error()).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void pendingAcknowledgementsFailOnceARuleForbidsThem() {
+    elect(1, PLAIN, 1, 2);
+    List<Errors> outcomes = new ArrayList<>();
+    partition.awaitAck(1, append().lastOffset() + 1, true, PendingAck.of(outcomes::add));
+    assertThat(outcomes).isEmpty();
+
+    apply(
+        PartitionPolicy.DEFAULT.withAppends(
+            new AppendRules() {
+              @Override
+              public boolean mayAcknowledge(GuardedReplica replica) {
+                return false;
+              }
+            }));
+
+    assertThat(outcomes).containsExactly(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+  }
+
+  @Test
+  void theStricterLimitOnCleanupAppliesUntilItsPolicyEnds() {
+    apply(PartitionPolicy.DEFAULT.withCleanup(Cleanup.PAUSED).withCleanup(Cleanup.NO_RETENTION));
+    assertThat(partition.logConfig())
+        .isEqualTo(Cleanup.PAUSED.applyTo(LogConfig.DEFAULTS))
+        .isNotEqualTo(Cleanup.NO_RETENTION.applyTo(LogConfig.DEFAULTS));
+
+    apply(PartitionPolicy.DEFAULT);
+    assertThat(partition.logConfig()).isEqualTo(LogConfig.DEFAULTS);
+  }
+
+  @Test
+  void aStoppedReplicaStaysStoppedWhenItsDelayEnds() {
+    var delaying =
+        new RemoteRules() {
+          @Override
+          public boolean delaysLeader(GuardedReplica replica) {
+            return true;
+          }
+        };
+    int[] both = {1, 2};
+    partition.apply(new LeaderState(2, 1, 1, both, both, false));
+    elect(2, PLAIN.withPolicy(PartitionPolicy.DEFAULT.withRemote(delaying)), 1, 2);
+    assertThat(partition.<Integer>inspect(GuardedReplica::delayedEpoch)).isEqualTo(2);
+    apply(PartitionPolicy.DEFAULT);
+
+    partition.rewrites().lead(2, _ -> new LogRewrites.Rewrite(0, _ -> partition.stopServing()));
+
+    assertThat(partition.isLeader()).isFalse();
+    assertThat(partition.<Boolean>inspect(GuardedReplica::isUsable)).isTrue();
+  }
+
+  @Test
+  void aStepThatRemovesCommittedRecordsBreaksAnInvariant() {
+    append();
+    var reason = new RecordRemoval.Truncation(TruncationReason.UNCOMMITTED, 0, Long.MAX_VALUE);
+
+    assertThatThrownBy(() -> partition.guarded(log -> log.removal().truncate(0, reason)))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageStartingWith("O1");
+  }
+
+  private static AppendRules fence(String message) {
+    return new AppendRules() {
+      @Override
+      public Refusal fence(GuardedReplica replica, AppendOrigin origin) {
+        return new Refusal(Errors.NOT_ENOUGH_REPLICAS, message);
+      }
+    };
+  }
+
+  private void apply(PartitionPolicy policy) {
+    partition.configure(PLAIN.withPolicy(policy));
+  }
+
+  private void elect(int epoch, TopicSettings settings, int... replicas) {
+    partition.apply(new LeaderState(1, epoch, epoch, replicas, replicas, false), settings);
+  }
+
+  private AppendResult append() {
+    var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+    return Produced.by(partition, records.buffer());
+  }
+}

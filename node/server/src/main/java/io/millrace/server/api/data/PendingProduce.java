@@ -1,0 +1,290 @@
+package io.millrace.server.api.data;
+
+import io.millrace.network.request.connection.Answer;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.partition.AppendResult;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.Mailbox;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// A Produce request from its first append until its response is encoded. Each append queues its
+/// [ProducePartition] for the acknowledgement, and the last acknowledgement posts one message to
+/// the connection's loop.
+///
+/// ```
+///  reading  --no append waits, or all are acknowledged already-->   ready
+///  reading  --the request is read to its end-->                     waiting
+///  waiting  --the countdown reaches zero-->                         ready
+///  waiting  --timeout.ms passes-->                                  ready, with errors
+///  ready    --encoded without errors-->                             back in the ProducePool
+/// ```
+///
+/// After a timeout or a disconnect, acknowledgements may still be in flight, so the object is not
+/// used again. It belongs to one loop, except for [#countDown].
+final class PendingProduce extends Answer {
+
+  /// One topic of the request, whose partitions end before the index `end`.
+  static final class Topic {
+    byte[] name = NO_NAME;
+    Uuid id = Uuid.ZERO_UUID;
+    int end;
+  }
+
+  private static final byte[] NO_NAME = {};
+
+  private final Mailbox mailbox;
+  private final Runnable onAcknowledged = this::onAcknowledged;
+  private final AppendResult result = new AppendResult();
+  private final ArrayList<Topic> topics = new ArrayList<>(1);
+  private final ArrayList<ProducePartition> partitions = new ArrayList<>(1);
+
+  /// [#finish] adds the number of queued acknowledgements, and each of them subtracts one. Those
+  /// that come earlier make it negative, so it reaches zero once.
+  private final AtomicInteger countdown = new AtomicInteger();
+
+  private @Nullable ConnectionProduces owner;
+  private int correlationId;
+  private short version;
+  private short acks;
+  private int topicCount;
+  private int partitionCount;
+
+  /// The partitions that got their results before the request was held.
+  private int decided;
+
+  private int queued;
+  private boolean waiting;
+  private boolean reusable;
+  private long deadlineNanos;
+
+  PendingProduce(Mailbox mailbox) {
+    this.mailbox = mailbox;
+  }
+
+  /// Starts reading a request, or reading it again after [#hold].
+  void begin(ConnectionProduces of, int requestCorrelationId, short apiVersion, short required) {
+    reset();
+    owner = of;
+    correlationId = requestCorrelationId;
+    version = apiVersion;
+    acks = required;
+    topicCount = 0;
+    partitionCount = 0;
+    reusable = true;
+  }
+
+  /// The request waits for a worker. The results so far stay.
+  void hold() {
+    decided = partitionCount;
+  }
+
+  /// Passes over the next partition if it got its result before the request was held.
+  boolean skipDecided() {
+    if (partitionCount >= decided) {
+      return false;
+    }
+    currentTopic().end = ++partitionCount;
+    return true;
+  }
+
+  int correlationId() {
+    return correlationId;
+  }
+
+  short version() {
+    return version;
+  }
+
+  short acks() {
+    return acks;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  int topicCount() {
+    return topicCount;
+  }
+
+  Topic topic(int index) {
+    return topics.get(index);
+  }
+
+  Topic currentTopic() {
+    return topics.get(topicCount - 1);
+  }
+
+  int partitionCount() {
+    return partitionCount;
+  }
+
+  ProducePartition partition(int index) {
+    return partitions.get(index);
+  }
+
+  /// The number of topics and partitions that it has objects for.
+  int capacity() {
+    return topics.size() + partitions.size();
+  }
+
+  /// The partitions that are added from now on belong to this topic.
+  void addTopic(@Nullable HostedTopic hosted, Uuid id, byte @Nullable [] unknownName) {
+    if (topicCount == topics.size()) {
+      topics.add(new Topic());
+    }
+    Topic topic = topics.get(topicCount++);
+    topic.name = hosted != null ? hosted.nameBytes() : unknownName != null ? unknownName : NO_NAME;
+    topic.id = id;
+    topic.end = partitionCount;
+    reusable &= hosted != null;
+  }
+
+  /// The result for the next partition. An append that fills it queues the acknowledgement, so
+  /// [#addPartition] must follow.
+  AppendResult nextResult() {
+    result.acknowledgeTo(nextPartition());
+    return result;
+  }
+
+  private ProducePartition nextPartition() {
+    if (partitionCount == partitions.size()) {
+      partitions.add(new ProducePartition(this));
+    }
+    return partitions.get(partitionCount);
+  }
+
+  /// @param appended from [#nextResult], or from a [SlowAppend]
+  void addPartition(int index, @Nullable Partition partition, AppendResult appended) {
+    ProducePartition next = nextPartition();
+    next.set(index, appended);
+    if (partition != null && appended.awaitOffset() != AppendResult.ACKED) {
+      // A worker does not queue the acknowledgement, because the request may have given up on it.
+      Errors now =
+          appended == result
+              ? null
+              : partition.awaitAck(
+                  appended.leaderEpoch(), appended.awaitOffset(), acks == -1, next);
+      if (now == null) {
+        next.queuedAt(partition);
+        queued++;
+      } else {
+        next.complete(now);
+      }
+    }
+    currentTopic().end = ++partitionCount;
+  }
+
+  /// All partitions are added. Responds now, or after the acknowledgements.
+  void finish(int timeoutMs) {
+    WireConnection connection = owner().connection();
+    if (acks == 0) {
+      // Without a response, only a disconnect can report an error.
+      if (hasErrors()) {
+        connection.close();
+      }
+      release();
+      return;
+    }
+    connection.responses().add(this);
+    if (queued == 0 || countdown.addAndGet(queued) == 0) {
+      respond();
+    } else if (connection.isClosed()) {
+      cancelAcks();
+    } else {
+      waiting = true;
+      long nowNanos = connection.context().nanos();
+      deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
+      owner().await(this, nowNanos);
+    }
+  }
+
+  /// One acknowledgement has completed. Any thread.
+  void countDown() {
+    if (countdown.decrementAndGet() == 0) {
+      mailbox.post(onAcknowledged);
+    }
+  }
+
+  private void onAcknowledged() {
+    if (waiting) {
+      waiting = false;
+      owner().stopAwaiting(this);
+      respond();
+    }
+  }
+
+  void onTimeout() {
+    if (waiting) {
+      cancelAcks();
+      respond();
+    }
+  }
+
+  @Override
+  protected void discard() {
+    if (waiting) {
+      owner().stopAwaiting(this);
+      cancelAcks();
+    }
+  }
+
+  private void cancelAcks() {
+    waiting = false;
+    reusable = false;
+    for (int i = 0; i < partitionCount; i++) {
+      partitions.get(i).cancel();
+    }
+  }
+
+  private void respond() {
+    for (int i = 0; i < partitionCount; i++) {
+      partitions.get(i).takeOutcome();
+    }
+    WireConnection connection = owner().connection();
+    // A producer whose write fails on an isolated broker need not wait for the periodic disconnect.
+    boolean disconnect = owner().topics().regionLinks().isolation().isIsolated() && hasErrors();
+    connection.responses().ready(this);
+    if (disconnect) {
+      connection.close();
+    }
+  }
+
+  private boolean hasErrors() {
+    for (int i = 0; i < partitionCount; i++) {
+      if (partitions.get(i).error() != Errors.NONE) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  protected void encode(Connection out, int throttleMs) {
+    ProduceEncoder.write(this, owner().connection(), owner().topics(), out, throttleMs);
+    release();
+  }
+
+  /// The request is finished, or will be read again from its beginning. An object that holds error
+  /// messages is not kept.
+  void release() {
+    ProducePool pool = owner().pool();
+    owner = null;
+    decided = 0;
+    queued = 0;
+    if (reusable && !hasErrors()) {
+      pool.put(this);
+    }
+  }
+
+  private ConnectionProduces owner() {
+    return Invariant.present(owner, "the connection of a Produce request");
+  }
+}

@@ -1,0 +1,100 @@
+package io.millrace.server.api.data;
+
+import io.millrace.log.append.RecordError;
+import io.millrace.replication.partition.AppendResult;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.waiting.PendingAck;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// One partition of a [PendingProduce]: the fields of its response, and its pending
+/// acknowledgement. Belongs to the connection's loop, except for [#onAck].
+final class ProducePartition extends PendingAck {
+
+  private final PendingProduce request;
+  private int index;
+  private Errors error = Errors.NONE;
+  private long baseOffset;
+  private long logAppendTimeMs;
+  private long logStartOffset;
+  private @Nullable String message;
+  private List<RecordError> recordErrors = List.of();
+
+  /// Null unless the outcome of an acknowledgement is still to be taken.
+  private @Nullable Partition queuedAt;
+
+  ProducePartition(PendingProduce request) {
+    this.request = request;
+  }
+
+  void set(int partitionIndex, AppendResult result) {
+    index = partitionIndex;
+    error = result.error();
+    baseOffset = result.baseOffset();
+    logAppendTimeMs = result.logAppendTimeMs();
+    logStartOffset = result.logStartOffset();
+    message = result.message();
+    recordErrors = result.recordErrors();
+  }
+
+  void queuedAt(Partition partition) {
+    queuedAt = partition;
+  }
+
+  @Override
+  protected void onAck(Errors outcome) {
+    request.countDown();
+  }
+
+  /// Gives up on the acknowledgement, unless it has completed.
+  void cancel() {
+    if (queuedAt != null && queuedAt.cancelAck(this)) {
+      complete(Errors.REQUEST_TIMED_OUT);
+    }
+  }
+
+  /// Called after [#cancel], or after the request's countdown.
+  void takeOutcome() {
+    if (queuedAt != null) {
+      complete(outcome());
+    }
+  }
+
+  void complete(Errors outcome) {
+    queuedAt = null;
+    if (outcome != Errors.NONE) {
+      error = outcome;
+      baseOffset = -1;
+      logAppendTimeMs = -1;
+    }
+  }
+
+  int index() {
+    return index;
+  }
+
+  Errors error() {
+    return error;
+  }
+
+  long baseOffset() {
+    return baseOffset;
+  }
+
+  long logAppendTimeMs() {
+    return logAppendTimeMs;
+  }
+
+  long logStartOffset() {
+    return logStartOffset;
+  }
+
+  @Nullable String message() {
+    return message;
+  }
+
+  List<RecordError> recordErrors() {
+    return recordErrors;
+  }
+}

@@ -1,0 +1,227 @@
+package io.millrace.network.request.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.network.request.connection.WireStage.Client;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.partition.Partition;
+import io.millrace.security.Authorization;
+import io.millrace.server.api.data.ClusterTopics;
+import io.millrace.server.api.data.ProduceHandler;
+import io.millrace.server.api.data.ProduceVerification;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.image.loader.SnapshotManifest;
+import org.junit.jupiter.api.Test;
+
+/// Produce requests with `acks=all` on a leader whose follower never fetches. Removing the follower
+/// from the ISR commits a partition.
+class PendingProduceTest {
+
+  private static final String TOPIC = "orders";
+  private static final Uuid TOPIC_ID = new Uuid(5, 6);
+  private static final int PORT = 9093;
+  private static final short VERSION = 9;
+  private static final int PARTITIONS = 3;
+  private static final int DEFAULT_TIMEOUT_MS = 30_000;
+
+  private final WireStage stage = new WireStage(1, ApiTable.builder().build());
+  private final Partitions partitions = EmptyBroker.partitions(stage.server);
+  private final Client client;
+  private MetadataImage image = MetadataImage.EMPTY;
+
+  PendingProduceTest() throws IOException {
+    var handler =
+        new ProduceHandler(
+            new ClusterTopics(partitions, () -> image),
+            Authorization.ALLOW_ALL,
+            new ProduceVerification((_, _, _, _, _, _) -> {}, () -> true, _ -> {}),
+            stage.server.workers());
+    stage.listen(
+        new ListenerName("RECORDS"),
+        PORT,
+        ApiTable.builder().serveWire(ApiKeys.PRODUCE, handler).build());
+    client = stage.connect("client", PORT);
+    publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
+    publish(new TopicRecord().setName(TOPIC).setTopicId(TOPIC_ID), led(0), led(1), led(2));
+    stage.until(() -> partitions.table().partitions().size() == PARTITIONS);
+  }
+
+  @Test
+  void respondsAfterTheLastPartitionWithTheOutcomeOfEach() {
+    send(DEFAULT_TIMEOUT_MS, batch(0), batch(1), batch(2));
+    publish(commit(2));
+    publish(change(0).setLeader(2));
+    assertThat(client.frames).isEmpty();
+
+    publish(commit(1));
+
+    assertThat(response()).containsExactly("0 NOT_LEADER_OR_FOLLOWER -1", "1 NONE 0", "2 NONE 0");
+  }
+
+  @Test
+  void keepsItsQueuedAcknowledgementsWhileAWorkerDecompressesABatch() {
+    send(DEFAULT_TIMEOUT_MS, batch(0), batch(1, Compression.gzip().build(), 4 << 20), batch(2));
+    publish(commit(0), commit(1));
+    assertThat(client.frames).isEmpty();
+
+    publish(commit(2));
+
+    assertThat(response()).containsExactly("0 NONE 0", "1 NONE 0", "2 NONE 0");
+  }
+
+  @Test
+  void aTimeoutFailsOnlyThePartitionsThatAreNotCommitted() {
+    send(1_000, batch(0), batch(1));
+    publish(commit(1));
+
+    assertThat(response()).containsExactly("0 REQUEST_TIMED_OUT -1", "1 NONE 0");
+    assertThat(pendingAcks()).isZero();
+  }
+
+  @Test
+  void aRequestGetsItsWholeTimeoutUnderTheTimerOfAnEarlierOne() {
+    send(DEFAULT_TIMEOUT_MS, batch(0));
+    publish(commit(0));
+    assertThat(response()).containsExactly("0 NONE 0");
+    stage.pass(10_000);
+
+    send(DEFAULT_TIMEOUT_MS, batch(1));
+    stage.pass(DEFAULT_TIMEOUT_MS - 1_000);
+    assertThat(client.frames).isEmpty();
+    stage.pass(1_000);
+
+    assertThat(client.frames).hasSize(1);
+    assertThat(response()).containsExactly("1 REQUEST_TIMED_OUT -1");
+  }
+
+  @Test
+  void aShorterTimeoutExpiresBeforeThatOfAnEarlierRequest() {
+    send(DEFAULT_TIMEOUT_MS, batch(0));
+    send(1_000, batch(0));
+    stage.pass(1_000);
+    assertThat(pendingAcks()).isEqualTo(1);
+
+    publish(commit(0));
+
+    assertThat(response()).containsExactly("0 NONE 0");
+    assertThat(response()).containsExactly("0 REQUEST_TIMED_OUT -1");
+  }
+
+  @Test
+  void aLaterRequestGetsNothingFromAnEarlierOne() {
+    send(DEFAULT_TIMEOUT_MS, batch(0), batch(1));
+    publish(commit(0), commit(1));
+    assertThat(response()).containsExactly("0 NONE 0", "1 NONE 0");
+
+    send(DEFAULT_TIMEOUT_MS, batch(1));
+    assertThat(response()).containsExactly("1 NONE 1");
+    send(DEFAULT_TIMEOUT_MS, batch(2));
+    assertThat(client.frames).isEmpty();
+    publish(commit(2));
+    assertThat(response()).containsExactly("2 NONE 0");
+  }
+
+  @Test
+  void aDisconnectLeavesNoPendingAcknowledgement() {
+    send(DEFAULT_TIMEOUT_MS, batch(0), batch(1));
+    send(DEFAULT_TIMEOUT_MS, batch(0));
+    assertThat(pendingAcks()).isEqualTo(3);
+
+    WireConnection connection = stage.accepted.getLast();
+    connection.loop().execute(connection::close);
+    stage.pass(100);
+
+    assertThat(pendingAcks()).isZero();
+  }
+
+  private int pendingAcks() {
+    return partitions.table().partitions().stream().mapToInt(Partition::waitingForAck).sum();
+  }
+
+  private static PartitionRecord led(int index) {
+    return new PartitionRecord()
+        .setTopicId(TOPIC_ID)
+        .setPartitionId(index)
+        .setReplicas(List.of(1, 2))
+        .setIsr(List.of(1, 2))
+        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, new Uuid(8, 9)))
+        .setLeader(1)
+        .setLeaderEpoch(0)
+        .setPartitionEpoch(0);
+  }
+
+  private static PartitionChangeRecord change(int index) {
+    return new PartitionChangeRecord().setTopicId(TOPIC_ID).setPartitionId(index);
+  }
+
+  private static PartitionChangeRecord commit(int index) {
+    return change(index).setIsr(List.of(1));
+  }
+
+  private static PartitionProduceData batch(int index) {
+    return batch(index, Compression.NONE, 1);
+  }
+
+  private static PartitionProduceData batch(int index, Compression compression, int bytes) {
+    return new PartitionProduceData()
+        .setIndex(index)
+        .setRecords(MemoryRecords.withRecords(compression, new SimpleRecord(new byte[bytes])));
+  }
+
+  private void send(int timeoutMs, PartitionProduceData... batches) {
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(timeoutMs);
+    request
+        .topicData()
+        .add(new TopicProduceData().setName(TOPIC).setPartitionData(List.of(batches)));
+    client.send(WireStage.frame(ApiKeys.PRODUCE, VERSION, 0, request));
+    stage.pass(100);
+  }
+
+  /// The index, error and base offset of each partition.
+  private List<String> response() {
+    stage.until(() -> !client.frames.isEmpty());
+    ByteBuffer frame = client.frames.removeFirst();
+    ResponseHeader.parse(frame, ApiKeys.PRODUCE.responseHeaderVersion(VERSION));
+    return new ProduceResponseData(new ByteBufferAccessor(frame), VERSION)
+        .responses().stream()
+            .flatMap(topic -> topic.partitionResponses().stream())
+            .map(it -> it.index() + " " + Errors.forCode(it.errorCode()) + " " + it.baseOffset())
+            .toList();
+  }
+
+  private void publish(ApiMessage... records) {
+    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+    List.of(records).forEach(delta::replay);
+    var provenance = new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);
+    image = delta.apply(provenance);
+    stage
+        .server
+        .loops()
+        .getFirst()
+        .execute(() -> partitions.onImage(delta, image, new SnapshotManifest(provenance, 0)));
+    stage.pass(100);
+  }
+}
