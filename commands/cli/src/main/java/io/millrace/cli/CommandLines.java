@@ -14,6 +14,7 @@ import io.millrace.cli.demo.DemoCommerce;
 import io.millrace.cli.demo.DemoRegions;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.link.LinkCommands;
+import io.millrace.cli.load.LoadCommand;
 import io.millrace.cli.log.LogCommands;
 import io.millrace.cli.node.AotTrainCommand;
 import io.millrace.cli.node.AotTrainCommands;
@@ -82,6 +83,7 @@ final class CommandLines {
           "log",
           "doctor",
           "size",
+          "load",
           "bench",
           "sim",
           "aot-train",
@@ -155,6 +157,7 @@ final class CommandLines {
       case "health" -> OperateCommands.health(console);
       case "top" -> OperateCommands.top(console);
       case "size" -> new SizeCommand(console);
+      case "load" -> new CommandLine(new LoadCommand(console));
       case "bench" -> new Bench();
       case "sim" -> new Sim();
       case "topic" -> ClientCommands.topic(console);

@@ -1,0 +1,256 @@
+package io.millrace.toolkit.load;
+
+import io.millrace.admin.change.ClientConsent;
+import io.millrace.admin.text.Counts;
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.load.client.Fleet;
+import io.millrace.toolkit.load.client.LoadShape;
+import io.millrace.toolkit.load.client.Tally;
+import io.millrace.toolkit.load.client.Verdict;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.jspecify.annotations.Nullable;
+
+/// One load from the creation of its topic to the deletion. Its steps share the clients, and each
+/// ends when all its records have been read. One thread runs it; any may call [#progress] and
+/// [#close].
+///
+/// Its methods throw [CommandFailure] when the load cannot continue.
+public final class LoadRun implements AutoCloseable {
+  /// Replication factor of the topic, if the cluster has as many brokers.
+  public static final int DEFAULT_REPLICAS = 3;
+
+  private static final long SAMPLE_MS = 100;
+  private static final double SHORT_STEP_SECONDS = 2.5;
+
+  private final Map<String, Object> config;
+  private final LoadShape shape;
+  private final Duration timeout;
+  private final Admin admin;
+  private final LoadTopic topic;
+  private final Timeline timeline = new Timeline();
+  private final Tally tally = new Tally();
+  private volatile @Nullable Fleet fleet;
+  private volatile String progress = "connecting";
+  private volatile boolean isDeleted;
+  private boolean hasStalled;
+
+  /// @param config the properties of a Kafka client
+  /// @param timeout how long the load may make no progress
+  public LoadRun(
+      Map<String, Object> config, LoadShape shape, String topicPrefix, Duration timeout) {
+    this.config = config;
+    this.shape = shape;
+    this.timeout = timeout;
+    // A cluster may require consent to a deletion, also while one of its brokers is down.
+    Map<String, Object> consenting = new HashMap<>(config);
+    consenting.put(
+        "client.id",
+        ClientConsent.accepting(
+            String.valueOf(config.getOrDefault("client.id", "")),
+            List.of("loses-records", "unknown")));
+    admin = Failures.call("client properties", () -> Admin.create(consenting));
+    topic = new LoadTopic(admin, topicPrefix);
+  }
+
+  /// Half of the cores, which leaves the others to the kernel's network work.
+  public static int defaultThreads() {
+    return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
+  }
+
+  public String topic() {
+    return topic.name();
+  }
+
+  /// Checks the cluster and this process, and creates the topic.
+  ///
+  /// @param replicas null for [#DEFAULT_REPLICAS], or fewer in a smaller cluster
+  /// @return the replication factor
+  public int createTopic(@Nullable Integer replicas) {
+    String servers = String.valueOf(config.get("bootstrap.servers"));
+    int brokers = Failures.await(servers, admin.describeCluster().nodes()).size();
+    int factor = replicas == null ? Math.clamp(brokers, 1, DEFAULT_REPLICAS) : replicas;
+    if (factor > brokers) {
+      throw CommandFailure.failed(
+          "a replication factor of %d needs as many brokers, and the cluster has %d"
+              .formatted(factor, brokers),
+          "start more brokers, or lower --replication-factor");
+    }
+    String protocol = String.valueOf(config.get("security.protocol")).toUpperCase(Locale.ROOT);
+    ClientResources.require(shape, brokers, protocol.contains("SSL"));
+    progress = "creating topic " + topic.name();
+    topic.create(shape.partitions(), factor);
+    return factor;
+  }
+
+  /// Returns when every client is connected, and every leader has responded to a fetch.
+  public void connect(int threads) {
+    long progressNanos = System.nanoTime();
+    Optional<TopicDescription> described = topic.describe();
+    while (described.isEmpty()) {
+      pause(progressNanos, ExitCode.UNREACHABLE);
+      described = topic.describe();
+    }
+    var clients = new Fleet(config, admin, described.get(), shape, threads);
+    fleet = clients;
+    long fewest = Long.MAX_VALUE;
+    for (long unready = clients.unready(); unready > 0; unready = clients.unready()) {
+      progress = "opening " + Counts.of(unready, "connection");
+      if (unready < fewest) {
+        fewest = unready;
+        progressNanos = System.nanoTime();
+      }
+      pause(progressNanos, ExitCode.UNREACHABLE);
+    }
+    // Otherwise the first collections would copy all connections during a measurement.
+    System.gc();
+  }
+
+  public Step run(double rate, double seconds) {
+    return run(rate, seconds, Double.POSITIVE_INFINITY);
+  }
+
+  /// @param seconds the length of a confirming step
+  /// @param listener gets each step when it ends
+  public RateSearch.Result search(
+      RateSearch search, double firstRate, double seconds, Consumer<Step> listener) {
+    return search.run(
+        firstRate,
+        (rate, isLong) -> {
+          double length = isLong ? seconds : Math.min(seconds, SHORT_STEP_SECONDS);
+          Step step = run(rate, length, search.targetMs());
+          listener.accept(step);
+          return step;
+        });
+  }
+
+  /// Ends early once the p99 is certain to miss the target, which also spares the cluster.
+  private Step run(double rate, double seconds, double targetMs) {
+    Fleet clients = Objects.requireNonNull(fleet, "not connected");
+    long records = Math.max(1, Math.round(rate * seconds));
+    double allowedLate = 0.01 * records * Math.ceilDiv(shape.subscriptions(), shape.partitions());
+    String label = Counts.grouped(Math.round(rate)) + " records/s";
+    timeline.mark(label);
+    tally.reset();
+    long[] cpuBefore = clients.cpuNanos();
+    long startNanos = System.nanoTime();
+    clients.start(rate, records);
+    long progressNanos = startNanos;
+    for (var backlog = new Fleet.Backlog(true, false, 0); !backlog.isEmpty(); ) {
+      pause(progressNanos, ExitCode.FAILED);
+      long acknowledged = tally.acknowledged();
+      long lag = backlog.lag();
+      backlog = clients.backlog();
+      sample(clients, label);
+      if (tally.acknowledged() > acknowledged
+          || (!backlog.isWaiting() && (backlog.lag() < lag || backlog.lag() == 0))) {
+        progressNanos = System.nanoTime();
+      }
+      if (Double.isFinite(targetMs) && tally.slowerThan(targetMs) > allowedLate) {
+        clients.cancel();
+      }
+    }
+    long nanos = System.nanoTime() - startNanos;
+    long[] cpu = clients.cpuNanos();
+    long busiest =
+        IntStream.range(0, cpu.length).mapToLong(i -> cpu[i] - cpuBefore[i]).max().orElse(0);
+    return Step.of(rate, nanos / 1e9, tally, (double) busiest / nanos);
+  }
+
+  private void sample(Fleet clients, String label) {
+    clients.collect(interval -> {
+      tally.add(interval);
+      timeline.add(interval);
+    });
+    timeline.advance();
+    progress =
+        timeline
+            .lastSecond()
+            .map(second ->
+                String.format(
+                    Locale.ROOT,
+                    "%s: %,.0f acknowledged in the last second, %s",
+                    label,
+                    second.acknowledged(),
+                    Double.isNaN(second.p99Ms())
+                        ? "none read"
+                        : String.format(Locale.ROOT, "p99 %,.1f ms", second.p99Ms())))
+            .orElse(label);
+  }
+
+  /// Waits for the next sample, unless the last progress is older than the time-out.
+  private void pause(long progressNanos, int exitCode) {
+    if (System.nanoTime() - progressNanos > timeout.toNanos()) {
+      hasStalled = true;
+      throw new CommandFailure(
+          exitCode,
+          "no progress for %d s (%s)%s"
+              .formatted(
+                  timeout.toSeconds(),
+                  progress,
+                  Optional.ofNullable(fleet)
+                      .flatMap(Fleet::lastProblem)
+                      .map(problem -> "; the last error was from " + problem)
+                      .orElse("")),
+          "check the cluster and its advertised listeners, or raise --timeout");
+    }
+    try {
+      Thread.sleep(SAMPLE_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandFailure(ExitCode.FAILED, "interrupted", "", e);
+    }
+  }
+
+  /// The check of all steps so far. Call it between steps, or after [#stop].
+  public Verdict verdict() {
+    return fleet instanceof Fleet clients
+        ? clients.verdict(hasStalled)
+        : new Verdict(0, 0, 0, 0, 0, 0);
+  }
+
+  public Timeline timeline() {
+    return timeline;
+  }
+
+  public String progress() {
+    return progress;
+  }
+
+  /// Disconnects the clients.
+  public void stop() {
+    if (fleet instanceof Fleet clients) {
+      clients.close();
+    }
+  }
+
+  /// Whether [#close] has deleted the topic.
+  public boolean isDeleted() {
+    return isDeleted;
+  }
+
+  /// Stops the clients and deletes the topic.
+  ///
+  /// @throws CommandFailure if the topic may remain
+  @Override
+  public synchronized void close() {
+    stop();
+    progress = "deleting topic " + topic.name();
+    try {
+      isDeleted |= topic.delete();
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+  }
+}

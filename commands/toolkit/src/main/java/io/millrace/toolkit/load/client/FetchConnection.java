@@ -1,0 +1,160 @@
+package io.millrace.toolkit.load.client;
+
+import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.load.client.Leaders.Broker;
+import io.millrace.toolkit.load.wire.Requests;
+import io.millrace.toolkit.load.wire.Responses;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Fetches one consumer's partitions from one leader, in a fetch session if the broker grants one.
+final class FetchConnection extends Connection implements Responses.FetchedPartition {
+  /// Ordered by partition.
+  private final List<Subscription> subscriptions = new ArrayList<>(1);
+
+  private short version;
+  private int sessionId;
+
+  /// 0 makes the next request a full one, which replaces the session.
+  private int sessionEpoch;
+
+  private boolean hasChanged;
+
+  /// Rotates the order in full requests, since a response has room for the first partitions only.
+  private int first;
+
+  FetchConnection(LoadLoop loop, Broker broker) {
+    super(loop, broker);
+  }
+
+  void add(Subscription subscription) {
+    subscriptions.add(-indexOf(subscription.partition) - 1, subscription);
+    hasChanged = true;
+    loop.wake(this);
+  }
+
+  void remove(Subscription subscription) {
+    subscriptions.remove(indexOf(subscription.partition));
+    hasChanged = true;
+  }
+
+  /// A binary search, with the result of [Arrays#binarySearch(int[], int)].
+  private int indexOf(int partition) {
+    int low = 0;
+    for (int high = subscriptions.size() - 1; low <= high; ) {
+      int middle = (low + high) >>> 1;
+      int found = subscriptions.get(middle).partition;
+      if (found == partition) {
+        return middle;
+      } else if (found < partition) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -low - 1;
+  }
+
+  @Override
+  boolean isNeeded() {
+    return !subscriptions.isEmpty();
+  }
+
+  @Override
+  boolean isReady() {
+    return super.isReady() && subscriptions.stream().allMatch(each -> each.isServed);
+  }
+
+  @Override
+  void onVersions(ApiVersionsResponseData versions) {
+    version = loop.requests.version(ApiKeys.FETCH, versions);
+  }
+
+  @Override
+  void writeRequests(ByteBuffer out) {
+    if (inFlight() > 0 || subscriptions.isEmpty()) {
+      return;
+    }
+    if (hasChanged) {
+      hasChanged = false;
+      sessionEpoch = 0;
+    }
+    int size = subscriptions.size();
+    int partitions = 0;
+    for (int i = 0; i < size; i++) {
+      partitions += isRequested(subscriptions.get(i)) ? 1 : 0;
+    }
+    Requests requests = loop.requests;
+    requests.beginFetch(out, version, nextCorrelationId(), sessionId, sessionEpoch, partitions);
+    first = (first + 1) % size;
+    for (int i = 0; i < size; i++) {
+      Subscription subscription = subscriptions.get((first + i) % size);
+      if (isRequested(subscription)) {
+        requests.fetchPartition(out, version, subscription.partition, subscription.position);
+        subscription.requestedPosition = subscription.position;
+      }
+    }
+    requests.endFetch(out, version, partitions);
+  }
+
+  private boolean isRequested(Subscription subscription) {
+    return sessionEpoch == 0 || subscription.position != subscription.requestedPosition;
+  }
+
+  @Override
+  void onResponse(ByteBuffer in) {
+    Responses response = loop.responses;
+    response.readFetch(in, version, this);
+    onThrottle(response.throttleMs());
+    if (response.error() == Errors.NONE) {
+      sessionId = response.sessionId();
+      sessionEpoch = sessionId == 0 ? 0 : Math.max(1, sessionEpoch + 1);
+    } else {
+      sessionId = response.error() == Errors.FETCH_SESSION_ID_NOT_FOUND ? 0 : sessionId;
+      onError(response.error());
+    }
+  }
+
+  @Override
+  public void onPartition(int partition, Errors error, long highWatermark, ByteBuffer records) {
+    int index = indexOf(partition);
+    if (index < 0) {
+      return; // It has moved to another leader.
+    }
+    Subscription subscription = subscriptions.get(index);
+    subscription.isServed = error == Errors.NONE;
+    if (subscription.isServed) {
+      subscription.position = loop.batches.read(records, subscription.position, subscription);
+      subscription.isAtEnd = subscription.position >= highWatermark;
+    } else {
+      subscription.isAtEnd = error == Errors.OFFSET_OUT_OF_RANGE;
+      onError(error);
+    }
+  }
+
+  /// Even OFFSET_OUT_OF_RANGE can pass: a former leader responds as a follower that is behind.
+  private void onError(Errors error) {
+    if (error.exception() instanceof AuthorizationException refusal) {
+      throw Failures.of("reading from " + broker, refusal);
+    }
+    hasChanged = true;
+    loop.onProblem(broker, error);
+    loop.pause(this, RETRY_NANOS);
+  }
+
+  @Override
+  void onClosed() {
+    hasChanged = true;
+    subscriptions.forEach(subscription -> subscription.isAtEnd = false);
+  }
+
+  @Override
+  boolean hasMoved() {
+    return subscriptions.isEmpty();
+  }
+}

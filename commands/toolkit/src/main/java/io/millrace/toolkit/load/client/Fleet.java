@@ -1,0 +1,170 @@
+package io.millrace.toolkit.load.client;
+
+import io.millrace.toolkit.client.Failures;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+
+/// All clients of a load, on several loops. One thread controls it; any may close it.
+///
+/// Its methods throw [CommandFailure] once a client has met an error that no retry overcomes.
+public final class Fleet implements AutoCloseable {
+  private static final long START_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final LoadShape shape;
+  private final Leaders leaders;
+  private final List<LoadLoop> loops = new ArrayList<>();
+  private Tally spare = new Tally();
+  private long acknowledged;
+
+  /// What a step still waits for.
+  ///
+  /// @param isSending whether records remain to be sent or acknowledged
+  /// @param isWaiting whether any of them is due already
+  /// @param lag the acknowledged offsets that consumers have yet to read
+  public record Backlog(boolean isSending, boolean isWaiting, long lag) {
+    public boolean isEmpty() {
+      return !isSending && lag == 0;
+    }
+  }
+
+  /// Starts to connect.
+  ///
+  /// @param config the properties of a Kafka client
+  public Fleet(
+      Map<String, Object> config,
+      Admin admin,
+      TopicDescription topic,
+      LoadShape shape,
+      int threads) {
+    this.shape = shape;
+    leaders = new Leaders(admin, topic);
+    int count = Math.min(threads, shape.producers());
+    try {
+      for (int i = 0; i < count; i++) {
+        loops.add(new LoadLoop(config, shape, topic, leaders, i, count));
+      }
+    } catch (IOException | KafkaException e) {
+      close();
+      throw Failures.of("starting the clients", e);
+    }
+  }
+
+  /// The connections that cannot carry load yet.
+  public long unready() {
+    return loops.stream().mapToLong(loop -> loop.call(loop::unready)).sum();
+  }
+
+  /// Makes this many records due, at `rate` per second from now.
+  public void start(double rate, long records) {
+    long startNanos = LoadLoop.nowNanos() + START_DELAY_NANOS;
+    for (int i = 0; i < loops.size(); i++) {
+      var schedule = new Schedule(startNanos, rate, records, i, loops.size());
+      run(loops.get(i), producers -> producers.start(schedule));
+    }
+  }
+
+  /// No further record becomes due.
+  public void cancel() {
+    loops.forEach(loop -> run(loop, Producers::cancel));
+  }
+
+  private static void run(LoadLoop loop, Consumer<Producers> action) {
+    loop.call(() -> {
+      action.accept(loop.producers);
+      return true;
+    });
+  }
+
+  public Backlog backlog() {
+    boolean isSending = false;
+    boolean isWaiting = false;
+    long[] endOffsets = new long[shape.partitions()];
+    for (LoadLoop loop : loops) {
+      Backlog own =
+          loop.call(() -> {
+            raise(endOffsets, loop.producers.endOffsets());
+            return new Backlog(!loop.producers.isDone(), loop.producers.isWaiting(), 0);
+          });
+      isSending |= own.isSending;
+      isWaiting |= own.isWaiting;
+    }
+    long lag =
+        loops.stream().mapToLong(loop -> loop.call(() -> loop.consumers.lag(endOffsets))).sum();
+    return new Backlog(isSending, isWaiting, lag);
+  }
+
+  private static void raise(long[] offsets, long[] others) {
+    Arrays.setAll(offsets, partition -> Math.max(offsets[partition], others[partition]));
+  }
+
+  /// Passes on what each loop has counted since the last call. The tally is reused afterwards.
+  public void collect(Consumer<Tally> receiver) {
+    for (LoadLoop loop : loops) {
+      Tally empty = spare;
+      spare =
+          loop.call(() -> {
+            Tally filled = loop.tally;
+            loop.tally = empty;
+            return filled;
+          });
+      acknowledged += spare.acknowledged;
+      receiver.accept(spare);
+      spare.reset();
+    }
+  }
+
+  /// The CPU time of each loop so far.
+  public long[] cpuNanos() {
+    return loops.stream().mapToLong(LoadLoop::cpuNanos).toArray();
+  }
+
+  /// The last error that a client has retried after.
+  public Optional<String> lastProblem() {
+    return loops.stream().map(LoadLoop::lastProblem).filter(text -> !text.isEmpty()).findFirst();
+  }
+
+  /// Compares what the consumers have read with what was acknowledged. Call it with an empty
+  /// backlog, or after [#close].
+  ///
+  /// @param hasStalled whether the consumers have made no progress for a long time. Only then does
+  ///   a leader's lower end offset show a loss: it lags briefly after an election.
+  public Verdict verdict(boolean hasStalled) {
+    long[] endOffsets = new long[shape.partitions()];
+    loops.forEach(loop -> raise(endOffsets, loop.producers.endOffsets()));
+    long uncollected = loops.stream().mapToLong(loop -> loop.tally.acknowledged).sum();
+    Verdict verdict = new Verdict(acknowledged + uncollected, 0, 0, 0, 0, 0);
+    for (LoadLoop loop : loops) {
+      for (Subscription subscription : loop.consumers.subscriptions()) {
+        int partition = subscription.partition;
+        boolean isAtEnd =
+            subscription.position >= endOffsets[partition] || (hasStalled && subscription.isAtEnd);
+        verdict =
+            verdict.plus(
+                subscription.check.verdict(producer -> acknowledged(producer, partition), isAtEnd));
+      }
+    }
+    return verdict;
+  }
+
+  private int acknowledged(int producer, int partition) {
+    return loops
+        .get(producer % loops.size())
+        .producers
+        .acknowledged(producer / loops.size(), partition);
+  }
+
+  @Override
+  public void close() {
+    leaders.close();
+    loops.forEach(LoadLoop::close);
+  }
+}

@@ -1,0 +1,46 @@
+package io.millrace.toolkit.load.client;
+
+import io.millrace.toolkit.load.wire.Batches;
+import io.millrace.toolkit.load.wire.LoadRecord;
+import org.jspecify.annotations.Nullable;
+
+/// One consumer's position in one partition, and the check of what it has read.
+final class Subscription implements Batches.Receiver {
+  final int consumer;
+  final int partition;
+  final SequenceCheck check;
+  long position;
+
+  /// The position that the broker's fetch session has.
+  long requestedPosition;
+
+  /// Null while the partition has no leader.
+  @Nullable FetchConnection connection;
+
+  /// Whether the last response for it had no error.
+  boolean isServed;
+
+  /// Whether the last response for it showed that the leader has no record at its position.
+  boolean isAtEnd;
+
+  private final LoadLoop loop;
+
+  Subscription(LoadLoop loop, int consumer, int partition, int producers) {
+    this.loop = loop;
+    this.consumer = consumer;
+    this.partition = partition;
+    check = new SequenceCheck(partition, producers);
+  }
+
+  @Override
+  public void onRecord(LoadRecord record) {
+    if (check.onRecord(record)) {
+      loop.tally.addLatency(LoadLoop.nowNanos() - record.dueNanos, 1);
+    }
+  }
+
+  @Override
+  public void onCorrupt() {
+    check.onCorrupt();
+  }
+}

@@ -1,0 +1,231 @@
+package io.millrace.toolkit.load.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Compares every version with Kafka's generated classes.
+class WireTest {
+  private static final Uuid TOPIC_ID = new Uuid(11, 12);
+  private static final int VALUE_BYTES = 200;
+
+  private final Batches batches = new Batches(VALUE_BYTES);
+  private final Requests requests = new Requests("client", "topic", TOPIC_ID, batches);
+  private final Responses responses = new Responses();
+  private final ByteBuffer out = ByteBuffer.allocate(4_096);
+  private final List<String> read = new ArrayList<>();
+  private final Batches.Receiver receiver =
+      new Batches.Receiver() {
+        @Override
+        public void onRecord(LoadRecord record) {
+          read.add("record " + record.sequence);
+        }
+
+        @Override
+        public void onCorrupt() {
+          read.add("corrupt");
+        }
+      };
+
+  static Stream<Short> produceVersions() {
+    return IntStream.rangeClosed(3, 13).mapToObj(version -> (short) version);
+  }
+
+  static Stream<Short> fetchVersions() {
+    return IntStream.rangeClosed(4, 18).mapToObj(version -> (short) version);
+  }
+
+  @ParameterizedTest
+  @MethodSource("produceVersions")
+  void produces(short version) {
+    requests.produce(out, version, 5, 77, (short) 3, record(9));
+
+    var request = new ProduceRequestData(body(), version);
+    var topic = request.topicData().iterator().next();
+    var batch =
+        ((MemoryRecords) topic.partitionData().getFirst().records()).batches().iterator().next();
+    batch.ensureValid();
+    assertThat(out.hasRemaining()).isFalse();
+    assertThat(request.acks()).isEqualTo((short) -1);
+    assertThat(List.of(topic.name(), topic.topicId())).containsAnyOf("topic", TOPIC_ID);
+    assertThat(List.of(batch.producerId(), batch.producerEpoch(), batch.baseSequence()))
+        .isEqualTo(List.of(77L, (short) 3, 9));
+    assertThat(batch.iterator().next().valueSize()).isEqualTo(VALUE_BYTES);
+
+    var partition =
+        new ProduceResponseData.PartitionProduceResponse()
+            .setErrorCode(Errors.INVALID_RECORD.code())
+            .setBaseOffset(41)
+            .setErrorMessage("message")
+            .setRecordErrors(List.of(new ProduceResponseData.BatchIndexAndErrorMessage()));
+    if (version >= 10) {
+      partition.currentLeader().setLeaderId(2);
+    }
+    var response = new ProduceResponseData().setThrottleTimeMs(250);
+    response
+        .responses()
+        .add(
+            new ProduceResponseData.TopicProduceResponse()
+                .setName("topic")
+                .setPartitionResponses(List.of(partition)));
+    responses.readProduce(encode(response, version), version);
+    assertThat(responses.error()).isEqualTo(Errors.INVALID_RECORD);
+    assertThat(responses.baseOffset()).isEqualTo(41);
+    assertThat(responses.throttleMs()).isEqualTo(250);
+  }
+
+  @ParameterizedTest
+  @MethodSource("fetchVersions")
+  void fetches(short version) {
+    requests.beginFetch(out, version, 5, 6, 7, 2);
+    requests.fetchPartition(out, version, 1, 10);
+    requests.fetchPartition(out, version, 2, 20);
+    requests.endFetch(out, version, 2);
+
+    var request = new FetchRequestData(body(), version);
+    assertThat(out.hasRemaining()).isFalse();
+    assertThat(request.sessionEpoch()).isEqualTo(version >= 7 ? 7 : -1);
+    assertThat(request.topics().getFirst().partitions())
+        .map(each -> each.partition() + "@" + each.fetchOffset())
+        .containsExactly("1@10", "2@20");
+
+    var failed =
+        new FetchResponseData.PartitionData()
+            .setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code())
+            .setAbortedTransactions(List.of(new FetchResponseData.AbortedTransaction()))
+            .setRecords(MemoryRecords.EMPTY);
+    var filled =
+        new FetchResponseData.PartitionData()
+            .setPartitionIndex(2)
+            .setHighWatermark(30)
+            .setRecords(MemoryRecords.readableRecords(batch(0)));
+    var topic =
+        new FetchResponseData.FetchableTopicResponse()
+            .setTopic("topic")
+            .setPartitions(List.of(failed, filled));
+    var response = new FetchResponseData().setThrottleTimeMs(250).setResponses(List.of(topic));
+    responses.readFetch(
+        encode(response, version),
+        version,
+        (partition, error, highWatermark, records) -> {
+          read.add(partition + " " + error + " " + highWatermark);
+          batches.read(records, 0, receiver);
+        });
+    assertThat(read).containsExactly("0 NOT_LEADER_OR_FOLLOWER 0", "2 NONE 30", "record 0");
+    assertThat(responses.throttleMs()).isEqualTo(250);
+  }
+
+  @Test
+  void usesTheHighestCommonVersionAndNamesTopicsWithoutIds() {
+    var broker = new ApiVersionsResponseData();
+    broker.apiKeys().add(offer(ApiKeys.PRODUCE, 7));
+    broker.apiKeys().add(offer(ApiKeys.FETCH, 99));
+
+    assertThat(requests.version(ApiKeys.PRODUCE, broker)).isEqualTo((short) 7);
+    assertThat(requests.version(ApiKeys.FETCH, broker)).isEqualTo((short) 18);
+    assertThat(new Requests("", "topic", Uuid.ZERO_UUID, batches).version(ApiKeys.FETCH, broker))
+        .isEqualTo((short) 12);
+    assertThatThrownBy(() -> requests.version(ApiKeys.INIT_PRODUCER_ID, broker))
+        .hasMessageContaining("supports no version of InitProducerId");
+  }
+
+  @Test
+  void findsDamageEvenUnderANewBatchChecksum() {
+    ByteBuffer damaged = batch(0);
+    damaged.put(150, (byte) ~damaged.get(150));
+    byte[] value = value(1);
+    value[100]++;
+
+    assertThat(batches.read(damaged, 0, receiver)).isEqualTo(1);
+    assertThat(batches.read(rewritten(Compression.NONE, value), 0, receiver)).isEqualTo(1);
+    assertThat(read).containsExactly("corrupt", "corrupt");
+  }
+
+  @Test
+  void readsMergedAndCompressedBatchesFromTheFetchOffset() {
+    for (Compression compression : List.of(Compression.NONE, Compression.gzip().build())) {
+      read.clear();
+      assertThat(batches.read(rewritten(compression, value(0), value(1), value(2)), 1, receiver))
+          .isEqualTo(3);
+      assertThat(read).containsExactly("record 1", "record 2");
+    }
+  }
+
+  @Test
+  void aRetryHasTheSameBytes() {
+    assertThat(batch(4)).isEqualTo(batch(4));
+  }
+
+  @Test
+  void leavesATruncatedBatchForTheNextFetch() {
+    assertThat(batches.read(batch(0).limit(100), 0, receiver)).isZero();
+    assertThat(read).isEmpty();
+  }
+
+  private ByteBufferAccessor body() {
+    assertThat(out.flip().getInt()).isEqualTo(out.remaining());
+    RequestHeader header = RequestHeader.parse(out);
+    assertThat(header.clientId()).isEqualTo("client");
+    assertThat(header.correlationId()).isEqualTo(5);
+    return new ByteBufferAccessor(out);
+  }
+
+  private static ByteBuffer encode(ApiMessage response, short version) {
+    var header =
+        new ResponseHeader(5, ApiKeys.forId(response.apiKey()).responseHeaderVersion(version));
+    return RequestUtils.serialize(header.data(), header.headerVersion(), response, version)
+        .position(Integer.BYTES);
+  }
+
+  private static ApiVersionsResponseData.ApiVersion offer(ApiKeys api, int max) {
+    return new ApiVersionsResponseData.ApiVersion().setApiKey(api.id).setMaxVersion((short) max);
+  }
+
+  private static LoadRecord record(int sequence) {
+    var record = new LoadRecord();
+    record.sequence = sequence;
+    return record;
+  }
+
+  private ByteBuffer batch(int sequence) {
+    ByteBuffer batch = ByteBuffer.allocate(batches.batchBytes());
+    batches.write(batch, 77, (short) 0, record(sequence));
+    return batch.flip();
+  }
+
+  private byte[] value(int sequence) {
+    return Utils.toArray(
+        MemoryRecords.readableRecords(batch(sequence)).records().iterator().next().value());
+  }
+
+  private static ByteBuffer rewritten(Compression compression, byte[]... values) {
+    return MemoryRecords.withRecords(
+            compression, Stream.of(values).map(SimpleRecord::new).toArray(SimpleRecord[]::new))
+        .buffer();
+  }
+}

@@ -1,0 +1,78 @@
+package io.millrace.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+class LoadCommandTest {
+  @RegisterExtension static final Broker BROKER = Broker.judged();
+
+  @Test
+  void checksEveryRecordAndDeletesOnlyItsOwnTopic(@TempDir Path directory) throws IOException {
+    String existing = BROKER.clients().topic("existing", 1);
+    Path page = directory.resolve("load.html");
+
+    // A stalled machine may keep records from being sent, so the exit status is not demanded.
+    Program.Ended ended =
+        Commands.run(load(existing, "--duration", "1", "--json", "--html", page.toString()));
+
+    JsonNode report = new ObjectMapper().readTree(ended.out());
+    JsonNode check = report.path("check");
+    long unsent = report.path("result").path("unsent").asLong(-1);
+    assertThat(check.path("acknowledged").asLong())
+        .as(ended.err())
+        .isPositive()
+        .isEqualTo(100 - unsent);
+    assertThat(Stream.of("lost", "duplicated", "reordered", "corrupt", "unread"))
+        .allMatch(fault -> check.path(fault).asLong(-1) == 0);
+    assertThat(ended.exitCode()).isEqualTo(unsent == 0 ? 0 : 1);
+    assertThat(report.path("result").path("p99_ms").asDouble()).isPositive();
+    assertThat(page).content().contains("<svg", "0 lost");
+    Await.untilTrue("only its topic is gone", () -> topics(existing).equals(List.of(existing)));
+  }
+
+  @Test
+  void deletesItsTopicWhenItIsTerminated() {
+    String[] words = load("terminated-", "--duration", "10min").toArray(String[]::new);
+    try (Program.Running running = Millrace.command(words).start()) {
+      Await.untilTrue("the topic exists", () -> !topics("terminated-").isEmpty());
+      assertThat(running.terminate().awaitEnd(Await.PATIENCE).err()).contains("deleted topic");
+    }
+    Await.untilTrue("the topic is gone", () -> topics("terminated-").isEmpty());
+  }
+
+  @Test
+  void refusesMoreReplicasThanBrokers() {
+    Program.Ended ended = Commands.run(load("refused-", "--replication-factor", "3"));
+
+    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(ended.err()).contains("a replication factor of 3", "the cluster has 1");
+  }
+
+  private static List<String> load(String prefix, String... more) {
+    String common = "load --producers 10 --partitions 3 --rate 100 --warm-up 0 --topic-prefix";
+    return Stream.of(common.split(" "), new String[] {prefix, "-b", BROKER.bootstrap()}, more)
+        .flatMap(Stream::of)
+        .toList();
+  }
+
+  private static List<String> topics(String prefix) {
+    return Clients.get(BROKER.clients().admin().listTopics().names()).stream()
+        .filter(name -> name.startsWith(prefix))
+        .toList();
+  }
+}
