@@ -20,8 +20,10 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-server</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-artifacts</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-toolkit</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

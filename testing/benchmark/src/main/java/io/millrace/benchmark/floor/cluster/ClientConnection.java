@@ -6,110 +6,119 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /// Responds to a client's requests in order: to changes when all followers have them, and to
 /// fetches when there are records or the wait has expired.
 final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
-  private static final Set<ApiKeys> REPLICATED =
-      EnumSet.of(ApiKeys.PRODUCE, ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS);
-
+  private final Channel channel;
   private final NodeState state;
   private final List<FollowerConnection> followers;
-  private final List<ClientConnection> clients;
+  private final Turn turn;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-  private final FetchSession session = new FetchSession();
+  private final FetchSession session = new FetchSession(this::wake);
 
-  private record Pending(
-      Channel channel, Request request, BooleanSupplier ready, Supplier<ApiMessage> response) {}
+  /// Whether the [Turn] will call [#respond].
+  boolean isAwake;
 
-  /// @param clients all open client connections of the node
+  /// A request without its response.
+  private final class Pending implements Runnable {
+    /// Null for a fetch.
+    private final @Nullable ByteBuf response;
+
+    private final List<Replica> appended;
+    private int missingAcknowledgements;
+
+    Pending(@Nullable ByteBuf response, List<Replica> appended) {
+      this.response = response;
+      this.appended = appended;
+    }
+
+    /// A follower has acknowledged it.
+    @Override
+    public void run() {
+      if (--missingAcknowledgements == 0) {
+        appended.forEach(Replica::commitNextBatch);
+        wake();
+      }
+    }
+  }
+
   ClientConnection(
-      NodeState state, List<FollowerConnection> followers, List<ClientConnection> clients) {
+      Channel channel, NodeState state, List<FollowerConnection> followers, Turn turn) {
+    this.channel = channel;
     this.state = state;
     this.followers = followers;
-    this.clients = clients;
+    this.turn = turn;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    clients.add(this);
+    turn.add(this);
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    clients.remove(this);
-    pending.clear();
+    turn.remove(this);
+    session.clear();
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
-    Request request = Request.decode(frame);
-    if (request.body() instanceof FetchRequestData fetch) {
-      session.update(fetch, state);
-      Future<?> expiry =
-          context
-              .executor()
-              .schedule(
-                  () -> context.executor().execute(this::respond),
-                  fetch.maxWaitMs(),
-                  TimeUnit.MILLISECONDS);
-      pending.add(
-          new Pending(
-              context.channel(),
-              request,
-              () -> expiry.isDone() || session.hasRecords(),
-              () -> {
-                expiry.cancel(false);
-                return session.read();
-              }));
+    ApiKeys api = Request.api(frame);
+    if (api == ApiKeys.FETCH) {
+      session.update(frame, state);
+      pending.add(new Pending(null, List.of()));
+      wake();
+    } else if (api == ApiKeys.PRODUCE) {
+      List<Replica> appended = new ArrayList<>(1);
+      replicate(frame, new Pending(Appends.asLeader(frame, state, appended), appended));
     } else {
-      ApiMessage response = state.apply(request.body());
-      BooleanSupplier ready =
-          REPLICATED.contains(request.header().apiKey()) ? replicate(frame, response) : () -> true;
-      pending.add(new Pending(context.channel(), request, ready, () -> response));
+      Request request = Request.decode(frame);
+      var next = new Pending(request.encode(state.apply(request.body())), List.of());
+      if (api == ApiKeys.CREATE_TOPICS || api == ApiKeys.DELETE_TOPICS) {
+        replicate(frame, next);
+      } else {
+        pending.add(next);
+        wake();
+      }
     }
   }
 
-  /// Returns a test of whether all followers have acknowledged the request.
-  private BooleanSupplier replicate(ByteBuf frame, ApiMessage response) {
-    int[] missing = {followers.size()};
+  private void replicate(ByteBuf frame, Pending request) {
+    pending.add(request);
+    request.missingAcknowledgements = followers.size();
     for (FollowerConnection follower : followers) {
-      follower.forward(
-          frame,
-          () -> {
-            if (--missing[0] == 0) {
-              if (response instanceof ProduceResponseData produced) {
-                state.commit(produced);
-              }
-              clients.forEach(ClientConnection::respond);
-            }
-          });
+      follower.forward(frame, request);
     }
-    return () -> missing[0] == 0;
+    turn.requestFlush();
   }
 
-  @Override
-  public void channelReadComplete(ChannelHandlerContext context) {
-    followers.forEach(FollowerConnection::flush);
-    respond();
+  private void wake() {
+    turn.wake(this);
   }
 
-  private void respond() {
-    while (!pending.isEmpty() && pending.getFirst().ready.getAsBoolean()) {
-      Pending next = pending.remove();
-      next.channel.writeAndFlush(
-          next.request.encode(next.response.get()), next.channel.voidPromise());
+  void expireFetch(long nowNanos) {
+    if (session.expire(nowNanos)) {
+      wake();
+    }
+  }
+
+  /// Sends the responses that are ready, with one write.
+  void respond() {
+    boolean hasWritten = false;
+    while (pending.peek() instanceof Pending next
+        && (next.response == null ? session.canRespond() : next.missingAcknowledgements == 0)) {
+      pending.remove();
+      channel.write(
+          next.response == null ? session.respond() : next.response, channel.voidPromise());
+      hasWritten = true;
+    }
+    if (hasWritten) {
+      channel.flush();
     }
   }
 }

@@ -1,68 +1,153 @@
 package io.millrace.benchmark.floor.cluster;
 
+import io.millrace.toolkit.load.wire.Wire;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 
-/// The partitions that a connection fetches, and its offset in each.
+/// The partitions of one topic that a connection fetches. A commit marks its subscriptions, so no
+/// fetch visits a partition without records.
 final class FetchSession {
   private static final int SESSION_ID = 1;
+  private static final int BYTES_PER_PARTITION = 48;
+  private static final Wire WIRE = new Wire();
 
-  /// Holds the records of one response until it is encoded.
-  private static final ByteBuffer RECORDS = ByteBuffer.allocateDirect(8 << 20);
+  private final Runnable onReady;
+  private final Map<Replica, Subscription> subscriptions = new HashMap<>();
 
-  private final Map<Replica, FetchRequestData.FetchPartition> partitions = new LinkedHashMap<>();
-  private boolean full;
+  /// Includes every subscription that has records.
+  private final List<Subscription> marked = new ArrayList<>();
 
-  void update(FetchRequestData request, NodeState state) {
-    full = request.sessionEpoch() <= 0;
-    if (full) {
-      partitions.clear();
+  private int correlationId;
+  private long deadlineNanos;
+  private boolean isWaiting;
+  private boolean isFull;
+  private boolean isExpired;
+
+  final class Subscription {
+    private final Replica replica;
+    private long offset;
+    private int maxBytes;
+    private boolean isMarked;
+
+    private Subscription(Replica replica) {
+      this.replica = replica;
+      replica.subscribe(this);
     }
-    for (var topic : request.topics()) {
-      topic
-          .partitions()
-          .forEach(
-              wanted -> partitions.put(state.replica(topic.topicId(), wanted.partition()), wanted));
+
+    void onCommit() {
+      mark();
+      onReady.run();
     }
-    for (var topic : request.forgottenTopicsData()) {
-      topic.partitions().forEach(index -> partitions.remove(state.replica(topic.topicId(), index)));
+
+    private void mark() {
+      if (!isMarked) {
+        isMarked = true;
+        marked.add(this);
+      }
     }
   }
 
-  boolean hasRecords() {
-    for (var partition : partitions.entrySet()) {
-      if (partition.getKey().highWatermark() > partition.getValue().fetchOffset()) {
-        return true;
-      }
-    }
-    return false;
+  /// @param onReady runs when a partition has new records
+  FetchSession(Runnable onReady) {
+    this.onReady = onReady;
   }
 
-  /// The response, which is valid until the next call on any session. A load reads one topic.
-  FetchResponseData read() {
-    var topic = new FetchResponseData.FetchableTopicResponse();
-    RECORDS.clear();
-    partitions.forEach((replica, wanted) -> {
-      if (full || replica.highWatermark() > wanted.fetchOffset()) {
-        ByteBuffer records =
-            replica.read(wanted.fetchOffset(), wanted.partitionMaxBytes(), RECORDS);
-        topic
-            .setTopicId(replica.topicId())
-            .partitions()
-            .add(
-                new FetchResponseData.PartitionData()
-                    .setPartitionIndex(wanted.partition())
-                    .setHighWatermark(replica.highWatermark())
-                    .setRecords(MemoryRecords.readableRecords(records)));
+  void update(ByteBuf frame, NodeState state) {
+    correlationId = Request.correlationId(frame);
+    ByteBuffer in = Request.body(frame, WIRE);
+    deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(in.getInt());
+    WIRE.skip(3 * Integer.BYTES + 1); // least and most bytes, isolation level, session id
+    isFull = in.getInt() <= 0;
+    isWaiting = true;
+    isExpired = false;
+    if (isFull) {
+      clear();
+    }
+    for (int topics = WIRE.length(); topics > 0; topics--) {
+      var topicId = new Uuid(in.getLong(), in.getLong());
+      for (int partitions = WIRE.length(); partitions > 0; partitions--) {
+        Subscription subscription =
+            subscriptions.computeIfAbsent(state.replica(topicId, in.getInt()), Subscription::new);
+        WIRE.skip(Integer.BYTES); // leader epoch
+        subscription.offset = in.getLong();
+        WIRE.skip(Integer.BYTES + Long.BYTES); // last fetched epoch, log start offset
+        subscription.maxBytes = in.getInt();
+        subscription.mark();
+        WIRE.skipTags();
       }
-    });
-    return new FetchResponseData()
-        .setSessionId(SESSION_ID)
-        .setResponses(topic.partitions().isEmpty() ? List.of() : List.of(topic));
+      WIRE.skipTags();
+    }
+    for (int topics = WIRE.length(); topics > 0; topics--) {
+      var topicId = new Uuid(in.getLong(), in.getLong());
+      for (int partitions = WIRE.length(); partitions > 0; partitions--) {
+        if (subscriptions.remove(state.replica(topicId, in.getInt()))
+            instanceof Subscription gone) {
+          gone.replica.unsubscribe(gone);
+          marked.remove(gone);
+        }
+      }
+      WIRE.skipTags();
+    }
+  }
+
+  void clear() {
+    subscriptions.forEach(Replica::unsubscribe);
+    subscriptions.clear();
+    marked.clear();
+  }
+
+  /// Returns whether a fetch has waited long enough.
+  boolean expire(long nowNanos) {
+    isExpired = isWaiting && nowNanos - deadlineNanos >= 0;
+    return isExpired;
+  }
+
+  /// The response to a full request names every partition, and does not wait.
+  boolean canRespond() {
+    if (!isFull) {
+      int kept = 0;
+      for (Subscription subscription : marked) {
+        subscription.isMarked = subscription.offset < subscription.replica.highWatermark();
+        if (subscription.isMarked) {
+          marked.set(kept++, subscription);
+        }
+      }
+      while (marked.size() > kept) {
+        marked.removeLast();
+      }
+    }
+    return isFull || isExpired || !marked.isEmpty();
+  }
+
+  ByteBuf respond() {
+    isWaiting = false;
+    int size = 0;
+    for (Subscription each : marked) {
+      size += BYTES_PER_PARTITION + each.replica.readableBytes(each.offset, each.maxBytes);
+    }
+    var response = new Response(correlationId, size);
+    ByteBuf out = response.bytes().writeInt(0).writeShort(0).writeInt(SESSION_ID);
+    if (marked.isEmpty()) {
+      return response.putLength(0).end();
+    }
+    response.putLength(1).putTopic(marked.getFirst().replica.topicId(), marked.size());
+    for (Subscription subscription : marked) {
+      Replica replica = subscription.replica;
+      out.writeInt(replica.index()).writeShort(0).writeLong(replica.highWatermark());
+      out.writeLong(replica.highWatermark()).writeLong(0); // last stable and log start offsets
+      response.putLength(-1); // aborted transactions
+      out.writeInt(-1); // preferred read replica
+      response.putLength(replica.readableBytes(subscription.offset, subscription.maxBytes));
+      replica.read(subscription.offset, subscription.maxBytes, out);
+      response.putNoTags();
+    }
+    response.putNoTags();
+    return response.end();
   }
 }

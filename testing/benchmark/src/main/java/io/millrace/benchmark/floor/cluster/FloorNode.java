@@ -10,9 +10,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class FloorNode {
 
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("loop"), NioIoHandler.newFactory());
+          1, new DefaultThreadFactory("loop"), EpollIoHandler.newFactory());
   private @Nullable SslContext serverTls;
   private @Nullable SslContext clientTls;
 
@@ -87,21 +87,22 @@ public final class FloorNode {
   private void start(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
       throws InterruptedException {
     var state = new NodeState(directory, clientPorts);
-    listen(peerPorts.get(self), () -> new LeaderConnection(state));
+    listen(peerPorts.get(self), _ -> new LeaderConnection(state));
     List<FollowerConnection> followers = new ArrayList<>();
     for (int i = 0; i < peerPorts.size(); i++) {
       if (i != self) {
         followers.add(connect(peerPorts.get(i)));
       }
     }
-    List<ClientConnection> clients = new ArrayList<>();
-    listen(clientPorts.get(self), () -> new ClientConnection(state, followers, clients));
+    var turn = new Turn(loop.next(), followers);
+    listen(clientPorts.get(self), channel -> new ClientConnection(channel, state, followers, turn));
   }
 
-  private void listen(int port, Supplier<ChannelHandler> handler) throws InterruptedException {
+  private void listen(int port, Function<Channel, ChannelHandler> handler)
+      throws InterruptedException {
     new ServerBootstrap()
         .group(loop)
-        .channel(NioServerSocketChannel.class)
+        .channel(EpollServerSocketChannel.class)
         .childOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new AdaptiveRecvByteBufAllocator(64 << 10, 64 << 10, MAX_READ_BYTES))
@@ -113,7 +114,7 @@ public final class FloorNode {
                         .pipeline()
                         .addLast(
                             new LengthFieldBasedFrameDecoder(Integer.MAX_VALUE, 0, Integer.BYTES),
-                            handler.get())))
+                            handler.apply(channel))))
         .bind(HOST, port)
         .sync();
   }
@@ -122,7 +123,7 @@ public final class FloorNode {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
-            .channel(NioSocketChannel.class)
+            .channel(EpollSocketChannel.class)
             .handler(
                 initializer(
                     clientTls,

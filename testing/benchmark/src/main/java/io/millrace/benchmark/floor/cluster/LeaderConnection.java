@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// The follower's end of a connection: applies each forwarded request, and acknowledges it.
 final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
@@ -16,7 +17,11 @@ final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
-    state.apply(Request.decode(frame).body());
+    if (Request.api(frame) == ApiKeys.PRODUCE) {
+      Appends.asFollower(frame, state);
+    } else {
+      state.apply(Request.decode(frame).body());
+    }
     applied++;
   }
 

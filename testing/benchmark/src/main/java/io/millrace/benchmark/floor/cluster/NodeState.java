@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -30,14 +31,11 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/// The topics of a node, and the response to every request except Fetch.
+/// The topics of a node, and the response to every request except Produce and Fetch.
 final class NodeState {
   private static final Set<ApiKeys> APIS =
       EnumSet.of(
@@ -49,6 +47,9 @@ final class NodeState {
           ApiKeys.LIST_OFFSETS,
           ApiKeys.PRODUCE,
           ApiKeys.FETCH);
+
+  private static final Map<ApiKeys, Short> ONLY_VERSIONS =
+      Map.of(ApiKeys.PRODUCE, (short) 13, ApiKeys.FETCH, (short) 18);
 
   private final Path directory;
   private final List<Integer> ports;
@@ -67,7 +68,6 @@ final class NodeState {
 
   ApiMessage apply(ApiMessage request) throws IOException {
     return switch (request) {
-      case ProduceRequestData produce -> append(produce);
       case ApiVersionsRequestData _ -> versions();
       case MetadataRequestData _ -> metadata();
       case InitProducerIdRequestData _ -> new InitProducerIdResponseData().setProducerId(0);
@@ -78,45 +78,17 @@ final class NodeState {
     };
   }
 
-  /// Makes the batches of a request readable. Requests are committed in the order of their appends.
-  void commit(ProduceResponseData response) {
-    for (var topic : response.responses()) {
-      topic
-          .partitionResponses()
-          .forEach(partition -> replica(topic.topicId(), partition.index()).commitNextBatch());
-    }
-  }
-
-  private ApiMessage append(ProduceRequestData request) throws IOException {
-    var response = new ProduceResponseData();
-    for (var topic : request.topicData()) {
-      var result = new ProduceResponseData.TopicProduceResponse().setTopicId(topic.topicId());
-      for (var partition : topic.partitionData()) {
-        long offset =
-            replica(topic.topicId(), partition.index())
-                .append(((MemoryRecords) partition.records()).buffer());
-        result
-            .partitionResponses()
-            .add(
-                new ProduceResponseData.PartitionProduceResponse()
-                    .setIndex(partition.index())
-                    .setBaseOffset(offset));
-      }
-      response.responses().add(result);
-    }
-    return response;
-  }
-
   private static ApiMessage versions() {
     var response = new ApiVersionsResponseData();
     for (ApiKeys api : APIS) {
+      short max = ONLY_VERSIONS.getOrDefault(api, api.latestVersion(false));
       response
           .apiKeys()
           .add(
               new ApiVersionsResponseData.ApiVersion()
                   .setApiKey(api.id)
-                  .setMinVersion(api.oldestVersion())
-                  .setMaxVersion(api.latestVersion(false)));
+                  .setMinVersion(ONLY_VERSIONS.getOrDefault(api, api.oldestVersion()))
+                  .setMaxVersion(max));
     }
     return response;
   }
@@ -143,17 +115,23 @@ final class NodeState {
       var topic =
           new MetadataResponseData.MetadataResponseTopic().setName(wanted.name()).setTopicId(id);
       List<Replica> created = new ArrayList<>();
-      for (var assignment : wanted.assignments()) {
-        List<Integer> nodes = assignment.brokerIds();
+      int partitions = Math.max(wanted.numPartitions(), wanted.assignments().size());
+      for (int index = 0; index < partitions; index++) {
+        List<Integer> nodes =
+            wanted.assignments().isEmpty()
+                ? IntStream.range(index, index + ports.size())
+                    .mapToObj(i -> i % ports.size() + 1)
+                    .toList()
+                : wanted.assignments().find(index).brokerIds();
         topic
             .partitions()
             .add(
                 new MetadataResponseData.MetadataResponsePartition()
-                    .setPartitionIndex(assignment.partitionIndex())
+                    .setPartitionIndex(index)
                     .setLeaderId(nodes.getFirst())
                     .setReplicaNodes(nodes)
                     .setIsrNodes(nodes));
-        created.add(new Replica(id, Files.createTempFile(directory, null, null)));
+        created.add(new Replica(id, index, Files.createTempFile(directory, null, null)));
       }
       topics.put(wanted.name(), topic);
       replicas.put(id, created);

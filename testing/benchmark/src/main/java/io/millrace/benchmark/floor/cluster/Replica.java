@@ -1,29 +1,38 @@
 package io.millrace.benchmark.floor.cluster;
 
 import io.millrace.benchmark.wire.Batch;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /// A file of batches, with the offset and position of each in memory.
 final class Replica {
+  private static final Batch BATCH = new Batch();
+  private static final RecentBytes RECENT = new RecentBytes();
+
   private final Uuid topicId;
+  private final int index;
   private final FileChannel file;
-  private final Batch batch = new Batch();
+  private final List<FetchSession.Subscription> subscriptions = new ArrayList<>();
 
   // Entry i is the start of batch i, and the last entry is the end of the log.
   private long[] offsets = new long[16];
   private long[] positions = new long[16];
+  private long[] recentPositions = new long[16];
   private int appended;
   private int committed;
 
-  Replica(Uuid topicId, Path path) throws IOException {
+  Replica(Uuid topicId, int index, Path path) throws IOException {
     this.topicId = topicId;
+    this.index = index;
     file =
         FileChannel.open(
             path,
@@ -36,49 +45,91 @@ final class Replica {
     return topicId;
   }
 
+  int index() {
+    return index;
+  }
+
+  void subscribe(FetchSession.Subscription subscription) {
+    subscriptions.add(subscription);
+  }
+
+  void unsubscribe(FetchSession.Subscription subscription) {
+    subscriptions.remove(subscription);
+  }
+
   /// Returns the base offset of the batch.
   long append(ByteBuffer bytes) throws IOException {
     if (appended + 1 == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * offsets.length);
       positions = Arrays.copyOf(positions, offsets.length);
+      recentPositions = Arrays.copyOf(recentPositions, offsets.length);
     }
-    batch.over(bytes, 0, bytes.limit()).next();
-    offsets[appended + 1] = offsets[appended] + batch.count();
+    BATCH.over(bytes, 0, bytes.limit()).next();
+    offsets[appended + 1] = offsets[appended] + BATCH.count();
     positions[appended + 1] = positions[appended] + bytes.limit();
     bytes.putLong(0, offsets[appended]);
+    recentPositions[appended] = subscriptions.isEmpty() ? RecentBytes.ABSENT : RECENT.add(bytes);
     while (bytes.hasRemaining()) {
       file.write(bytes, positions[appended] + bytes.position());
     }
     return offsets[appended++];
   }
 
+  /// Batches are committed in the order of their appends.
   void commitNextBatch() {
     committed++;
+    subscriptions.forEach(FetchSession.Subscription::onCommit);
   }
 
   long highWatermark() {
     return offsets[committed];
   }
 
-  /// Appends committed bytes to `buffer`, from the batch that contains `offset`, and returns them.
-  ByteBuffer read(long offset, int maxBytes, ByteBuffer buffer) {
-    int found = Arrays.binarySearch(offsets, 0, committed + 1, offset);
-    int first = found >= 0 ? found : -found - 2;
-    int end = first;
-    while (end < committed
-        && positions[end + 1] - positions[first] <= Math.min(maxBytes, buffer.remaining())) {
-      end++;
+  /// How much [#read] appends.
+  int readableBytes(long offset, int maxBytes) {
+    int first = batchAt(offset);
+    return (int) (positions[endOfRead(first, maxBytes)] - positions[first]);
+  }
+
+  /// Appends committed batches to `out`, from the one that contains `offset`. Only a consumer that
+  /// is far behind causes a read of the file.
+  void read(long offset, int maxBytes, ByteBuf out) {
+    int first = batchAt(offset);
+    int end = endOfRead(first, maxBytes);
+    for (int batch = first; batch < end; batch++) {
+      if (!RECENT.contains(recentPositions[batch])) {
+        readFile(positions[batch], positions[end], out);
+        return;
+      }
+      RECENT.copy(recentPositions[batch], (int) (positions[batch + 1] - positions[batch]), out);
     }
-    ByteBuffer records = buffer.slice(buffer.position(), (int) (positions[end] - positions[first]));
-    buffer.position(buffer.position() + records.limit());
+  }
+
+  private void readFile(long from, long to, ByteBuf out) {
     try {
-      while (records.hasRemaining()) {
-        file.read(records, positions[first] + records.position());
+      for (long position = from; position < to; ) {
+        position += out.writeBytes(file, position, (int) (to - position));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return records.flip();
+  }
+
+  private int batchAt(long offset) {
+    if (committed > 0 && offset == offsets[committed - 1]) {
+      return committed - 1;
+    }
+    int found = Arrays.binarySearch(offsets, 0, committed + 1, offset);
+    return found >= 0 ? found : -found - 2;
+  }
+
+  /// The first batch is included even if it exceeds `maxBytes`.
+  private int endOfRead(int first, int maxBytes) {
+    int end = Math.min(first + 1, committed);
+    while (end < committed && positions[end + 1] - positions[first] <= maxBytes) {
+      end++;
+    }
+    return end;
   }
 
   void delete() throws IOException {

@@ -1,10 +1,14 @@
-/// The floor of the replicated rows: nodes that serve the same Java clients as the brokers do, and
-/// move the same bytes.
+/// The floor of the replicated rows: nodes that serve the same clients as the brokers do, and make
+/// only the system calls that this takes.
 ///
-/// A leader writes each batch to its partition's file and forwards the request unchanged. Each
-/// other node writes the batches too, and acknowledges with one byte. The leader then responds to
-/// the producer and to waiting consumers. There are no checksums, sequence checks, elections or
-/// consumer groups. Every node has every partition, and all its state belongs to one thread.
+/// A leader writes each batch to its partition's file with one `pwrite`, and forwards the request
+/// unchanged. Each other node writes the batches too, and acknowledges with one byte. The leader
+/// then responds to the producer, and from memory to the partition's waiting consumers. In a turn
+/// of the event loop, a socket gets at most one read, unless that fills the buffer, and one write.
+///
+/// There are no checksums, sequence checks, syncs, elections or consumer groups. Every node has
+/// every partition, and all its state belongs to one thread. Produce 13 and Fetch 18 are decoded in
+/// place.
 @NullMarked
 package io.millrace.benchmark.floor.cluster;
 
