@@ -33,6 +33,7 @@ final class Comparison {
       EnumSet.of(
           Metric.MEGABYTES_PER_SECOND,
           Metric.REQUESTS_PER_SECOND,
+          Metric.RATE_WITHIN_10_MS,
           Metric.SECONDS,
           Metric.CPU_SECONDS_PER_GB,
           Metric.CPU_MICROS_PER_REQUEST,
@@ -68,7 +69,7 @@ final class Comparison {
   }
 
   private Report.Row run(Row row) throws IOException {
-    if (!row.hasFloor() || options.noFloor || field.hasTwoBuilds()) {
+    if (!row.hasFloor() || options.noFloor || alternates(row)) {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
@@ -86,7 +87,7 @@ final class Comparison {
         brokers.stream()
             .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
             .toList();
-    if (row.takesTurns() || field.hasTwoBuilds()) {
+    if (row.takesTurns() || alternates(row)) {
       play(row, seats);
     } else {
       for (Seat seat : seats) {
@@ -94,6 +95,11 @@ final class Comparison {
       }
     }
     return seats.stream().map(Seat::log).toList();
+  }
+
+  /// Whether two builds take turns in the row.
+  private boolean alternates(Row row) {
+    return field.hasTwoBuilds() && row.isIdleBetweenRuns();
   }
 
   /// A broker and its runs of one row.

@@ -36,10 +36,12 @@ final class Field implements AutoCloseable {
       if (!options.millrace.equals(NONE)) {
         field.add(millrace("millrace", options.millrace, options, field));
       }
-      if (options.against.equals(KAFKA)) {
-        field.add(KafkaBroker.prepare(library(options), field.home(KAFKA), options.jvmOptions));
-      } else if (!options.against.equals(NONE)) {
-        field.add(millrace(Report.OTHER_BUILD, options.against, options, field));
+      for (String against : options.against) {
+        if (against.equals(KAFKA)) {
+          field.add(KafkaBroker.prepare(library(options), field.home(KAFKA), options.jvmOptions));
+        } else if (!against.equals(NONE)) {
+          field.add(millrace(Report.OTHER_BUILD, against, options, field));
+        }
       }
       return field;
     } catch (IOException | RuntimeException e) {

@@ -92,6 +92,11 @@ public final class Main implements Callable<Integer> {
       rows.forEach(row -> System.out.printf("%-14s %s%n", row.name(), row.title()));
       return 0;
     }
+    long kafkas = options.against.stream().filter("kafka"::equals).count();
+    if (kafkas > 1 || options.against.size() - kafkas > 1) {
+      throw new ParameterException(
+          spec.commandLine(), "--against takes kafka and one path at most");
+    }
     checkPage();
     if (options.publish != null) {
       checkPublication(options.publish);

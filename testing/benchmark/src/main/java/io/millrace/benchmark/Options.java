@@ -60,8 +60,10 @@ public final class Options {
       names = "--against",
       defaultValue = "kafka",
       paramLabel = "BROKER",
-      description = "kafka, none, or the path of another millrace command (default: kafka).")
-  String against = "kafka";
+      description =
+          "kafka, none, or the path of another millrace command (default: kafka)."
+              + " Repeat it for Kafka and a path.")
+  List<String> against = new ArrayList<>();
 
   @Option(
       names = "--no-floor",

@@ -16,6 +16,7 @@ import io.millrace.benchmark.failover.FailoverRow;
 import io.millrace.benchmark.failover.QueueFailoverRow;
 import io.millrace.benchmark.failover.SlowDiskRow;
 import io.millrace.benchmark.failover.TakeoverRow;
+import io.millrace.benchmark.fleet.FleetRow;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
 import io.millrace.benchmark.keyed.ColdStartRow;
@@ -211,6 +212,8 @@ public final class Rows {
         new IdleRow(),
         new RestartRow(),
         new CommitsRow(),
+        new FleetRow(false),
+        new FleetRow(true),
         new ProductionRow(),
         new ColdStartRow(),
         new KeyedRow("keyed-2k", KeyedLoad.plain(2_000)),

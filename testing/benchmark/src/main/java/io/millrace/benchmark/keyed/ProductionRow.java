@@ -7,7 +7,7 @@ import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.util.Map;
 
-/// The headline row. All brokers get the same rate, so that their CPU times compare.
+/// A keyed load over TLS. All brokers get the same rate, so that their CPU times compare.
 ///
 /// Latency on a saturated machine is mostly the wait for a core. So the row also reports it at a
 /// rate that leaves half a core idle, and halves a broker's rate to find one.

@@ -23,7 +23,12 @@ public final class ProcStat {
     return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
   }
 
-  /// The same with the time of all children that have ended and were waited for.
+  /// The system time alone.
+  static long systemTicks(String stat) {
+    return Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ")[12]);
+  }
+
+  /// [#cpuTicks] with the time of all children that have ended and were waited for.
   public static long cpuTicksWithChildren(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return cpuTicks(stat) + Long.parseLong(fields[13]) + Long.parseLong(fields[14]);

@@ -29,7 +29,8 @@ public record ThreadCpu(Map<Long, Entry> threads) {
   /// One thread.
   ///
   /// @param name at most 15 characters, as the kernel stores it
-  public record Entry(long pid, String name, long ticks) {
+  /// @param systemTicks the part of `ticks` in the kernel
+  public record Entry(long pid, String name, long ticks, long systemTicks) {
     String pool() {
       if (name.matches("C[12] Compiler.*")) {
         return COMPILER;
@@ -39,6 +40,9 @@ public record ThreadCpu(Map<Long, Entry> threads) {
           : name.replaceFirst("[-#\\d]+$", "");
     }
   }
+
+  /// Seconds in user mode and in the kernel.
+  public record Modes(double user, double kernel) {}
 
   static ThreadCpu of(List<Long> pids) {
     Map<Long, Entry> threads = new HashMap<>();
@@ -73,8 +77,14 @@ public record ThreadCpu(Map<Long, Entry> threads) {
   ThreadCpu since(ThreadCpu before) {
     Map<Long, Entry> spent = new HashMap<>();
     threads.forEach((id, now) -> {
-      long earlier = before.threads.get(id) instanceof Entry then ? then.ticks : 0;
-      spent.put(id, new Entry(now.pid, now.name, Math.max(0, now.ticks - earlier)));
+      Entry then = before.threads.getOrDefault(id, new Entry(now.pid, now.name, 0, 0));
+      spent.put(
+          id,
+          new Entry(
+              now.pid,
+              now.name,
+              Math.max(0, now.ticks - then.ticks),
+              Math.max(0, now.systemTicks - then.systemTicks)));
     });
     return new ThreadCpu(spent);
   }
@@ -92,6 +102,19 @@ public record ThreadCpu(Map<Long, Entry> threads) {
       }
     }
     return pools;
+  }
+
+  /// The time of the event loops, which Kafka does not have.
+  public Modes loopSeconds() {
+    double user = 0;
+    double kernel = 0;
+    for (Entry thread : threads.values()) {
+      if (thread.pool().equals(EVENT_LOOP)) {
+        user += thread.ticks - thread.systemTicks;
+        kernel += thread.systemTicks;
+      }
+    }
+    return new Modes(user / ProcStat.TICKS_PER_SECOND, kernel / ProcStat.TICKS_PER_SECOND);
   }
 
   double compilerSeconds() {
@@ -113,7 +136,10 @@ public record ThreadCpu(Map<Long, Entry> threads) {
 
   private static Entry entry(long pid, String stat) {
     return new Entry(
-        pid, stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')), ProcStat.cpuTicks(stat));
+        pid,
+        stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
+        ProcStat.cpuTicks(stat),
+        ProcStat.systemTicks(stat));
   }
 
   private static void forEachStat(Path directory, BiConsumer<Long, String> action) {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Groups of horizontal bars as an SVG file. Each group has its own linear scale, from zero.
 final class BarPlot {
-  private static final List<String> COLORS = List.of("#0969da", "#d4761a", "#8c959f");
+  private static final List<String> COLORS = List.of("#0969da", "#d4761a", "#8c959f", "#57606a");
   private static final int WIDTH = 820;
   private static final int BARS_X = 290;
   private static final int LONGEST_BAR = 370;

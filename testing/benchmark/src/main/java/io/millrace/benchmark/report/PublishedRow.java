@@ -5,6 +5,16 @@ import java.util.Locale;
 
 /// The rows of the published table, in its order, and the metrics that it shows of each.
 public enum PublishedRow {
+  FLEET(
+      Metric.RATE_WITHIN_10_MS,
+      Metric.CPU_MICROS_PER_RECORD,
+      Metric.P99_MS,
+      Metric.LOW_RATE_P99_MS),
+  SECURE_FLEET(
+      Metric.RATE_WITHIN_10_MS,
+      Metric.CPU_MICROS_PER_RECORD,
+      Metric.P99_MS,
+      Metric.LOW_RATE_P99_MS),
   PRODUCTION(
       Metric.CPU_SECONDS_PER_GB,
       Metric.RECORDS_PER_REQUEST,

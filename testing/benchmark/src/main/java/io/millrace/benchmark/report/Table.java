@@ -114,7 +114,7 @@ public final class Table {
   }
 
   private boolean compares() {
-    return report.brokers().size() == 2;
+    return report.brokers().size() >= 2;
   }
 
   private boolean comparesBuilds() {

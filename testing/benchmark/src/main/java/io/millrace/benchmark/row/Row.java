@@ -20,8 +20,13 @@ public interface Row {
 
   /// Whether the brokers take turns, run by run. A row that keeps processes of its own from run to
   /// run has all runs of one broker before those of the next, so that only one broker's live. Two
-  /// builds take turns all the same, so those processes must rest between runs.
+  /// builds take turns all the same, if the row [#isIdleBetweenRuns].
   default boolean takesTurns() {
+    return true;
+  }
+
+  /// Whether its processes and clients leave the machine to another broker between runs.
+  default boolean isIdleBetweenRuns() {
     return true;
   }
 
