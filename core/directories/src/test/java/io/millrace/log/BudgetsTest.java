@@ -153,7 +153,7 @@ class BudgetsTest {
     restartWithBudget(1_000);
     on.create(T0, HostedWorld.DATA);
     // As on a follower, which refuses nothing.
-    on.run(() -> on.log(T0).usage().setProducers(3_000));
+    on.run(() -> on.log(T0).usage().setProducers(3_000, 3_000L * ProducerBudget.ENTRY_BYTES));
 
     assertThat(fillWithProducers("other", 0)).isEqualTo(188);
   }
@@ -165,7 +165,7 @@ class BudgetsTest {
       var followed = new TopicPartition(topic, 0);
       on.create(followed, HostedWorld.DATA);
       // Each is within the limit of its own leader.
-      on.run(() -> on.log(followed).usage().setProducers(1_500));
+      on.run(() -> on.log(followed).usage().setProducers(1_500, 1_500L * ProducerBudget.ENTRY_BYTES));
     }
 
     assertThat(fillWithProducers("other", 0)).isEqualTo(100);

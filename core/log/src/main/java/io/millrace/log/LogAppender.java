@@ -229,7 +229,7 @@ final class LogAppender {
     log.bytesSinceSnapshot += length;
     log.bytesSinceFullFlush += length;
     log.usage.onAppend(length);
-    log.usage.setProducers(log.producers.size());
+    log.accountProducers();
     return appended.set(
         firstOffset,
         lastOffset,

@@ -176,6 +176,10 @@ final class LogState {
     lastFlushedMs = nowMs();
   }
 
+  void accountProducers() {
+    usage.setProducers(producers.size(), producers.bytes());
+  }
+
   long nowMs() {
     return environment.world().clock().wallMs();
   }

@@ -687,7 +687,7 @@ public final class PartitionLog {
 
   private void onRebuilt() {
     log.usage.markActive();
-    log.usage.setProducers(log.producers.size());
+    log.accountProducers();
     checkInvariants();
   }
 

@@ -20,6 +20,7 @@ public final class ProducerStates {
     return log.producers.active();
   }
 
+  /// A view that is valid until the next call on the log.
   public @Nullable ProducerState state(long producerId) {
     return log.producers.producer(producerId);
   }
@@ -66,13 +67,13 @@ public final class ProducerStates {
   /// Forgets producers that were silent for `producer.id.expiration.ms`.
   public void removeExpired(long nowMs) {
     log.producers.removeExpired(nowMs, log.environment.producerExpirationMs());
-    log.usage.setProducers(count());
+    log.accountProducers();
   }
 
   /// See [io.millrace.log.producer.ProducerTable#sweep].
   public void sweep(boolean expire, long highWatermark) {
     log.producers.sweep(expire, highWatermark);
-    log.usage.setProducers(count());
+    log.accountProducers();
   }
 
   /// See [io.millrace.log.producer.ProducerTable#transactionalEnd].

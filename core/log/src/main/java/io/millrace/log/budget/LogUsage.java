@@ -12,6 +12,7 @@ public final class LogUsage {
   private boolean internal;
   private boolean active;
   private int producers;
+  private long producerBytes;
 
   /// @param onActive runs now, and at the first use after each [#markIdle]
   public void join(DirectorySpace space, ProducerBudget budget, String topic, Runnable onActive) {
@@ -20,7 +21,7 @@ public final class LogUsage {
     this.internal = topic.startsWith("__");
     this.onActive = onActive;
     share = budget.join(topic);
-    share.add(producers);
+    share.add(producerBytes);
     active = false;
     markActive();
   }
@@ -28,7 +29,7 @@ public final class LogUsage {
   /// Returns the log's share of the producer budget. Any thread.
   public synchronized void leave() {
     if (share != null) {
-      share.leave(producers);
+      share.leave(producerBytes);
       share = null;
     }
   }
@@ -74,16 +75,17 @@ public final class LogUsage {
     return shared == null || internal || shared.admitsAnother(producers);
   }
 
-  public void setProducers(int count) {
-    if (count != producers) {
-      account(count);
+  public void setProducers(int count, long bytes) {
+    producers = count;
+    if (bytes != producerBytes) {
+      account(bytes);
     }
   }
 
-  private synchronized void account(int count) {
+  private synchronized void account(long bytes) {
     if (share != null) {
-      share.add(count - producers);
+      share.add(bytes - producerBytes);
     }
-    producers = count;
+    producerBytes = bytes;
   }
 }

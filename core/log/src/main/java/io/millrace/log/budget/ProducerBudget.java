@@ -19,8 +19,8 @@ public final class ProducerBudget {
   /// Three times the longest default delivery timeout of common clients, so no retry is pending.
   public static final int IDLE_SWEEPS = 15;
 
-  /// One producer in one replica, measured with a class histogram.
-  public static final int ENTRY_BYTES = 330;
+  /// One idempotent producer in one replica. Transactions add to it.
+  public static final int ENTRY_BYTES = 100;
 
   /// One topic can take three quarters of the budget.
   private static final int FREE_MULTIPLE = 3;
@@ -87,8 +87,7 @@ public final class ProducerBudget {
           || bytes < FREE_MULTIPLE * (limitBytes - chargedBytes);
     }
 
-    void add(int producers) {
-      long change = (long) producers * ENTRY_BYTES;
+    void add(long change) {
       long maxBytes = Math.ceilDiv(limitBytes * FREE_MULTIPLE, FREE_MULTIPLE + 1);
       synchronized (ProducerBudget.this) {
         long before = bytes;
@@ -99,9 +98,9 @@ public final class ProducerBudget {
     }
 
     /// Removes one log, with its producers.
-    void leave(int producers) {
+    void leave(long bytesOfLog) {
       synchronized (ProducerBudget.this) {
-        add(-producers);
+        add(-bytesOfLog);
         if (--logs == 0) {
           shares.remove(topic);
           topics = shares.size();

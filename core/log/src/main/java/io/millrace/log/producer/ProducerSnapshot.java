@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,40 +33,46 @@ public final class ProducerSnapshot {
   private static final int MORE_OF_ENTRY = 9;
   private static final int BATCH = 24;
 
+  /// The size of a producer with five batches.
+  public static final int MAX_ENTRY_BYTES =
+      ENTRY + MORE_OF_ENTRY + (ProducerState.BATCHES - 1) * BATCH;
+
   private ProducerSnapshot() {}
 
-  static byte[] write(Collection<ProducerState> producers) {
-    int size = HEADER + 4;
-    for (ProducerState producer : producers) {
-      size += ENTRY + MORE_OF_ENTRY + olderBatches(producer) * BATCH;
-    }
-    ByteBuffer bytes = ByteBuffer.allocate(size);
+  static byte[] write(ProducerRows producers) {
+    int[] size = {HEADER + Integer.BYTES};
+    producers.forEach(
+        producer -> size[0] += ENTRY + MORE_OF_ENTRY + olderBatches(producer) * BATCH);
+    ByteBuffer bytes = ByteBuffer.allocate(size[0]);
     bytes.putShort(VERSION).putInt(0).putInt(producers.size());
-    for (ProducerState producer : producers) {
-      bytes
-          .putLong(producer.producerId)
-          .putShort(producer.epoch)
-          .putInt(producer.lastSequence())
-          .putLong(producer.lastOffset())
-          .putInt(producer.lastOffsetDelta())
-          .putLong(producer.lastTimestampMs)
-          .putInt(producer.coordinatorEpoch)
-          .putLong(producer.currentTxnFirstOffset);
-    }
+    producers.forEach(producer -> writeEntry(producer, bytes));
     bytes.putInt(MORE);
-    for (ProducerState producer : producers) {
-      int older = olderBatches(producer);
-      bytes.putLong(producer.run()).put((byte) older);
-      while (older > 0) {
-        producer.writeBatch(bytes, --older);
-      }
-    }
+    producers.forEach(producer -> writeMore(producer, bytes));
     bytes.putInt(CRC_AT, checksum(bytes));
     return bytes.array();
   }
 
+  private static void writeEntry(ProducerState producer, ByteBuffer bytes) {
+    bytes
+        .putLong(producer.producerId)
+        .putShort(producer.epoch)
+        .putInt(producer.lastSequence())
+        .putLong(producer.lastOffset())
+        .putInt(producer.lastOffsetDelta())
+        .putLong(producer.lastTimestampMs)
+        .putInt(producer.coordinatorEpoch)
+        .putLong(producer.currentTxnFirstOffset);
+  }
+
+  private static void writeMore(ProducerState producer, ByteBuffer bytes) {
+    bytes.putLong(producer.run).put((byte) olderBatches(producer));
+    for (int age = 1; age < producer.count; age++) {
+      producer.writeBatch(bytes, age);
+    }
+  }
+
   private static int olderBatches(ProducerState producer) {
-    return Math.max(0, producer.batches() - 1);
+    return Math.max(0, producer.count - 1);
   }
 
   /// The highest producer id in a snapshot; 0 where it has none or is damaged.
@@ -142,7 +147,7 @@ public final class ProducerSnapshot {
     for (ProducerState producer : producers) {
       long run = bytes.getLong();
       int older = bytes.get();
-      if (older < 0 || older + Math.max(1, producer.batches()) > ProducerState.BATCHES) {
+      if (older < 0 || older + Math.max(1, producer.count) > ProducerState.BATCHES) {
         return false;
       }
       producer.run(run);

@@ -9,40 +9,53 @@ import java.nio.ByteBuffer;
 /// any of them. It can be of an older one, too: a client that hears of a new leader sends on, while
 /// the old leader has not answered. So the length of the unbroken *run* of sequences up to the
 /// newest is known as well: what lies in the run is in the log, although nothing tells where.
+///
+/// This is the unpacked form of a row in a [ProducerPage].
 public final class ProducerState {
 
   static final int BATCHES = 5;
   private static final int MOST_BEHIND = 1 << 30;
 
-  final long producerId;
+  long producerId;
   short epoch;
   int coordinatorEpoch;
   long lastTimestampMs;
 
   /// -1 when no transaction is open.
-  long currentTxnFirstOffset = -1;
+  long currentTxnFirstOffset;
 
   /// -1 if unknown: snapshots do not have it.
-  long lastMarkerOffset = -1;
+  long lastMarkerOffset;
 
   /// Budget sweeps since the last request. Timestamps cannot tell this, because clients set them.
-  short idleSweeps;
+  byte idleSweeps;
 
-  private final int[] lastSequences = new int[BATCHES];
-  private final long[] lastOffsets = new long[BATCHES];
-  private final int[] offsetDeltas = new int[BATCHES];
-  private final long[] timestamps = new long[BATCHES];
-  private int first;
-  private int count;
+  // The remembered batches by their age: 0 is the newest.
+  final int[] lastSequences = new int[BATCHES];
+  final long[] lastOffsets = new long[BATCHES];
+  final int[] offsetDeltas = new int[BATCHES];
+  final long[] timestamps = new long[BATCHES];
+  int count;
 
-  /// Records of this epoch whose sequences follow one another without a gap up to the newest.
-  private long run;
+  /// Records of this epoch whose sequences follow one another without a gap up to the newest. It
+  /// saturates, far above [#MOST_BEHIND].
+  int run;
 
   ProducerState(long producerId, short epoch, int coordinatorEpoch, long lastTimestampMs) {
+    reset(producerId, epoch, coordinatorEpoch, lastTimestampMs);
+  }
+
+  /// Becomes a state without batches and transactions.
+  void reset(long producerId, short epoch, int coordinatorEpoch, long lastTimestampMs) {
     this.producerId = producerId;
     this.epoch = epoch;
     this.coordinatorEpoch = coordinatorEpoch;
     this.lastTimestampMs = lastTimestampMs;
+    currentTxnFirstOffset = -1;
+    lastMarkerOffset = -1;
+    idleSweeps = 0;
+    count = 0;
+    run = 0;
   }
 
   public long producerId() {
@@ -71,11 +84,11 @@ public final class ProducerState {
 
   /// -1 when no batch is remembered.
   public int lastSequence() {
-    return count == 0 ? -1 : lastSequences[slot(count - 1)];
+    return count == 0 ? -1 : lastSequences[0];
   }
 
   public long lastOffset() {
-    return count == 0 ? -1 : lastOffsets[slot(count - 1)];
+    return count == 0 ? -1 : lastOffsets[0];
   }
 
   /// The offset of the last batch or marker; -1 if unknown.
@@ -84,7 +97,7 @@ public final class ProducerState {
   }
 
   public int lastOffsetDelta() {
-    return count == 0 ? 0 : offsetDeltas[slot(count - 1)];
+    return count == 0 ? 0 : offsetDeltas[0];
   }
 
   /// The remembered batch with exactly this epoch and range of sequences, -1 when there is none.
@@ -92,12 +105,9 @@ public final class ProducerState {
     if (batchEpoch != epoch) {
       return -1;
     }
-    for (int i = 0; i < count; i++) {
-      int slot = slot(i);
-      if (lastSequences[slot] == lastSequence
-          && BatchHeader.subtractFromSequence(lastSequences[slot], offsetDeltas[slot])
-              == firstSequence) {
-        return slot;
+    for (int age = count - 1; age >= 0; age--) {
+      if (lastSequences[age] == lastSequence && firstSequenceOf(age) == firstSequence) {
+        return age;
       }
     }
     return -1;
@@ -109,8 +119,7 @@ public final class ProducerState {
     if (batchEpoch != epoch || count == 0) {
       return false;
     }
-    int toOldest =
-        behind(BatchHeader.subtractFromSequence(lastSequences[first], offsetDeltas[first]));
+    int toOldest = behind(firstSequenceOf(count - 1));
     int toLast = behind(lastSequence);
     int toFirst = behind(firstSequence);
     return toOldest < toLast && toLast <= toFirst && toFirst < run && toFirst <= MOST_BEHIND;
@@ -123,7 +132,11 @@ public final class ProducerState {
 
   /// Where the oldest remembered batch begins: all that is older lies below.
   long oldestOffset() {
-    return lastOffsets[first] - offsetDeltas[first];
+    return firstOffsetOf(count - 1);
+  }
+
+  int firstSequenceOf(int age) {
+    return BatchHeader.subtractFromSequence(lastSequences[age], offsetDeltas[age]);
   }
 
   long firstOffsetOf(int duplicate) {
@@ -148,50 +161,37 @@ public final class ProducerState {
       short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
     toEpoch(batchEpoch);
     boolean follows = continuesWith(BatchHeader.subtractFromSequence(lastSequence, offsetDelta));
-    run = (follows ? run : 0) + offsetDelta + 1L;
-    if (count == BATCHES) {
-      first = (first + 1) % BATCHES;
-      count--;
+    run((follows ? run : 0L) + offsetDelta + 1);
+    count = Math.min(count + 1, BATCHES);
+    for (int age = count - 1; age > 0; age--) {
+      int newer = age - 1;
+      set(age, lastSequences[newer], lastOffsets[newer], offsetDeltas[newer], timestamps[newer]);
     }
-    set(slot(count++), lastSequence, lastOffset, offsetDelta, timestampMs);
+    set(0, lastSequence, lastOffset, offsetDelta, timestampMs);
     lastTimestampMs = timestampMs;
   }
 
-  private void set(int slot, int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
-    lastSequences[slot] = lastSequence;
-    lastOffsets[slot] = lastOffset;
-    offsetDeltas[slot] = offsetDelta;
-    timestamps[slot] = timestampMs;
-  }
-
-  // What a snapshot adds to the newest batch.
-
-  int batches() {
-    return count;
-  }
-
-  long run() {
-    return run;
+  void set(int age, int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
+    lastSequences[age] = lastSequence;
+    lastOffsets[age] = lastOffset;
+    offsetDeltas[age] = offsetDelta;
+    timestamps[age] = timestampMs;
   }
 
   void run(long records) {
-    run = records;
+    run = Math.clamp(records, 0, Integer.MAX_VALUE);
   }
 
-  /// Writes the remembered batch, 0 being the oldest.
-  void writeBatch(ByteBuffer out, int index) {
-    int slot = slot(index);
-    out.putInt(lastSequences[slot])
-        .putLong(lastOffsets[slot])
-        .putInt(offsetDeltas[slot])
-        .putLong(timestamps[slot]);
+  void writeBatch(ByteBuffer out, int age) {
+    out.putInt(lastSequences[age])
+        .putLong(lastOffsets[age])
+        .putInt(offsetDeltas[age])
+        .putLong(timestamps[age]);
   }
 
   /// Reads what [#writeBatch] wrote: a batch before all that are remembered, fewer than five.
   void readOlderBatch(ByteBuffer in) {
-    first = (first + BATCHES - 1) % BATCHES;
-    count++;
-    set(first, in.getInt(), in.getLong(), in.getInt(), in.getLong());
+    set(count++, in.getInt(), in.getLong(), in.getInt(), in.getLong());
   }
 
   /// A new epoch begins with no batches.
@@ -199,13 +199,8 @@ public final class ProducerState {
     idleSweeps = 0;
     if (newEpoch != epoch) {
       epoch = newEpoch;
-      first = 0;
       count = 0;
       run = 0;
     }
-  }
-
-  private int slot(int index) {
-    return (first + index) % BATCHES;
   }
 }

@@ -6,10 +6,7 @@ import io.millrace.log.format.BatchHeader;
 import io.millrace.log.segment.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +22,7 @@ public final class ProducerTable {
   /// A transaction whose marker lies at or above the high watermark.
   private record Decided(long firstOffset, long markerOffset) {}
 
-  private final Map<Long, ProducerState> producers = new LinkedHashMap<>();
+  private ProducerRows producers = new ProducerRows();
 
   /// Open transactions: first offset to producer id.
   private final TreeMap<Long, Long> ongoing = new TreeMap<>();
@@ -69,13 +66,19 @@ public final class ProducerTable {
   }
 
   public boolean isEmpty() {
-    return producers.isEmpty();
+    return producers.size() == 0;
   }
 
   public int size() {
     return producers.size();
   }
 
+  /// The heap that the producers take, for the [ProducerBudget].
+  public long bytes() {
+    return producers.bytes();
+  }
+
+  /// A view that is valid until the next call on this table.
   public @Nullable ProducerState producer(long producerId) {
     return producers.get(producerId);
   }
@@ -95,7 +98,10 @@ public final class ProducerTable {
     }
     int firstSequence = BatchHeader.baseSequence(bytes, at);
     if (origin.isClient() && state != null) {
-      state.idleSweeps = 0;
+      if (state.idleSweeps > 0) {
+        state.idleSweeps = 0;
+        producers.put(state);
+      }
       int lastSequence = BatchHeader.lastSequence(bytes, at);
       int duplicate = state.duplicateOf(epoch, firstSequence, lastSequence);
       if (duplicate >= 0) {
@@ -271,11 +277,7 @@ public final class ProducerTable {
   private void replayData(ByteBuffer bytes, int at) {
     long producerId = BatchHeader.producerId(bytes, at);
     short epoch = BatchHeader.producerEpoch(bytes, at);
-    ProducerState state = producers.get(producerId);
-    if (state == null) {
-      state = new ProducerState(producerId, epoch, -1, -1);
-      producers.put(producerId, state);
-    }
+    ProducerState state = producers.getOrEmpty(producerId, epoch);
     int delta = BatchHeader.lastOffsetDelta(bytes, at);
     long firstOffset = BatchHeader.baseOffset(bytes, at);
     state.addBatch(
@@ -288,6 +290,7 @@ public final class ProducerTable {
       state.currentTxnFirstOffset = firstOffset;
       ongoing.put(firstOffset, producerId);
     }
+    producers.put(state);
   }
 
   private @Nullable AbortedTransaction replayMarker(ByteBuffer bytes, int at, int size) {
@@ -299,20 +302,17 @@ public final class ProducerTable {
     long producerId = BatchHeader.producerId(bytes, at);
     short epoch = BatchHeader.producerEpoch(bytes, at);
     long timestamp = BatchHeader.maxTimestamp(bytes, at);
-    ProducerState state = producers.get(producerId);
-    if (state == null) {
-      state = new ProducerState(producerId, epoch, control.coordinatorEpoch, timestamp);
-      producers.put(producerId, state);
-    }
+    ProducerState state = producers.getOrEmpty(producerId, epoch);
     state.toEpoch(epoch);
     state.coordinatorEpoch = control.coordinatorEpoch;
     state.lastTimestampMs = timestamp;
     state.lastMarkerOffset = BatchHeader.baseOffset(bytes, at);
     long firstOffset = state.currentTxnFirstOffset;
+    state.currentTxnFirstOffset = -1;
+    producers.put(state);
     if (firstOffset < 0) {
       return null;
     }
-    state.currentTxnFirstOffset = -1;
     ongoing.remove(firstOffset);
     long marker = BatchHeader.baseOffset(bytes, at);
     unreplicated.put(firstOffset, new Decided(firstOffset, marker));
@@ -392,9 +392,7 @@ public final class ProducerTable {
 
   /// Forgets producers without an open transaction that were silent too long.
   public void removeExpired(long nowMs, long expirationMs) {
-    producers
-        .values()
-        .removeIf(p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
+    producers.removeIf(p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
     verifications.removeOld(nowMs, expirationMs);
   }
 
@@ -402,27 +400,27 @@ public final class ProducerTable {
   ///
   /// @param expire whether to drop producers that are idle and have only committed writes
   public void sweep(boolean expire, long highWatermark) {
-    for (Iterator<ProducerState> all = producers.values().iterator(); all.hasNext(); ) {
-      ProducerState state = all.next();
+    producers.removeIf(state -> {
       if (state.currentTxnFirstOffset >= 0 || state.lastWriteOffset() >= highWatermark) {
         state.idleSweeps = 0;
       } else if (state.idleSweeps < ProducerBudget.IDLE_SWEEPS) {
         state.idleSweeps++;
-      } else if (expire) {
-        all.remove();
+      } else {
+        return expire;
       }
-    }
+      return false;
+    });
   }
 
   /// Whether the batch at `at` would add an entry.
   public boolean isNewProducer(ByteBuffer bytes, int at) {
     return BatchHeader.hasProducerId(bytes, at)
-        && !producers.containsKey(BatchHeader.producerId(bytes, at));
+        && producers.get(BatchHeader.producerId(bytes, at)) == null;
   }
 
   public List<ActiveProducer> active() {
     List<ActiveProducer> all = new ArrayList<>(producers.size());
-    for (ProducerState p : producers.values()) {
+    producers.forEach(p ->
       all.add(
           new ActiveProducer(
               p.producerId,
@@ -430,14 +428,13 @@ public final class ProducerTable {
               p.lastSequence(),
               p.lastTimestampMs,
               p.coordinatorEpoch,
-              p.currentTxnFirstOffset));
-    }
+              p.currentTxnFirstOffset)));
     return all;
   }
 
   /// Forgets everything; the state is then that of an empty log that begins at `offset`.
   public void reset(long offset) {
-    producers.clear();
+    producers = new ProducerRows();
     verifications.clear();
     ongoing.clear();
     unreplicated.clear();
@@ -448,14 +445,19 @@ public final class ProducerTable {
   /// Becomes what `other` is, which was made from the same log and is not used any more.
   public void takeOver(ProducerTable other) {
     reset(other.endOffset);
-    producers.putAll(other.producers);
+    producers = other.producers;
     ongoing.putAll(other.ongoing);
     unreplicated.putAll(other.unreplicated);
   }
 
   /// Content of a snapshot file for [#endOffset].
   public byte[] snapshot() {
-    return ProducerSnapshot.write(producers.values());
+    return ProducerSnapshot.write(producers);
+  }
+
+  /// A copy of the producers, from which another thread can encode the [#snapshot].
+  ProducerRows frozen() {
+    return producers.frozen();
   }
 
   /// Starts from a snapshot taken at `offset`.
@@ -468,7 +470,7 @@ public final class ProducerTable {
     }
     reset(offset);
     for (ProducerState producer : read) {
-      producers.put(producer.producerId, producer);
+      producers.put(producer);
       if (producer.currentTxnFirstOffset >= 0) {
         ongoing.put(producer.currentTxnFirstOffset, producer.producerId);
       }

@@ -63,7 +63,7 @@ final class Verifications {
   /// begins with 0. (What was verified for the repetition of a stored batch, which came late, says
   /// nothing of a producer that is known.)
   boolean mayBegin(long producerId, short epoch, int firstSequence, @Nullable ProducerState state) {
-    Verification known = byProducer.get(producerId);
+    Verification known = byProducer.isEmpty() ? null : byProducer.get(producerId);
     return known == null
         || known.epoch != epoch
         || (state != null && !state.isEmpty())
