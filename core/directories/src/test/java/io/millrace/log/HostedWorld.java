@@ -95,6 +95,9 @@ final class HostedWorld {
   /// How often background work has taken a log's guard.
   long visits;
 
+  /// Whether background work holds a log's guard.
+  boolean guarded;
+
   private @Nullable LogDirectories directories;
 
   HostedWorld() {
@@ -240,15 +243,24 @@ final class HostedWorld {
       public void guarded(LogStep step) throws IOException {
         visits++;
         if (isUsable()) {
-          step.run(log);
+          runGuarded(step);
         }
       }
 
       @Override
       public void makeDurable(LogStep step) throws IOException {
         if (isUsable()) {
-          step.run(log);
+          runGuarded(step);
           onDurable.accept(hosted.partition(), log.durableEnd());
+        }
+      }
+
+      private void runGuarded(LogStep step) throws IOException {
+        guarded = true;
+        try {
+          step.run(log);
+        } finally {
+          guarded = false;
         }
       }
 

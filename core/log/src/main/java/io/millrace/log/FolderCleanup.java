@@ -3,6 +3,7 @@ package io.millrace.log;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Claim;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -99,7 +100,7 @@ final class FolderCleanup {
     unreplayed = !replayed;
     for (String name : names) {
       if (unreplayed && LogFiles.is(name, LogFiles.LOG)) {
-        LogFlush.syncIfThere(disk, dir.resolve(name));
+        SegmentFiles.syncIfPresent(disk, dir.resolve(name));
       }
     }
     for (String claim : claims) {

@@ -282,7 +282,7 @@ final class LogAppender {
   }
 
   /// Closes the active segment and begins the next at `baseOffset`. A producer snapshot marks the
-  /// border, so that either side can be recovered without the other.
+  /// border, so that either side can be recovered without the other. The next full flush writes it.
   void roll(long baseOffset) throws IOException {
     Segment full = log.segments.active();
     if (full.size() == 0 && full.baseOffset() == baseOffset) {
@@ -312,28 +312,12 @@ final class LogAppender {
             log.environment.lookups()));
     log.folderDirty = true;
     log.asLeft = false;
-    takeSnapshot();
-  }
-
-  /// Writes the producers as of the log's end, unless a snapshot of just that is there. The one
-  /// before goes, unless it marks the beginning of a segment. Left out while the disk is full: then
-  /// a start replays more. Left out for damage, too: nobody knows its producers.
-  void takeSnapshot() throws IOException {
+    log.stageSnapshot();
     // Recovery trusts the transaction indexes below a snapshot.
     log.inventory.update();
-    long before = log.snapshots.latest();
-    if (log.snapshots.has(log.nextOffset) || log.nextOffset == 0 || !log.damage.isEmpty()) {
-      return;
+    if (log.snapshots.pending().isOverfull()) {
+      log.snapshots.pending().writeNow();
     }
-    try {
-      log.snapshots.write(log.nextOffset, log.producers.snapshot());
-    } catch (ShortageException e) {
-      return;
-    }
-    if (before >= 0 && log.segments.at(before) == null) {
-      log.supersededSnapshots.add(before);
-    }
-    log.bytesSinceSnapshot = 0;
   }
 
   /// A cleanup of empty files may have unlinked the segment. Its file is then created again, by

@@ -5,6 +5,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.log.journal.Claim;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.ShortageException;
@@ -21,7 +22,9 @@ final class LogFlush implements FlushTicket {
 
   private final Disk disk;
   private final Path dir;
-  private final boolean full;
+
+  /// Null unless it is a full flush.
+  private final @Nullable FlushWrites writes;
 
   /// Neither an acknowledgement nor a stop waits for it, so it gives way to the journal's syncs.
   private final boolean inBackground;
@@ -32,8 +35,9 @@ final class LogFlush implements FlushTicket {
   private boolean syncFolder;
   private boolean syncParent;
   private final List<DiskFile> files = new ArrayList<>();
+  private final List<Path> closedFiles = new ArrayList<>();
   private final List<Path> smallFiles = new ArrayList<>();
-  private List<Path> superseded = List.of();
+  private boolean skipsSyncs;
   private byte @Nullable [] epochs;
   private boolean lacksEpochs;
 
@@ -44,11 +48,11 @@ final class LogFlush implements FlushTicket {
   private final @Nullable Claim formerClaim;
   private @Nullable Claim claim;
 
-  private LogFlush(LogState log, boolean full, @Nullable Claim claim) {
+  private LogFlush(LogState log, @Nullable FlushWrites writes, @Nullable Claim claim) {
     this.disk = log.disk;
     this.dir = log.dir;
-    this.full = full;
-    this.inBackground = full && !log.closed;
+    this.writes = writes;
+    this.inBackground = writes != null && !log.closed;
     this.upToOffset = log.nextOffset;
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.truncations;
@@ -59,25 +63,19 @@ final class LogFlush implements FlushTicket {
     this.syncParent = log.folderMayVanish();
   }
 
-  /// Takes down what has to be synced. Index entries that wait in memory are written here; where
-  /// the disk is full and does not take them, the flush is not a full one.
+  /// Takes down what has to be written and synced. Makes no disk call.
   ///
   /// @param claimIds null where there is no journal
-  static LogFlush prepare(LogState log, boolean wanted, @Nullable LongSupplier claimIds)
-      throws IOException {
-    boolean full = wanted && writeIndexes(log, false);
-    LogFlush flush = new LogFlush(log, full, decideClaim(log, claimIds));
+  static LogFlush prepare(LogState log, boolean full, @Nullable LongSupplier claimIds) {
+    FlushWrites writes = full ? new FlushWrites(log) : null;
+    LogFlush flush = new LogFlush(log, writes, decideClaim(log, claimIds));
     int first = full ? log.firstUnindexed() : Math.max(0, log.segments.floor(log.recoveryPoint));
     for (int i = first; i < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
-      flush.add(segment.file());
-      if (full) {
-        for (DiskFile index : segment.indexFiles()) {
-          flush.add(index);
-        }
-        // Open as long as this flush needs them: a node flushes all its logs now and then, and may
-        // have more of them than files it may open.
-        segment.releaseIndexFiles();
+      if (segment.retainOpenFile() instanceof DiskFile open) {
+        flush.files.add(open);
+      } else {
+        flush.closedFiles.add(segment.path(LogFiles.LOG));
       }
     }
     log.folderDirty = false;
@@ -92,8 +90,6 @@ final class LogFlush implements FlushTicket {
         flush.smallFiles.add(log.dir.resolve(SegmentManifest.NAME));
       }
       flush.smallFiles.addAll(log.snapshots.takeUnsynced());
-      flush.superseded = log.snapshots.forget(log.supersededSnapshots);
-      log.supersededSnapshots.clear();
       if (log.epochs.isDirty(log.nextOffset)) {
         flush.epochs = EpochFile.content(log.epochs, log.nextOffset);
         log.epochs.markClean(log.nextOffset);
@@ -131,23 +127,11 @@ final class LogFlush implements FlushTicket {
     return activeSize;
   }
 
-  /// Writes the index entries that wait in memory.
-  ///
-  /// @return false where the disk is full
-  static boolean writeIndexes(LogState log, boolean closing) throws IOException {
-    try {
-      for (int i = log.firstUnindexed(); i < log.segments.count(); i++) {
-        log.segments.get(i).writeIndexes(closing && i + 1 == log.segments.count());
-      }
-      return true;
-    } catch (ShortageException e) {
-      return false;
+  /// Under the guard, after [#run].
+  void completeWrites() {
+    if (writes != null) {
+      writes.complete();
     }
-  }
-
-  private void add(DiskFile file) {
-    file.retain();
-    files.add(file);
   }
 
   @Override
@@ -160,8 +144,9 @@ final class LogFlush implements FlushTicket {
     return firstUndecided;
   }
 
+  /// Whether it has made the indexes durable too.
   boolean isFull() {
-    return full;
+    return writes != null && writes.hasIndexes();
   }
 
   /// Whether the full disk did not take the epochs: all else is durable.
@@ -174,8 +159,17 @@ final class LogFlush implements FlushTicket {
   }
 
   @Override
+  public void write() throws IOException {
+    if (writes != null) {
+      writes.writeAndRelease();
+    }
+  }
+
+  @Override
   public void skipSyncs() {
+    skipsSyncs = true;
     releaseFiles();
+    closedFiles.clear();
     smallFiles.clear();
     syncFolder = changesClaim();
     syncParent = false;
@@ -184,22 +178,35 @@ final class LogFlush implements FlushTicket {
   private void releaseFiles() {
     files.forEach(DiskFile::release);
     files.clear();
+    if (writes != null) {
+      writes.releaseFiles();
+    }
   }
 
   @Override
   public void run() throws IOException {
+    FlushWrites unsynced = skipsSyncs ? null : writes;
     try {
+      if (unsynced != null) {
+        unsynced.write();
+      }
       for (DiskFile file : files) {
         if (inBackground) {
           file.writeBack();
         }
         file.sync();
       }
+      for (Path file : closedFiles) {
+        SegmentFiles.syncIfPresent(disk, file);
+      }
+      if (unsynced != null && unsynced.hasIndexes()) {
+        unsynced.syncIndexes();
+      }
     } finally {
       releaseFiles();
     }
     for (Path file : smallFiles) {
-      syncIfThere(disk, file);
+      SegmentFiles.syncIfPresent(disk, file);
     }
     if (epochs != null) {
       try {
@@ -217,8 +224,8 @@ final class LogFlush implements FlushTicket {
     if (syncFolder || !smallFiles.isEmpty()) {
       disk.syncDirectory(dir);
     }
-    for (Path snapshot : superseded) {
-      disk.delete(snapshot);
+    if (writes != null) {
+      writes.deleteSuperseded();
     }
     Path parent = dir.getParent();
     if (syncParent && parent != null) {
@@ -232,18 +239,6 @@ final class LogFlush implements FlushTicket {
       fresh.create(disk);
     } catch (ShortageException e) {
       claim = null;
-    }
-  }
-
-  /// Retention may have deleted it meanwhile.
-  static void syncIfThere(Disk disk, Path path) throws IOException {
-    if (disk.exists(path)) {
-      DiskFile file = disk.open(path);
-      try {
-        file.sync();
-      } finally {
-        file.release();
-      }
     }
   }
 }

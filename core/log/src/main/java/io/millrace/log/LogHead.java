@@ -166,6 +166,7 @@ public final class LogHead {
   }
 
   private void onHeadAdded(long base, long end) throws IOException {
+    log.snapshots.pending().writeNow();
     if (!log.snapshots.has(end)) {
       // Producer state may have been rebuilt without the lost batches. The repair replays the log.
       Segment lost = log.segments.first();

@@ -405,9 +405,7 @@ final class LogRecovery {
       dropFrom(0);
       log.epochs.clear();
       log.damage.clear();
-      for (long offset : List.copyOf(log.snapshots.offsets())) {
-        log.snapshots.delete(offset);
-      }
+      log.snapshots.deleteAbove(-1);
       addSegment(stored.logStartOffset());
       trustedBelow = log.nextOffset;
     }

@@ -5,6 +5,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Coverage;
+import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.log.producer.ProducerTable;
 import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.log.segment.CorruptIndexException;
@@ -35,7 +36,10 @@ final class LogState {
 
   /// Bytes from which on a full flush brings a producer snapshot along: bounds what recovery has to
   /// replay below the recovery point.
-  static final long SNAPSHOT_BYTES = 4L << 20;
+  private static final long SNAPSHOT_BYTES = 4L << 20;
+
+  /// With many producers the interval grows, so that snapshots add at most this part to the writes.
+  private static final int BYTES_PER_SNAPSHOT_BYTE = 16;
 
   final LogEnvironment environment;
   final Disk disk;
@@ -114,9 +118,6 @@ final class LogState {
   /// Counts full flushes that were begun.
   int fullFlushes;
 
-  /// Snapshots that a newer one replaces, to be deleted once that is durable.
-  final List<Long> supersededSnapshots = new ArrayList<>();
-
   /// Bytes appended since the last full flush.
   long bytesSinceFullFlush;
 
@@ -143,7 +144,21 @@ final class LogState {
     this.disk = environment.world().disk();
     this.dir = dir;
     this.config = config;
-    this.snapshots = new SnapshotFiles(disk, dir);
+    this.snapshots = new SnapshotFiles(disk, dir, offset -> segments.at(offset) != null);
+  }
+
+  boolean isSnapshotDue() {
+    long snapshotBytes = (long) producers.size() * ProducerSnapshot.MAX_ENTRY_BYTES;
+    return bytesSinceSnapshot >= Math.max(SNAPSHOT_BYTES, BYTES_PER_SNAPSHOT_BYTE * snapshotBytes);
+  }
+
+  /// Has the next full flush write the producers as of the log's end. Not with damage: nobody knows
+  /// its producers.
+  void stageSnapshot() {
+    if (nextOffset > 0 && damage.isEmpty()) {
+      snapshots.pending().stage(nextOffset, producers);
+      bytesSinceSnapshot = 0;
+    }
   }
 
   long localStartOffset() {

@@ -15,7 +15,6 @@ import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /// Cutting a log's end. The order is what matters after a crash: first the stored recovery point
 /// goes back, so that recovery looks at all that follows; then the bytes go, so that no old batch
@@ -88,6 +87,7 @@ final class LogTruncation {
 
   /// The trash or a restored topic may have the same files.
   private void unshare(Segment segment) throws IOException {
+    segment.settleFlush();
     for (String suffix : LogFiles.SEGMENT) {
       if (SegmentFiles.unshare(log.disk, segment.path(suffix))) {
         segment.closeFiles();
@@ -143,7 +143,7 @@ final class LogTruncation {
     log.removals.beforeTruncation(0);
     lowerPoints(Math.min(offset, log.logStartOffset));
     // A durable start without the id could be taken over by a later topic of the same name.
-    LogFlush.syncIfThere(log.disk, log.dir.resolve(LogFiles.PARTITION_METADATA));
+    SegmentFiles.syncIfPresent(log.disk, log.dir.resolve(LogFiles.PARTITION_METADATA));
     log.deleteNow(log.segments.removeFrom(0));
     log.segments.add(
         Segment.create(
@@ -158,9 +158,7 @@ final class LogTruncation {
     log.dropDamage();
     log.epochs.clear();
     log.producers.reset(offset);
-    for (long snapshot : List.copyOf(log.snapshots.offsets())) {
-      log.snapshots.delete(snapshot);
-    }
+    log.snapshots.deleteAbove(-1);
     log.unflushedMessages = 0;
     log.inventory.update();
   }
@@ -191,7 +189,7 @@ final class LogTruncation {
     try {
       log.snapshots.keepSpare(end);
       for (Path spare : log.snapshots.takeUnsynced()) {
-        LogFlush.syncIfThere(log.disk, spare);
+        SegmentFiles.syncIfPresent(log.disk, spare);
       }
       log.disk.syncDirectory(log.dir);
     } catch (ShortageException e) {

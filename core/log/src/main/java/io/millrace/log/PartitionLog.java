@@ -18,6 +18,7 @@ import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.log.writeback.WriteBack;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. `checkpointOffset <= recoveryPoint <= logEndOffset`.
 /// 3. Batches below the recovery point are never written again, except by the very same bytes where
 ///    they are corrupt ([RangeRepair#repair]); a cut takes the point back first.
+/// 4. A flush makes no disk call under the guard. So its steps there declare no [IOException].
 public final class PartitionLog {
 
   private final LogState log;
@@ -505,9 +507,11 @@ public final class PartitionLog {
   }
 
   /// Gives the files back that nobody has wanted since the last call.
-  public void releaseIdleFiles() {
+  ///
+  /// @param idle gets their last references, which the caller releases without the guard
+  public void releaseIdleFiles(List<DiskFile> idle) {
     for (int i = 0; i < log.segments.count(); i++) {
-      log.segments.get(i).releaseIdleFiles();
+      log.segments.get(i).releaseIdleFiles(idle);
     }
   }
 
@@ -532,12 +536,12 @@ public final class PartitionLog {
   }
 
   /// Whether a segment waits to be flushed that takes no more appends, or much of the active one,
-  /// or the spare of a producer snapshot.
+  /// or a producer snapshot or its spare.
   public boolean fullFlushDue() {
-
     return (log.indexedPoint < log.nextOffset
             && log.indexedPoint < log.segments.active().baseOffset())
         || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES
+        || log.snapshots.pending().hasStaged()
         || log.snapshots.hasUnsyncedSpare();
   }
 
@@ -562,20 +566,17 @@ public final class PartitionLog {
   ///
   /// @param full also indexes, epochs and producer state, so that [#checkpointOffset] follows;
   ///   otherwise only what an acknowledgement needs. One full flush at a time.
-  public FlushTicket prepareFlush(boolean full) throws IOException {
+  public FlushTicket prepareFlush(boolean full) {
     return prepareFlush(full, null);
   }
 
   /// The same in a directory that has a journal, which may take what is appended afterwards.
-  public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds)
-      throws IOException {
-    maybeTakeSnapshot(full);
+  public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds) {
     return LogFlush.prepare(log, full, claimIds);
   }
 
   /// The same where the caller syncs the whole volume.
-  public VolumeFlush prepareVolumeFlush(boolean full) throws IOException {
-    maybeTakeSnapshot(full);
+  public VolumeFlush prepareVolumeFlush(boolean full) {
     return new VolumeFlush(log, full);
   }
 
@@ -584,16 +585,11 @@ public final class PartitionLog {
     return new WriteBack(log.closed ? null : log.segments.active().retainOpenFile());
   }
 
-  private void maybeTakeSnapshot(boolean full) throws IOException {
-    if (full && log.bytesSinceSnapshot >= LogState.SNAPSHOT_BYTES) {
-      appender.takeSnapshot();
-    }
-  }
-
   /// Moves [#recoveryPoint] after `ticket` has run. Tickets may be completed in any order.
   public void completeFlush(FlushTicket ticket) {
     LogFlush flush = (LogFlush) ticket;
     log.flushUnfinished = false;
+    flush.completeWrites();
     if (flush.lacksEpochs()) {
       log.epochs.markDirty();
     }
@@ -648,8 +644,7 @@ public final class PartitionLog {
     log.closed = true;
     if (!isAsLeft()) {
       log.parentDirty &= syncParent;
-      LogFlush.writeIndexes(log, true);
-      appender.takeSnapshot();
+      log.segments.active().endTimeIndex();
       last = LogFlush.prepare(log, true, null);
     }
     return last;
@@ -667,7 +662,7 @@ public final class PartitionLog {
     return log.asLeft
         && log.journaled.claim() == null
         && !log.epochs.isDirty(log.nextOffset)
-        && log.supersededSnapshots.isEmpty()
+        && log.snapshots.pending().isEmpty()
         && (log.nextOffset == 0 || log.snapshots.has(log.nextOffset));
   }
 

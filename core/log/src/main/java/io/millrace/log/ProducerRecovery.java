@@ -10,6 +10,7 @@ import io.millrace.log.segment.SegmentRecovery;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Brings producer state up to an offset: from the newest usable snapshot at or below, then by the
@@ -81,10 +82,23 @@ final class ProducerRecovery {
 
   private void replayFrom(long from, long transactionsBelow) throws IOException {
     for (int i = Math.max(0, log.segments.floor(from)); i < log.segments.count(); i++) {
+      maybeStageSnapshot(log.segments.get(i).baseOffset(), from);
       replay(log.segments.get(i), i, from, transactionsBelow);
       if (log.producers.endOffset() < log.logStartOffset) {
         // Among what was deleted there may be damage, which ends a walk.
         replay(log.segments.get(i), i, log.logStartOffset, transactionsBelow);
+      }
+    }
+  }
+
+  /// A crash may come between a roll and the flush that writes its snapshot.
+  private void maybeStageSnapshot(long baseOffset, long from) throws IOException {
+    boolean exact =
+        (from == 0 || log.snapshots.has(from)) && log.damage.isEmpty() && log.inventory.isComplete();
+    if (opening && exact && baseOffset > from) {
+      log.snapshots.pending().stage(baseOffset, log.producers);
+      if (log.snapshots.pending().isOverfull()) {
+        log.snapshots.pending().writeNow();
       }
     }
   }
@@ -188,7 +202,7 @@ final class ProducerRecovery {
     long latest = log.snapshots.latest();
     for (long offset : log.snapshots.offsets()) {
       if (offset != latest && log.segments.at(offset) == null) {
-        log.supersededSnapshots.add(offset);
+        log.snapshots.pending().supersede(List.of(offset));
       }
     }
   }

@@ -160,6 +160,7 @@ final class Retention {
         baseOf(count),
         log.logStartOffset,
         log.copiedBelow);
+    log.snapshots.pending().writeNow();
     log.removals.beforeDeletion(baseOf(count));
     log.usage.markActive();
     List<Path> files = new ArrayList<>();
@@ -188,7 +189,7 @@ final class Retention {
   /// tiered log has no spare, the segment may come back until the folder is synced.
   private void dropSnapshotsBelow(long offset) throws IOException {
     if (log.localStartOffset() > log.logStartOffset && log.snapshots.latestSpare() != offset) {
-      log.supersededSnapshots.addAll(log.snapshots.offsets().headSet(offset));
+      log.snapshots.pending().supersede(log.snapshots.offsets().headSet(offset));
     } else {
       log.snapshots.deleteBelow(offset);
     }

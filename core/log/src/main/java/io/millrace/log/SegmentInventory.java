@@ -9,8 +9,11 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentSizes;
 import io.millrace.log.shutdown.LastStop;
+import io.millrace.log.writeback.DeferredWrite;
+import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +49,9 @@ public final class SegmentInventory {
 
   /// The least end offset of a last segment that the start did not find; -1 if it was found.
   private long lostEnd = -1;
+
+  /// The latest flush's write of the manifest.
+  private @Nullable DeferredWrite deferred;
 
   private boolean unsynced;
   private int nextAudited;
@@ -136,7 +142,9 @@ public final class SegmentInventory {
     log.unflushedMessages += end - base;
     log.producers.endOffset(end);
     markIncomplete(new Entry(base, end, UNKNOWN_SIZE, 0, true));
-    appender.takeSnapshot();
+    update();
+    log.stageSnapshot();
+    log.snapshots.pending().writeNow();
   }
 
   private void markIncomplete(Entry entry) throws IOException {
@@ -252,6 +260,7 @@ public final class SegmentInventory {
 
   /// Must precede the removal, replacement or truncation of a segment. [#update] follows it.
   void invalidate() throws IOException {
+    settle();
     if (!listed.isEmpty()) {
       log.disk.delete(log.dir.resolve(SegmentManifest.NAME));
       listed = List.of();
@@ -261,6 +270,18 @@ public final class SegmentInventory {
 
   /// Writes the manifest if it has changed.
   void update() throws IOException {
+    settle();
+    if (deferUpdate() instanceof DeferredWrite write) {
+      write.run();
+      write.complete();
+    }
+  }
+
+  /// As [#update], for a flush; null if nothing has changed.
+  @Nullable DeferredWrite deferUpdate() {
+    if (deferred != null) {
+      deferred.complete();
+    }
     incomplete
         .values()
         .removeIf(entry ->
@@ -268,20 +289,45 @@ public final class SegmentInventory {
                 || (entry.size() > 0 && entry.endOffset() > log.nextOffset));
     List<Entry> entries = isReplica() ? entries() : List.of();
     if (entries.equals(listed)) {
-      return;
+      return null;
     }
-    invalidate();
-    if (entries.isEmpty()) {
-      return;
+    unsynced = true;
+    log.folderDirty = true;
+    log.asLeft = false;
+    Path path = log.dir.resolve(SegmentManifest.NAME);
+    boolean exists = !listed.isEmpty();
+    deferred =
+        new DeferredWrite(
+            log.disk,
+            path,
+            () -> write(log.disk, path, exists, entries),
+            state -> {
+              deferred = null;
+              if (state != DeferredWrite.State.CANCELLED) {
+                listed = state == DeferredWrite.State.WRITTEN ? entries : List.of();
+              }
+            });
+    return deferred;
+  }
+
+  private static void write(Disk disk, Path path, boolean exists, List<Entry> entries)
+      throws IOException {
+    if (exists) {
+      disk.delete(path);
     }
     try {
-      log.disk.overwrite(log.dir.resolve(SegmentManifest.NAME), SegmentManifest.encode(entries));
-      listed = entries;
-      unsynced = true;
-      log.folderDirty = true;
-      log.asLeft = false;
-    } catch (ShortageException _) {
-      log.disk.delete(log.dir.resolve(SegmentManifest.NAME));
+      if (!entries.isEmpty()) {
+        disk.overwrite(path, SegmentManifest.encode(entries));
+      }
+    } catch (ShortageException e) {
+      disk.delete(path);
+      throw e;
+    }
+  }
+
+  private void settle() throws IOException {
+    if (deferred != null) {
+      deferred.settle();
     }
   }
 

@@ -8,17 +8,17 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One log's part in a flush of many, which share the syncs of their [io.millrace.runtime.Volume].
 ///
 /// ```
-///  PartitionLog#prepareVolumeFlush   index entries are written          under the guard
-///  writeEpochs                       under another name
+///  PartitionLog#prepareVolumeFlush                                      under the guard
+///  write                             epochs under another name
 ///     the volume is synced
 ///  publishEpochs                     while it isCurrent
 ///     the volume is synced, where any log had epochs
+///  deleteSuperseded
 ///  complete                          while it isCurrent                 under the guard
 /// ```
 ///
@@ -27,29 +27,24 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeFlush {
 
   private final LogState log;
-  private final boolean full;
+  private final @Nullable FlushWrites writes;
   private final long upToOffset;
   private final long firstUndecided;
   private final int truncations;
   private final int fullFlushes;
-  private final List<Long> superseded;
   private final byte @Nullable [] epochs;
 
-  VolumeFlush(LogState log, boolean wanted) throws IOException {
+  VolumeFlush(LogState log, boolean full) {
     this.log = log;
-    this.full = wanted && LogFlush.writeIndexes(log, false);
+    this.writes = full ? new FlushWrites(log) : null;
     this.upToOffset = log.nextOffset;
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.truncations;
     this.fullFlushes = full ? ++log.fullFlushes : log.fullFlushes;
-    this.superseded = full ? List.copyOf(log.supersededSnapshots) : List.of();
     this.epochs =
         full && log.epochs.isDirty(upToOffset) ? EpochFile.content(log.epochs, upToOffset) : null;
     if (epochs != null) {
       log.epochs.markDirty();
-    }
-    for (int i = log.firstUnindexed(); full && i < log.segments.count(); i++) {
-      log.segments.get(i).releaseIndexFiles();
     }
   }
 
@@ -57,7 +52,10 @@ public final class VolumeFlush {
     return epochs != null;
   }
 
-  public void writeEpochs() throws IOException {
+  public void write() throws IOException {
+    if (writes != null) {
+      writes.writeAndRelease();
+    }
     if (epochs != null) {
       DiskFile file = log.disk.open(temporary());
       try {
@@ -89,17 +87,23 @@ public final class VolumeFlush {
   public boolean isCurrent() {
     return !log.closed
         && truncations == log.truncations
-        && (!full || fullFlushes == log.fullFlushes);
+        && (writes == null || fullFlushes == log.fullFlushes);
   }
 
-  public void complete() throws IOException {
+  /// Deletes the snapshots that the synced ones replace.
+  public void deleteSuperseded() throws IOException {
+    if (writes != null) {
+      writes.deleteSuperseded();
+    }
+  }
+
+  public void complete() {
     if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs, upToOffset))) {
       log.epochs.markClean(upToOffset);
     }
-    log.supersededSnapshots.removeAll(superseded);
-    for (long snapshot : superseded) {
-      log.snapshots.delete(snapshot);
+    if (writes != null) {
+      writes.complete();
     }
-    log.onFlushed(upToOffset, firstUndecided, full);
+    log.onFlushed(upToOffset, firstUndecided, writes != null && writes.hasIndexes());
   }
 }

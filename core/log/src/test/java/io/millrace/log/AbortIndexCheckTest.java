@@ -22,6 +22,7 @@ class AbortIndexCheckTest {
       on.log().roll();
       on.append(Batches.marker(7, 0, false, 3), AppendOrigin.COORDINATOR);
       on.log().roll();
+      on.flush(true);
       Path index = LogFiles.file(on.dir, 3, LogFiles.TRANSACTION_INDEX);
       ScrubView view = on.log().repairs().scrubView(3);
       assertThat(on.log().repairs().checkAborts(view).isWrong()).isFalse();

@@ -89,6 +89,7 @@ class DamageTest extends DamagedLog {
   void aSnapshotBelowTheFirstSegmentRefusesNoProducer() throws IOException {
     PartitionLog log = reopen();
     log.roll();
+    on.flush(true);
     Path older = LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT);
     byte[] stale = Files.readAllBytes(older);
     on.append(batch().by(4, 0, 20).of(2));

@@ -158,6 +158,7 @@ class TieredLogTest {
 
   @Test
   void aDamagedSnapshotIsMadeAnewForTheCopy() throws IOException {
+    on.flush(true);
     Path snapshot = LogFiles.file(on.dir, 20, LogFiles.SNAPSHOT);
     byte[] sound = Files.readAllBytes(snapshot);
     Files.write(snapshot, new byte[sound.length]);
@@ -214,6 +215,7 @@ class TieredLogTest {
             31, Compression.NONE, 8, (short) 0, 0, 2, new SimpleRecord(new byte[1]));
     on.log().appendAsFollower(open.buffer(), 0, open.sizeInBytes(), 2);
     on.log().roll();
+    on.flush(true);
     byte[] producers = Files.readAllBytes(LogFiles.file(on.dir, 32, LogFiles.SNAPSHOT));
     on.log()
         .tierable()

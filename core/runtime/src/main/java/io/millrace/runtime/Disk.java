@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,12 @@ public interface Disk {
   /// another thread, instead of one per call.
   default <T> T runTogether(Path folder, Calls<T> calls) throws IOException {
     return calls.run();
+  }
+
+  /// Acquires a lock that another thread holds during calls on this path, by the rules of
+  /// [DiskMonitor#lock].
+  default void acquire(Lock lock, Path path) throws IOException {
+    lock.lock();
   }
 
   boolean exists(Path path);

@@ -9,6 +9,7 @@ import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.PeriodicTask;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -223,18 +224,21 @@ final class DirectoryDuties {
     List<LogEntry> logs = active.list();
     List<LogEntry> behind = new ArrayList<>();
     Step check =
-        entry ->
-            entry.guarded(log -> {
-              log.releaseIdleFiles();
-              if (log.needsFullFlush() || log.fullFlushDue()) {
-                behind.add(entry);
-              } else if (log == entry.hosted.log()
-                  && log.isIdle()
-                  && entry.highWatermark() >= log.logEndOffset()) {
-                log.usage().markIdle();
-                active.remove(entry);
-              }
-            });
+        entry -> {
+          List<DiskFile> idle = new ArrayList<>();
+          entry.guarded(log -> {
+            log.releaseIdleFiles(idle);
+            if (log.needsFullFlush() || log.fullFlushDue()) {
+              behind.add(entry);
+            } else if (log == entry.hosted.log()
+                && log.isIdle()
+                && entry.highWatermark() >= log.logEndOffset()) {
+              log.usage().markIdle();
+              active.remove(entry);
+            }
+          });
+          idle.forEach(DiskFile::release);
+        };
     Consumer<List<LogEntry>> finish =
         _ -> {
           owner.journal(directory).onBackgroundFlush();

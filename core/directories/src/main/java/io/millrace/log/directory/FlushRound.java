@@ -102,7 +102,7 @@ final class FlushRound {
       entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full)));
       VolumeFlush flush = shared.get(entry);
       if (flush != null) {
-        flush.writeEpochs();
+        flush.write();
       }
     }
   }
@@ -120,6 +120,7 @@ final class FlushRound {
 
   private void complete(LogEntry entry) throws IOException {
     VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
+    flush.deleteSuperseded();
     Objects.requireNonNull(entry.owner)
         .makeDurable(_ -> {
           if (flush.isCurrent()) {

@@ -19,11 +19,15 @@ final class LogClose {
 
   /// Writes the last index entries and the producer snapshot. The log takes no more records.
   void begin() throws IOException {
-    entry.maintain(() ->
-        entry.guarded(log -> {
-          last = log.beginClose(false);
-          entry.closing = true;
-        }));
+    entry.maintain(() -> {
+      entry.guarded(log -> {
+        last = log.beginClose(false);
+        entry.closing = true;
+      });
+      if (last != null) {
+        last.write();
+      }
+    });
   }
 
   boolean needsSync() {

@@ -1,6 +1,8 @@
 package io.millrace.log.producer;
 
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.writeback.DeferredWrite;
+import io.millrace.log.writeback.DeferredWrite.State;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.ShortageException;
@@ -13,11 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// The producer snapshots in a partition's folder: which there are, writing and deleting them.
 ///
 /// A snapshot is written without waiting for the device; [#unsynced] tells which ones a flush has
-/// to sync. One that a crash leaves damaged fails its checksum and is not used.
+/// to sync. One that a crash leaves damaged fails its checksum and is not used. [#pending]
+/// has those that the next flush writes or deletes.
 public final class SnapshotFiles {
   /// The content of a spare that only records an expiry.
   private static final byte[] EXPIRED = "EXPIRED".getBytes(StandardCharsets.UTF_8);
@@ -27,11 +32,18 @@ public final class SnapshotFiles {
   private final NavigableSet<Long> unsynced = new TreeSet<>();
   private final NavigableSet<Long> spares = new TreeSet<>();
   private final NavigableSet<Long> unsyncedSpares = new TreeSet<>();
+  private final PendingSnapshots pending;
   private Path dir;
 
-  public SnapshotFiles(Disk disk, Path dir) {
+  /// @param beginsSegment whether an offset is the base offset of a segment
+  public SnapshotFiles(Disk disk, Path dir, LongPredicate beginsSegment) {
     this.disk = disk;
     this.dir = dir;
+    this.pending = new PendingSnapshots(this, beginsSegment);
+  }
+
+  public PendingSnapshots pending() {
+    return pending;
   }
 
   /// Takes note of a file found at start.
@@ -150,11 +162,25 @@ public final class SnapshotFiles {
     return ProducerSnapshot.holdsChecksum(read(offset));
   }
 
-  /// @throws ShortageException when there is no such snapshot
-  public void write(long offset, byte[] content) throws IOException {
-    write(LogFiles.file(dir, offset, LogFiles.SNAPSHOT), content);
-    offsets.add(offset);
+  DeferredWrite deferWrite(long offset, ProducerRows producers, Consumer<State> onEnd) {
+    Path path = LogFiles.file(dir, offset, LogFiles.SNAPSHOT);
     unsynced.add(offset);
+    return new DeferredWrite(
+        disk, path, () -> write(path, ProducerSnapshot.write(producers)), onEnd);
+  }
+
+  DeferredWrite deferDeletion(List<Long> obsolete, Consumer<State> onEnd) {
+    List<Path> paths = new ArrayList<>();
+    for (long offset : obsolete) {
+      paths.add(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
+    }
+    DeferredWrite.Action deletion =
+        () -> {
+          for (Path path : paths) {
+            disk.delete(path);
+          }
+        };
+    return new DeferredWrite(disk, dir, deletion, onEnd);
   }
 
   private void write(Path path, byte[] content) throws IOException {
@@ -178,6 +204,7 @@ public final class SnapshotFiles {
   }
 
   public void delete(long offset) throws IOException {
+    pending.discard(offset, offset);
     deleteSpare(offset);
     if (offsets.remove(offset)) {
       unsynced.remove(offset);
@@ -187,6 +214,7 @@ public final class SnapshotFiles {
 
   /// Deletes those with offsets above `offset`.
   public void deleteAbove(long offset) throws IOException {
+    pending.discard(offset + 1, Long.MAX_VALUE);
     while (!offsets.isEmpty() && offsets.last() > offset) {
       delete(offsets.last());
     }
@@ -194,6 +222,7 @@ public final class SnapshotFiles {
 
   /// Deletes those with offsets below `offset`.
   public void deleteBelow(long offset) throws IOException {
+    pending.discard(Long.MIN_VALUE, offset - 1);
     while (!offsets.isEmpty() && offsets.first() < offset) {
       delete(offsets.first());
     }
@@ -213,18 +242,6 @@ public final class SnapshotFiles {
     }
     unsynced.clear();
     unsyncedSpares.clear();
-    return files;
-  }
-
-  /// Takes snapshots out whose files the caller deletes.
-  public List<Path> forget(List<Long> superseded) {
-    List<Path> files = new ArrayList<>(superseded.size());
-    for (long offset : superseded) {
-      if (offsets.remove(offset)) {
-        unsynced.remove(offset);
-        files.add(LogFiles.file(dir, offset, LogFiles.SNAPSHOT));
-      }
-    }
     return files;
   }
 

@@ -30,6 +30,18 @@ final class IndexBlock {
     this.entries = entries;
   }
 
+  /// A view of the file's pending entries.
+  static IndexBlock ofPending(long baseOffset, IndexFile file) {
+    IndexBlock block = new IndexBlock(baseOffset, file.pending());
+    block.first = file.entries();
+    block.count = file.pendingEntries();
+    return block;
+  }
+
+  boolean beginsAtOrBelow(long offset) {
+    return count > 0 && lastOffset(0) <= offset;
+  }
+
   /// Reads a block of the file, by number. The block is empty after a failure.
   void read(IndexFile file, int number) throws IOException {
     count = 0;
@@ -41,7 +53,7 @@ final class IndexBlock {
 
   /// Whether an entry here is at or below `offset`, and one is at or above it.
   boolean spans(long offset) {
-    return count > 0 && lastOffset(0) <= offset && offset <= lastOffset(count - 1);
+    return beginsAtOrBelow(offset) && offset <= lastOffset(count - 1);
   }
 
   /// The last entry at or below `offset`, which must not lie before the block.

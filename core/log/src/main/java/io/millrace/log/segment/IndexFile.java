@@ -1,15 +1,20 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.writeback.DeferredWrite;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A file of entries of equal size, read and appended by entry number. Opened when first needed.
+/// The newest entries are *pending*: they wait in memory until [#WRITTEN_TOGETHER] are there or a
+/// flush writes them, and longer if the disk is full.
 ///
 /// Kafka preallocates an active index with zeros and trims it when the segment is closed; ours are
 /// always exactly as long as their entries. A file that Kafka left in a crash ends in zeros, which
@@ -18,6 +23,10 @@ final class IndexFile {
 
   /// Half a gigabyte of batches has so many entries.
   private static final long SURELY_ALLOCATED = 1 << 20;
+
+  static final int WRITTEN_TOGETHER = 128;
+
+  private static final ByteBuffer NO_ENTRIES = ByteBuffer.allocate(0);
 
   private final Disk disk;
   private final int entrySize;
@@ -29,6 +38,17 @@ final class IndexFile {
 
   private @Nullable DiskFile file;
   private int entries;
+
+  /// From 0 to its position.
+  private ByteBuffer pending = NO_ENTRIES;
+
+  /// A flush's write of the first pending entries.
+  private @Nullable DeferredWrite deferred;
+
+  /// Counts changes to the file, so that a flush syncs it only after one.
+  private int version;
+
+  private int syncedVersion = -1;
 
   /// @param entries how many entries the file is known to hold
   IndexFile(Disk disk, Path dir, long baseOffset, String suffix, int entrySize, int entries) {
@@ -48,8 +68,22 @@ final class IndexFile {
     return dir;
   }
 
+  /// Without the pending ones.
   int entries() {
     return entries;
+  }
+
+  int pendingEntries() {
+    return pending.position() / entrySize;
+  }
+
+  int allEntries() {
+    return entries + pendingEntries();
+  }
+
+  /// For absolute reads.
+  ByteBuffer pending() {
+    return pending;
   }
 
   DiskFile file() throws IOException {
@@ -63,7 +97,12 @@ final class IndexFile {
 
   /// Reads entry `index` into `entry[0, entrySize)`.
   void read(int index, ByteBuffer entry) throws IOException {
-    readFrom(index, entry.clear().limit(entrySize));
+    entry.clear().limit(entrySize);
+    if (index >= entries && index < allEntries()) {
+      entry.put(0, pending, (index - entries) * entrySize, entrySize);
+    } else {
+      readFrom(index, entry);
+    }
   }
 
   /// Fills `entries`, empty so far, with what the file has from entry `index` on.
@@ -90,31 +129,113 @@ final class IndexFile {
     return true;
   }
 
-  /// Another file has taken the name of this one.
+  /// Another file has taken the name of this one, after [#settle].
   void replaced(int nowEntries) {
+    pending = NO_ENTRIES;
     close();
     entries = nowEntries;
+    version++;
   }
 
-  /// Appends the remaining bytes of `more`, whole entries.
-  void append(ByteBuffer more) throws IOException {
-    int count = more.remaining() / entrySize;
-    long end = (long) entries * entrySize;
-    DiskFile open = file();
+  /// The buffer into which the caller puts one more entry.
+  ByteBuffer nextEntry() {
+    if (!pending.hasRemaining()) {
+      ByteBuffer larger = ByteBuffer.allocate(Math.max(8 * entrySize, 2 * pending.capacity()));
+      pending = larger.put(pending.array());
+    }
+    return pending;
+  }
+
+  /// Writes after every `count` entries, unless a flush is about to or the disk is full.
+  void maybeWrite(int count) throws IOException {
+    if (pendingEntries() % count == 0 && (deferred == null || !deferred.isPending())) {
+      try {
+        write();
+      } catch (ShortageException _) {
+        // They stay pending: the batches that they lead to are in the log.
+      }
+    }
+  }
+
+  /// Writes the pending entries.
+  void write() throws IOException {
+    settle();
+    if (pending.position() > 0) {
+      version++;
+      write(file(), pending.slice(0, pending.position()), (long) entries * entrySize);
+      onWritten(pendingEntries());
+    }
+  }
+
+  static void write(DiskFile file, ByteBuffer entries, long end) throws IOException {
     try {
-      open.write(more, end);
+      file.write(entries, end);
     } catch (ShortageException e) {
       // A partial or late write would otherwise outlive a truncation of its batches.
-      open.truncate(end);
+      file.truncate(end);
       throw e;
     }
-    entries += count;
   }
 
-  void truncate(int toEntries) throws IOException {
-    if (toEntries < entries || file().size() != (long) toEntries * entrySize) {
-      file().truncate((long) toEntries * entrySize);
-      entries = toEntries;
+  private void onWritten(int count) {
+    entries += count;
+    pending.flip().position(count * entrySize).compact();
+  }
+
+  /// Hands the pending entries and the open file to a full flush, if there is anything to do.
+  void prepareFlush(List<IndexFlush> flushes) {
+    if (deferred != null) {
+      deferred.complete();
+    }
+    int count = pendingEntries();
+    if (count == 0 && syncedVersion == version && file == null) {
+      return;
+    }
+    int flushed = ++version;
+    IndexFlush flush = new IndexFlush(disk, path(), file, () -> syncedVersion = flushed);
+    flushes.add(flush);
+    file = null;
+    if (count > 0) {
+      deferred =
+          flush.add(
+              ByteBuffer.wrap(Arrays.copyOf(pending.array(), pending.position())),
+              (long) entries * entrySize,
+              state -> {
+                deferred = null;
+                if (state == DeferredWrite.State.WRITTEN) {
+                  onWritten(count);
+                }
+              });
+    }
+  }
+
+  /// Must precede every change to the file or its name.
+  void settle() throws IOException {
+    if (deferred != null) {
+      deferred.settle();
+    }
+  }
+
+  /// Keeps the first `count` entries, pending ones included.
+  void truncate(int count) throws IOException {
+    settle();
+    if (count < entries) {
+      version++;
+      file().truncate((long) count * entrySize);
+      entries = count;
+      pending = NO_ENTRIES;
+    }
+    if (count < allEntries()) {
+      pending.position((count - entries) * entrySize);
+    }
+  }
+
+  /// Cuts a partial entry off the file's end.
+  void trim() throws IOException {
+    settle();
+    if (file().size() != (long) entries * entrySize) {
+      version++;
+      file().truncate((long) entries * entrySize);
     }
   }
 
@@ -157,9 +278,7 @@ final class IndexFile {
       }
     }
     entries = low;
-    if (size != (long) low * entrySize) {
-      file().truncate((long) low * entrySize);
-    }
+    trim();
   }
 
   private boolean isZero(ByteBuffer entry) {
@@ -183,7 +302,14 @@ final class IndexFile {
     return file != null;
   }
 
+  @Nullable DiskFile openFile() {
+    return file;
+  }
+
   void close() {
+    if (pending.position() == 0) {
+      pending = NO_ENTRIES;
+    }
     if (file != null) {
       file.release();
       file = null;

@@ -3,7 +3,6 @@ package io.millrace.log.segment;
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
-import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,22 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// File (`.index`), big-endian: entries of 8 bytes, the last offset of a batch less the segment's
 /// base offset (4) and the position of that batch (4), both growing strictly. The first batch never
 /// has an entry, so no entry is all zero.
-///
-/// The newest entries wait in memory until [#PENDING] of them are written together, or longer where
-/// the disk is full.
 public final class OffsetIndex {
 
   static final int ENTRY_SIZE = 8;
 
-  /// Entries that are written together.
-  static final int PENDING = 128;
-
   private final long baseOffset;
   private final IndexFile file;
   private final LookupMemory lookups;
-  private int[] pendingOffsets = new int[0];
-  private int[] pendingPositions = new int[0];
-  private int pending;
 
   /// Offsets of the first entries of blocks, as far as searches came by them; 0 for not yet, which
   /// no entry has.
@@ -70,12 +60,11 @@ public final class OffsetIndex {
   /// The file of `other` has taken the name of this one's. It holds all entries of that index.
   void replacedBy(OffsetIndex other) {
     file.replaced(other.file.entries());
-    pending = 0;
     blockOffsets = new int[0];
   }
 
   public int entries() {
-    return file.entries() + pending;
+    return file.allEntries();
   }
 
   boolean isFull(int maxBytes) {
@@ -84,53 +73,14 @@ public final class OffsetIndex {
 
   /// Adds an entry for the batch that ends with `lastOffset`.
   void append(long lastOffset, int position) throws IOException {
-    if (pending == pendingOffsets.length) {
-      int room = Math.max(8, pending * 2);
-      pendingOffsets = Arrays.copyOf(pendingOffsets, room);
-      pendingPositions = Arrays.copyOf(pendingPositions, room);
-    }
-    pendingOffsets[pending] = (int) (lastOffset - baseOffset);
-    pendingPositions[pending] = position;
-    pending++;
-    if (pending % PENDING == 0) {
-      try {
-        write();
-      } catch (ShortageException e) {
-        // They go on waiting: the batches that they lead to are there.
-      }
-    }
-  }
-
-  /// Writes the entries that wait.
-  void write() throws IOException {
-    if (pending == 0) {
-      return;
-    }
-    ByteBuffer bytes = ByteBuffer.allocate(pending * ENTRY_SIZE);
-    for (int i = 0; i < pending; i++) {
-      bytes.putInt(pendingOffsets[i]).putInt(pendingPositions[i]);
-    }
-    file.append(bytes.flip());
-    pending = 0;
+    file.nextEntry().putInt((int) (lastOffset - baseOffset)).putInt(position);
+    file.maybeWrite(IndexFile.WRITTEN_TOGETHER);
   }
 
   /// The entry with the largest offset at or below `offset`.
   Entry floor(long offset) throws IOException {
-    long relative = offset - baseOffset;
-    if (pending > 0 && pendingOffsets[0] <= relative) {
-      int low = 0;
-      for (int high = pending - 1; low < high; ) {
-        int middle = (low + high + 1) >>> 1;
-        if (pendingOffsets[middle] <= relative) {
-          low = middle;
-        } else {
-          high = middle - 1;
-        }
-      }
-      return new Entry(
-          file.entries() + low, baseOffset + pendingOffsets[low], pendingPositions[low]);
-    }
-    return floorInFile(offset);
+    IndexBlock pending = IndexBlock.ofPending(baseOffset, file);
+    return pending.beginsAtOrBelow(offset) ? pending.floor(offset) : floorInFile(offset);
   }
 
   /// The first entry at or above `offset`; null where it waits in memory, or may begin a block.
@@ -211,10 +161,6 @@ public final class OffsetIndex {
     if (index < 0) {
       return Entry.SEGMENT_START;
     }
-    int waiting = index - file.entries();
-    if (waiting >= 0) {
-      return new Entry(index, baseOffset + pendingOffsets[waiting], pendingPositions[waiting]);
-    }
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
     file.read(index, entry);
     return new Entry(index, baseOffset + entry.getInt(0), entry.getInt(4));
@@ -226,13 +172,11 @@ public final class OffsetIndex {
 
   /// Keeps the first `count` entries.
   void truncate(int count) throws IOException {
-    if (count >= file.entries()) {
-      pending = Math.min(pending, count - file.entries());
-    } else {
-      pending = 0;
+    file.settle();
+    if (count < file.entries()) {
       blockOffsets = new int[0];
-      file.truncate(count);
     }
+    file.truncate(count);
   }
 
   /// How many of the first `limit` entries are in order and point below `position`: offsets and

@@ -222,6 +222,7 @@ public final class Segment {
     if (bytesSinceIndexEntry > indexIntervalBytes) {
       offsetIndex().append(batchLastOffset, position);
       timeIndex().maybeAppend(times.max(), times.maxOffset());
+      timeIndex().file().maybeWrite(IndexFile.WRITTEN_TOGETHER);
       bytesSinceIndexEntry = 0;
     }
     bytesSinceIndexEntry += batchSize;
@@ -418,6 +419,7 @@ public final class Segment {
 
   /// Takes the index files of `fresh`, which has indexed the batches of this segment.
   public void takeIndexes(Segment fresh) throws IOException {
+    settleFlush();
     for (String suffix : List.of(LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX)) {
       disk.rename(fresh.path(suffix), path(suffix));
     }
@@ -482,13 +484,21 @@ public final class Segment {
     indexes.transactions().truncateTo(offset);
   }
 
-  /// Writes what the indexes hold back; with the last entry of the time index when no more appends
-  /// will come.
-  public void writeIndexes(boolean closing) throws IOException {
-    if (closing && times.max() >= 0) {
+  /// Adds the last entry of the time index, when no more appends will come.
+  public void endTimeIndex() throws IOException {
+    if (times.max() >= 0) {
       timeIndex().maybeAppend(times.max(), times.maxOffset());
     }
-    indexes.write();
+  }
+
+  /// Adds what a full flush has to do with the indexes. Makes no disk call.
+  public void prepareIndexFlush(List<IndexFlush> flushes) {
+    indexes.prepareFlush(flushes);
+  }
+
+  /// Ends a flush's writes to the indexes, before their files are replaced or renamed.
+  public void settleFlush() throws IOException {
+    indexes.settle();
   }
 
   /// The index files, for a sync.
@@ -506,7 +516,8 @@ public final class Segment {
 
   /// The segment takes no more appends: memory that only those need is given back.
   public void seal() throws IOException {
-    writeIndexes(true);
+    endTimeIndex();
+    indexes.write();
     recent.clear();
   }
 
@@ -514,6 +525,7 @@ public final class Segment {
   ///
   /// @return the files under their new names
   public List<Path> markDeleted() throws IOException {
+    settleFlush();
     List<Path> renamed = new ArrayList<>(4);
     Path from = path(LogFiles.LOG);
     if (disk.exists(from)) {
@@ -543,8 +555,17 @@ public final class Segment {
 
   /// Gives back what nobody has wanted since the last call: consumers that read far back would
   /// otherwise leave every segment of a log open, and idle logs their last.
-  public void releaseIdleFiles() {
+  ///
+  /// @param idle gets a reference to each of these files, so that the caller can close them without
+  ///   the guard
+  public void releaseIdleFiles(List<DiskFile> idle) {
     if (!fileWanted) {
+      int first = idle.size();
+      if (file != null) {
+        idle.add(file);
+      }
+      indexes.listOpen(idle);
+      idle.subList(first, idle.size()).forEach(DiskFile::retain);
       closeFiles();
     }
     fileWanted = false;

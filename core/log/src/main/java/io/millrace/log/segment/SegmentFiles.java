@@ -6,9 +6,10 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// File operations for a segment that another program has removed or shortened. All of them block.
+/// Operations on files of a log that may have been removed or shortened. All of them block.
 public final class SegmentFiles {
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -18,6 +19,21 @@ public final class SegmentFiles {
   /// 0 for a missing file.
   public static long size(Disk disk, Path file) throws IOException {
     return disk.exists(file) ? disk.size(file) : 0;
+  }
+
+  /// Does nothing if the file is missing: retention may have deleted it meanwhile.
+  public static void syncIfPresent(Disk disk, Path path) throws IOException {
+    DiskFile file;
+    try {
+      file = disk.openForRead(path);
+    } catch (NoSuchFileException _) {
+      return;
+    }
+    try {
+      file.sync();
+    } finally {
+      file.release();
+    }
   }
 
   /// Creates or extends a file with zeros, so that a repair can write the batches to their former

@@ -120,9 +120,32 @@ final class SegmentIndexes {
 
   /// Writes the entries that wait in memory.
   void write() throws IOException {
-    offsets.write();
-    times.write();
-    transactions.write();
+    offsets.file().write();
+    times.file().write();
+    transactions.file().write();
+  }
+
+  void prepareFlush(List<IndexFlush> flushes) {
+    offsets.file().prepareFlush(flushes);
+    times.file().prepareFlush(flushes);
+    if (transactions.exists() || transactions.file().pendingEntries() > 0) {
+      transactions.file().prepareFlush(flushes);
+    }
+  }
+
+  void settle() throws IOException {
+    offsets.file().settle();
+    times.file().settle();
+    transactions.file().settle();
+  }
+
+  /// Adds the files that are open, without a reference.
+  void listOpen(List<DiskFile> open) {
+    for (IndexFile index : List.of(offsets.file(), times.file(), transactions.file())) {
+      if (index.openFile() instanceof DiskFile file) {
+        open.add(file);
+      }
+    }
   }
 
   /// The files, for a sync.

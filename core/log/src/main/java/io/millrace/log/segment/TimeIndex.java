@@ -2,11 +2,9 @@ package io.millrace.log.segment;
 
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
-import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /// Which timestamps lie where: a sparse map from the largest timestamp so far to the last offset of
 /// the batch that brought it. Gets an entry whenever the offset index does and the largest
@@ -25,9 +23,6 @@ public final class TimeIndex {
 
   private final long baseOffset;
   private final IndexFile file;
-  private long[] pendingTimestamps = new long[0];
-  private int[] pendingOffsets = new int[0];
-  private int pending;
 
   /// The last entry; `Long.MIN_VALUE` as long as it was not read.
   private long lastTimestamp = Long.MIN_VALUE;
@@ -57,13 +52,12 @@ public final class TimeIndex {
   void replacedBy(TimeIndex other) throws IOException {
     Entry last = other.last();
     file.replaced(other.file.entries());
-    pending = 0;
     lastTimestamp = last.timestampMs();
     lastOffset = last.offset();
   }
 
   public int entries() {
-    return file.entries() + pending;
+    return file.allEntries();
   }
 
   /// One entry is kept free for the last one, at closing.
@@ -71,48 +65,25 @@ public final class TimeIndex {
     return entries() >= maxBytes / ENTRY_SIZE - 1;
   }
 
-  /// Adds an entry if the timestamp is larger than the last.
+  /// Adds a pending entry if the timestamp is larger than the last.
   void maybeAppend(long timestampMs, long offset) throws IOException {
-    if (timestampMs <= last().timestampMs()) {
-      return;
+    ensureLast();
+    if (timestampMs > lastTimestamp) {
+      file.nextEntry().putLong(timestampMs).putInt((int) (offset - baseOffset));
+      lastTimestamp = timestampMs;
+      lastOffset = offset;
     }
-    if (pending == pendingOffsets.length) {
-      int room = Math.max(8, pending * 2);
-      pendingTimestamps = Arrays.copyOf(pendingTimestamps, room);
-      pendingOffsets = Arrays.copyOf(pendingOffsets, room);
-    }
-    pendingTimestamps[pending] = timestampMs;
-    pendingOffsets[pending] = (int) (offset - baseOffset);
-    pending++;
-    lastTimestamp = timestampMs;
-    lastOffset = offset;
-    if (pending % OffsetIndex.PENDING == 0) {
-      try {
-        write();
-      } catch (ShortageException e) {
-        // They go on waiting.
-      }
-    }
-  }
-
-  /// Writes the entries that wait.
-  void write() throws IOException {
-    if (pending == 0) {
-      return;
-    }
-    ByteBuffer bytes = ByteBuffer.allocate(pending * ENTRY_SIZE);
-    for (int i = 0; i < pending; i++) {
-      bytes.putLong(pendingTimestamps[i]).putInt(pendingOffsets[i]);
-    }
-    file.append(bytes.flip());
-    pending = 0;
   }
 
   Entry last() throws IOException {
+    ensureLast();
+    return new Entry(lastTimestamp, lastOffset);
+  }
+
+  private void ensureLast() throws IOException {
     if (lastTimestamp == Long.MIN_VALUE) {
       rememberLast();
     }
-    return new Entry(lastTimestamp, lastOffset);
   }
 
   /// The entry with the largest timestamp below `timestampMs`: every record of a batch before the
@@ -145,12 +116,7 @@ public final class TimeIndex {
   }
 
   void truncate(int count) throws IOException {
-    if (count >= file.entries()) {
-      pending = Math.min(pending, count - file.entries());
-    } else {
-      pending = 0;
-      file.truncate(count);
-    }
+    file.truncate(count);
     rememberLast();
   }
 
@@ -158,10 +124,6 @@ public final class TimeIndex {
   Entry entry(int index) throws IOException {
     if (index < 0) {
       return new Entry(NO_TIMESTAMP, baseOffset);
-    }
-    int waiting = index - file.entries();
-    if (waiting >= 0) {
-      return new Entry(pendingTimestamps[waiting], baseOffset + pendingOffsets[waiting]);
     }
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
     file.read(index, entry);

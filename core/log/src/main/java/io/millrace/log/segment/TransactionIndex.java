@@ -2,11 +2,9 @@ package io.millrace.log.segment;
 
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
-import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The transactions whose abort marker lies in this segment. The file appears with the first one.
@@ -23,9 +21,6 @@ public final class TransactionIndex {
   private final IndexFile file;
   private boolean exists;
 
-  /// What the full disk did not take yet.
-  private final List<AbortedTransaction> waiting = new ArrayList<>(0);
-
   TransactionIndex(Disk disk, Path dir, long baseOffset, int entries, boolean exists) {
     this.file =
         new IndexFile(disk, dir, baseOffset, LogFiles.TRANSACTION_INDEX, ENTRY_SIZE, entries);
@@ -39,33 +34,16 @@ public final class TransactionIndex {
   /// Another file has taken the name of this one.
   void replaced(int entries) {
     file.replaced(entries);
-    waiting.clear();
     exists = true;
   }
 
   boolean exists() {
-    return exists;
+    return exists || file.entries() > 0;
   }
 
   void append(AbortedTransaction aborted) throws IOException {
-    waiting.add(aborted);
-    try {
-      write();
-    } catch (ShortageException e) {
-      // It goes on waiting: its marker is in the log.
-    }
-  }
-
-  /// Writes the entries that wait.
-  void write() throws IOException {
-    while (!waiting.isEmpty()) {
-      AbortedTransaction aborted = waiting.getFirst();
-      ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
-      aborted.write(entry);
-      file.append(entry.flip());
-      exists = true;
-      waiting.removeFirst();
-    }
+    aborted.write(file.nextEntry());
+    file.maybeWrite(1);
   }
 
   /// Adds to `found` the transactions that touch `[startOffset, endOffset)`.
@@ -76,13 +54,15 @@ public final class TransactionIndex {
     int stored = file.entries();
     int first = searchStart(startOffset);
     ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_ENTRIES, stored - first) * ENTRY_SIZE);
-    for (int i = first; i < stored + waiting.size(); i++) {
+    for (int i = first; i < file.allEntries(); i++) {
       int slot = (i - first) % BLOCK_ENTRIES;
       if (slot == 0 && i < stored) {
         file.readFrom(i, block.clear().limit(Math.min(BLOCK_ENTRIES, stored - i) * ENTRY_SIZE));
       }
       AbortedTransaction aborted =
-          i < stored ? AbortedTransaction.read(block, slot * ENTRY_SIZE) : waiting.get(i - stored);
+          i < stored
+ ? AbortedTransaction.read(block, slot * ENTRY_SIZE)
+ : AbortedTransaction.read(file.pending(), (i - stored) * ENTRY_SIZE);
       if (aborted.touches(startOffset, endOffset)) {
         found.add(aborted);
       }
@@ -115,10 +95,11 @@ public final class TransactionIndex {
   /// after a power failure the file may be as long as it was, with zeros where its end has been.
   void truncateTo(long offset) throws IOException {
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
-    waiting.removeIf(aborted -> aborted.lastOffset() >= offset);
+    file.settle();
+    exists = exists();
     int keep = 0;
     long last = -1;
-    while (keep < file.entries()) {
+    while (keep < file.allEntries()) {
       AbortedTransaction next = entry(keep, entry);
       boolean isEntry = next.lastOffset() > last && next.lastOffset() > next.firstOffset();
       if (!isEntry || next.lastOffset() >= offset) {
@@ -127,8 +108,9 @@ public final class TransactionIndex {
       last = next.lastOffset();
       keep++;
     }
+    file.truncate(keep);
     if (exists) {
-      file.truncate(keep);
+      file.trim();
     }
   }
 

@@ -4,6 +4,8 @@
 /// ([Backlog]). Where the device falls behind, the busiest logs tell their writers to wait. Else
 /// the kernel would stop the thread that writes, and with it every client of that loop.
 ///
+/// A flush writes indexes and snapshots without the log's guard, as [DeferredWrite]s.
+///
 /// Nothing here makes a record durable.
 @NullMarked
 package io.millrace.log.writeback;

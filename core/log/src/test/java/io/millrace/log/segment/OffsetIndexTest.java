@@ -32,7 +32,7 @@ class OffsetIndexTest {
     OffsetIndex index = index();
     append(index, 0, entries);
     everyOffsetIsFound(index, entries);
-    index.write();
+    index.file().write();
     everyOffsetIsFound(index, entries);
   }
 

@@ -71,7 +71,7 @@ public final class DirectoryScenarios {
     ProducerBudget budget = BudgetSettings.DEFAULTS.producerBudget(1 << 20);
     var usage = new LogUsage();
     usage.join(null, budget, "orders", () -> {});
-    new Threads().run(() -> usage.setProducers(3), usage::leave);
+    new Threads().run(() -> usage.setProducers(3, 300), usage::leave);
     assertThat(budget.usedBytes()).isZero();
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,16 @@ public final class MonitoredDisk implements Disk {
     return device == null || !device.mayWait()
         ? calls.run()
         : device.callOnWorker(folder, calls::run);
+  }
+
+  @Override
+  public void acquire(Lock lock, Path path) throws IOException {
+    Device device = deviceOf(path);
+    if (device == null) {
+      lock.lock();
+    } else {
+      device.lock(lock, path);
+    }
   }
 
   private @Nullable Device deviceOf(Path path) {

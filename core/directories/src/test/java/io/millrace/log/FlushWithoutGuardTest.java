@@ -1,0 +1,72 @@
+package io.millrace.log;
+
+import static io.millrace.log.HostedWorld.DATA;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.format.LogFiles;
+import io.millrace.runtime.virtual.DiskFaults.Operation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FlushWithoutGuardTest {
+
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private final HostedWorld hosted = new HostedWorld();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void flushesAndAStopWriteIndexesAndSnapshotsWithoutTheGuard(boolean syncsVolume) {
+    if (syncsVolume) {
+      hosted.disk().faults().syncsVolumeFrom(1);
+    }
+    hosted.start();
+    hosted.create(ORDERS, DATA);
+    List<Path> guarded = new ArrayList<>();
+    List<String> written = new ArrayList<>();
+    hosted
+        .disk()
+        .witness((kind, path, _) -> {
+          if (kind != Operation.READ && hosted.guarded) {
+            guarded.add(path);
+          } else if (kind == Operation.WRITE) {
+            written.add(path.getFileName().toString());
+          }
+        });
+
+    for (int batch = 0; batch < 10; batch++) {
+      hosted.append(ORDERS, 5_000);
+    }
+    hosted.runFor(61);
+    assertThat(written)
+        .contains(LogFiles.name(0, LogFiles.OFFSET_INDEX), LogFiles.name(50_000, LogFiles.SNAPSHOT));
+    hosted.append(ORDERS, 1);
+    hosted.stop();
+
+    assertThat(written).contains(LogFiles.name(50_001, LogFiles.SNAPSHOT));
+    assertThat(guarded).isEmpty();
+  }
+
+  @Test
+  void aFlushSyncsOnlyTheFilesThatHaveChanged() {
+    hosted.start();
+    hosted.create(ORDERS, DATA);
+    hosted.append(ORDERS, 1);
+    hosted.runFor(61);
+    List<Path> synced = hosted.watchSyncs();
+
+    hosted.append(ORDERS, 1);
+    hosted.runFor(61);
+
+    Path folder = hosted.log(ORDERS).dir();
+    assertThat(synced)
+        .filteredOn(path -> path.startsWith(folder))
+        .containsExactly(LogFiles.file(folder, 0, LogFiles.LOG));
+    assertThat(hosted.log(ORDERS).checkpointOffset()).isEqualTo(2);
+  }
+}
