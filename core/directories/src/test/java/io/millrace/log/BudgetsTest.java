@@ -165,7 +165,8 @@ class BudgetsTest {
       var followed = new TopicPartition(topic, 0);
       on.create(followed, HostedWorld.DATA);
       // Each is within the limit of its own leader.
-      on.run(() -> on.log(followed).usage().setProducers(1_500, 1_500L * ProducerBudget.ENTRY_BYTES));
+      on.run(
+          () -> on.log(followed).usage().setProducers(1_500, 1_500L * ProducerBudget.ENTRY_BYTES));
     }
 
     assertThat(fillWithProducers("other", 0)).isEqualTo(100);

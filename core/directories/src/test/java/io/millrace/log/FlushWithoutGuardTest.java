@@ -44,7 +44,8 @@ class FlushWithoutGuardTest {
     }
     hosted.runFor(61);
     assertThat(written)
-        .contains(LogFiles.name(0, LogFiles.OFFSET_INDEX), LogFiles.name(50_000, LogFiles.SNAPSHOT));
+        .contains(
+            LogFiles.name(0, LogFiles.OFFSET_INDEX), LogFiles.name(50_000, LogFiles.SNAPSHOT));
     hosted.append(ORDERS, 1);
     hosted.stop();
 

@@ -10,7 +10,8 @@ public interface FlushTicket {
   /// Everything below is durable once [#run] has returned.
   long upToOffset();
 
-  /// Writes indexes and snapshots ahead of [#run], so that a sync of the volume covers them. Blocks.
+  /// Writes indexes and snapshots ahead of [#run], so that a sync of the volume covers them.
+  /// Blocks.
   void write() throws IOException;
 
   /// Lets go of what was written so far: its volume was synced since, or the log is deleted. [#run]

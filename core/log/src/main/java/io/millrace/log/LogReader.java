@@ -3,6 +3,7 @@ package io.millrace.log;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.RecentBatches;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.runtime.DiskFile;
@@ -19,6 +20,7 @@ final class LogReader {
       new LogRead.Refused(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, "The offset is in remote storage");
 
   private final LogState log;
+  private final TailRead tail = new TailRead();
 
   LogReader(LogState log) {
     this.log = log;
@@ -45,6 +47,10 @@ final class LogReader {
     if (startOffset >= end) {
       return LogRead.EMPTY;
     }
+    if (readTail(startOffset, maxBytes, end, tail)) {
+      return new LogRead.Data(
+          new FileSlice(tail.file(), tail.position(), tail.length(), true), false);
+    }
     log.usage.markActive();
     try {
       LogRead found = log.forReader(() -> find(startOffset, maxBytes, end, minOneBatch));
@@ -62,6 +68,36 @@ final class LogReader {
           ? new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()))
           : new LogRead.Failed(e);
     }
+  }
+
+  boolean readTail(long startOffset, int maxBytes, long maxOffsetExclusive, TailRead into) {
+    Segment active = log.segments.active();
+    RecentBatches recent = active.recent();
+    int first = recent.indexOf(startOffset);
+    if (first < 0
+        || log.closed
+        || startOffset < log.logStartOffset
+        || !active.corruption().isEmpty()) {
+      return false;
+    }
+    int end = active.size();
+    long nextOffset = log.nextOffset;
+    if (maxOffsetExclusive < nextOffset) {
+      int excluded = recent.indexOf(maxOffsetExclusive);
+      if (excluded <= first) {
+        return false;
+      }
+      end = recent.position(excluded);
+      nextOffset = recent.lastOffset(excluded - 1) + 1;
+    }
+    int position = recent.position(first);
+    DiskFile file = end - position <= maxBytes ? active.retainIfRecent(position) : null;
+    if (file == null) {
+      return false;
+    }
+    log.usage.markActive();
+    into.set(file, position, end - position, nextOffset);
+    return true;
   }
 
   private @Nullable LogRead find(

@@ -333,6 +333,14 @@ public final class PartitionLog {
     return reader.read(startOffset, maxBytes, maxOffsetExclusive, minOneBatch);
   }
 
+  /// As [#read] for a reader near the log's end, without an allocation or a disk call.
+  ///
+  /// @return false unless there are batches below the bound, and all of them are recent and fit
+  ///   `maxBytes`. Then [#read] has the result
+  public boolean readTail(long startOffset, int maxBytes, long maxOffsetExclusive, TailRead into) {
+    return reader.readTail(startOffset, maxBytes, maxOffsetExclusive, into);
+  }
+
   /// The offset after the last whole batch of a slice that [#read] has just returned, or -1. Only a
   /// hint: it relies on the index, and checks no checksums.
   public long offsetAfter(long startOffset, FileSlice slice) throws IOException {

@@ -94,7 +94,9 @@ final class ProducerRecovery {
   /// A crash may come between a roll and the flush that writes its snapshot.
   private void maybeStageSnapshot(long baseOffset, long from) throws IOException {
     boolean exact =
-        (from == 0 || log.snapshots.has(from)) && log.damage.isEmpty() && log.inventory.isComplete();
+        (from == 0 || log.snapshots.has(from))
+            && log.damage.isEmpty()
+            && log.inventory.isComplete();
     if (opening && exact && baseOffset > from) {
       log.snapshots.pending().stage(baseOffset, log.producers);
       if (log.snapshots.pending().isOverfull()) {

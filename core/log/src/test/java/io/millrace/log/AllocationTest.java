@@ -81,6 +81,22 @@ class AllocationTest {
   }
 
   @Test
+  void aTailReadAllocatesNothing() {
+    appending(1);
+    PartitionLog log = on.log();
+    TailRead tail = new TailRead();
+
+    long bytes =
+        allocated(() -> {
+          log.readTail(190, 1 << 20, 200, tail);
+          tail.file().release();
+        });
+
+    assertThat(bytes).isZero();
+    assertThat(tail.nextOffset()).isEqualTo(200);
+  }
+
+  @Test
   void aReadAllocatesNothingForWhatItFinds() {
     appending(10);
     long few = reading(1);

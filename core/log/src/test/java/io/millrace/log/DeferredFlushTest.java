@@ -40,7 +40,8 @@ class DeferredFlushTest {
   private void append(int batches, int valueBytes) {
     for (int i = 0; i < batches; i++) {
       int offset = (int) on.log().logEndOffset();
-      on.appended(batch().by(7, 0, offset).at(StagedWorld.START_MS + offset).values(valueBytes).of(1));
+      on.appended(
+          batch().by(7, 0, offset).at(StagedWorld.START_MS + offset).values(valueBytes).of(1));
     }
   }
 

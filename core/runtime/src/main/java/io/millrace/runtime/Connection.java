@@ -16,6 +16,10 @@ public interface Connection {
   /// [ConnectionHandler#onWritable] comes when less than half of it is left.
   long HIGH_MARK = 1 << 20;
 
+  /// A cached part of a file up to this size is read into the buffer with the bytes around it: one
+  /// send instead of a send, a `sendfile` and another send. Copying costs less than one of them.
+  int COPIED_BYTES = 16 * 1024;
+
   EventLoop loop();
 
   InetSocketAddress remote();
@@ -35,8 +39,13 @@ public interface Connection {
   /// Queues the reserved bytes, up to the reserved buffer's position.
   void commit();
 
-  /// Queues a part of a file, to be sent by `sendfile`; takes over the slice's reference.
-  void write(FileSlice slice);
+  /// Queues a part of a file, and takes over one reference to it. The parameters are those of a
+  /// [FileSlice]. Small parts are copied, and others are sent by `sendfile`.
+  void write(DiskFile file, long position, int length, boolean recent);
+
+  default void write(FileSlice slice) {
+    write(slice.file(), slice.position(), slice.length(), slice.recent());
+  }
 
   /// Starts sending what is queued.
   void flush();

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// | 5 | the offset deltas of the four older batches (16 each) |
 /// | 6 to 9 | for each of them, the distance to the newest in offsets (32) and milliseconds (32) |
 ///
-/// The sequence of an older batch follows from the next one's. Two more arrays appear with the first
-/// row that needs them: one for transactions, and one for older batches that do not fit this form.
+/// The sequence of an older batch follows from the next one's. Two more arrays appear with the
+/// first row that needs them: one for transactions, and one for older batches that do not fit this
+/// form.
 final class ProducerPage {
 
   static final int ROWS = 64;

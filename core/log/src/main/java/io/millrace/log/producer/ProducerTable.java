@@ -392,7 +392,8 @@ public final class ProducerTable {
 
   /// Forgets producers without an open transaction that were silent too long.
   public void removeExpired(long nowMs, long expirationMs) {
-    producers.removeIf(p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
+    producers.removeIf(
+        p -> p.currentTxnFirstOffset < 0 && nowMs - p.lastTimestampMs >= expirationMs);
     verifications.removeOld(nowMs, expirationMs);
   }
 
@@ -421,14 +422,14 @@ public final class ProducerTable {
   public List<ActiveProducer> active() {
     List<ActiveProducer> all = new ArrayList<>(producers.size());
     producers.forEach(p ->
-      all.add(
-          new ActiveProducer(
-              p.producerId,
-              p.epoch,
-              p.lastSequence(),
-              p.lastTimestampMs,
-              p.coordinatorEpoch,
-              p.currentTxnFirstOffset)));
+        all.add(
+            new ActiveProducer(
+                p.producerId,
+                p.epoch,
+                p.lastSequence(),
+                p.lastTimestampMs,
+                p.coordinatorEpoch,
+                p.currentTxnFirstOffset)));
     return all;
   }
 

@@ -21,8 +21,8 @@ import java.util.function.LongPredicate;
 /// The producer snapshots in a partition's folder: which there are, writing and deleting them.
 ///
 /// A snapshot is written without waiting for the device; [#unsynced] tells which ones a flush has
-/// to sync. One that a crash leaves damaged fails its checksum and is not used. [#pending]
-/// has those that the next flush writes or deletes.
+/// to sync. One that a crash leaves damaged fails its checksum and is not used. [#pending] has
+/// those that the next flush writes or deletes.
 public final class SnapshotFiles {
   /// The content of a spare that only records an expiry.
   private static final byte[] EXPIRED = "EXPIRED".getBytes(StandardCharsets.UTF_8);

@@ -28,7 +28,8 @@ public final class IndexFlush {
   }
 
   DeferredWrite add(ByteBuffer pending, long position, Consumer<DeferredWrite.State> onEnd) {
-    entries = new DeferredWrite(disk, path, () -> IndexFile.write(open(), pending, position), onEnd);
+    entries =
+        new DeferredWrite(disk, path, () -> IndexFile.write(open(), pending, position), onEnd);
     return entries;
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Segment {
 
   /// What was appended last, up to this size, is taken to be in the page cache still.
-  private static final int RECENT_BYTES = 1 << 20;
+  static final int RECENT_BYTES = 1 << 20;
 
   private static final int SCAN_BYTES = 1 << 16;
 
@@ -32,7 +32,7 @@ public final class Segment {
   private final LookupMemory lookups;
   private final SegmentIndexes indexes;
   private final SegmentTimes times;
-  private final RecentBatches recent = new RecentBatches();
+  private final RecentBatches recent;
   private final SegmentCorruption corruption = new SegmentCorruption();
   private final SegmentSearch search;
   private final long createdMs;
@@ -66,6 +66,7 @@ public final class Segment {
     this.lookups = lookups;
     this.indexes = indexes;
     this.times = new SegmentTimes(indexes.times());
+    this.recent = new RecentBatches(baseOffset);
     this.search = new SegmentSearch(this, lookups, recent);
     this.createdMs = createdMs;
     this.jitterMs = jitterMs;
@@ -135,6 +136,10 @@ public final class Segment {
     return indexes.times();
   }
 
+  public RecentBatches recent() {
+    return recent;
+  }
+
   public SegmentSearch search() {
     return search;
   }
@@ -172,6 +177,16 @@ public final class Segment {
       file.retain();
     }
     return file;
+  }
+
+  /// The file with a reference for the caller, if the bytes from `position` on are surely in the
+  /// page cache; otherwise null.
+  public @Nullable DiskFile retainIfRecent(int position) {
+    if (file == null || !isRecent(position) || file.isIdle()) {
+      return null;
+    }
+    fileWanted = true;
+    return retainOpenFile();
   }
 
   /// Whether what lies from `position` on was appended a moment ago.
@@ -583,5 +598,6 @@ public final class Segment {
     }
     indexes.close();
     search.forgetLookups();
+    recent.shrink();
   }
 }

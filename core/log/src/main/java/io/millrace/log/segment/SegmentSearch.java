@@ -36,9 +36,9 @@ public final class SegmentSearch {
   /// @throws CorruptIndexException when the index leads to what is no batch
   /// @throws DamagedBatchException when what lies before it is no batch
   public @Nullable Found find(long offset) throws IOException {
-    int slot = recent.slotOf(offset);
-    if (slot >= 0) {
-      return new Found(recent.position(slot), recent.size(slot));
+    int index = recent.indexOf(offset);
+    if (index >= 0) {
+      return new Found(recent.position(index), recent.size(index));
     }
     if (segment.corruption().hasBeenFound()) {
       // A repair may lay batches out anew.
@@ -71,6 +71,9 @@ public final class SegmentSearch {
 
   private void remember(RecentLookups answers, long offset, Found found) {
     answers.put(offset, found);
+    if (segment.isRecent(found.position())) {
+      recent.onMiss();
+    }
     if (found.size() <= LookupMemory.BYTES) {
       block = null;
     } else if (block == null) {

@@ -61,8 +61,8 @@ public final class TransactionIndex {
       }
       AbortedTransaction aborted =
           i < stored
- ? AbortedTransaction.read(block, slot * ENTRY_SIZE)
- : AbortedTransaction.read(file.pending(), (i - stored) * ENTRY_SIZE);
+              ? AbortedTransaction.read(block, slot * ENTRY_SIZE)
+              : AbortedTransaction.read(file.pending(), (i - stored) * ENTRY_SIZE);
       if (aborted.touches(startOffset, endOffset)) {
         found.add(aborted);
       }

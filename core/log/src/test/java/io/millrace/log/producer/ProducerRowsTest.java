@@ -65,7 +65,9 @@ class ProducerRowsTest {
         lastSequence,
         state.lastOffset() + 1 + delta + random.nextLong(random.nextInt(20) == 0 ? 1L << 33 : 99),
         delta,
-        random.nextInt(30) == 0 ? random.nextLong() : state.lastTimestampMs + random.nextInt(-9, 99));
+        random.nextInt(30) == 0
+            ? random.nextLong()
+            : state.lastTimestampMs + random.nextInt(-9, 99));
     state.idleSweeps = (byte) random.nextInt(ProducerBudget.IDLE_SWEEPS + 1);
   }
 

@@ -3,8 +3,8 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.real.file.ColdReads;
@@ -269,8 +269,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   }
 
   @Override
-  public void write(FileSlice slice) {
-    output.write(slice);
+  public void write(DiskFile file, long position, int length, boolean recent) {
+    output.write(file, position, length, recent);
   }
 
   @Override

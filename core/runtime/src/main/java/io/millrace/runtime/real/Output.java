@@ -3,7 +3,6 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.DiskFile;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioFile;
 import io.millrace.runtime.real.file.ReadAhead;
@@ -60,10 +59,6 @@ final class Output implements ChannelFutureListener {
 
   /// Parts of one connection that are read from the device at the same time.
   private static final int PARTS_AHEAD = 3;
-
-  /// A cached slice of at most this size is read into the buffer with the bytes around it: one send
-  /// instead of a send, a `sendfile` and another send. Copying costs less than one of them.
-  private static final int COPIED_BYTES = 16 * 1024;
 
   private static final int MAX_GROWN_BYTES = 64 * 1024;
 
@@ -204,48 +199,43 @@ final class Output implements ChannelFutureListener {
     into.writerIndex(view.position());
   }
 
-  void write(FileSlice slice) {
+  void write(DiskFile file, long position, int length, boolean recent) {
     if (closed) {
-      slice.release();
+      file.release();
       return;
     }
-    if (slice.length() <= COPIED_BYTES
+    if (length <= Connection.COPIED_BYTES
         && heldBytes() < AHEAD_BYTES
-        && (slice.recent() || slice.file().isResident(slice.position(), slice.length()))) {
-      copy(slice);
+        && (recent || file.isResident(position, length))) {
+      copy(file, position, length, recent);
       return;
     }
     closeTail();
-    elsewhereBytes += slice.length();
-    queued(slice.length());
-    DiskFile file = slice.file();
-    long position = slice.position();
-    int left = slice.length();
+    elsewhereBytes += length;
+    queued(length);
+    long at = position;
+    int left = length;
     while (left > partBytes) {
       file.retain();
-      held.add(new Part(file, position, partBytes, slice.recent()));
-      position += partBytes;
+      held.add(new Part(file, at, partBytes, recent));
+      at += partBytes;
       left -= partBytes;
     }
-    held.add(new Part(file, position, left, slice.recent()));
+    held.add(new Part(file, at, left, recent));
     drain();
   }
 
-  private void copy(FileSlice slice) {
+  private void copy(DiskFile file, long position, int length, boolean recent) {
     try {
-      ByteBuffer into = reserve(slice.length());
-      int n =
-          slice.recent()
-              ? slice.file().readRecent(into, slice.position())
-              : slice.file().read(into, slice.position());
-      if (n < slice.length()) {
-        throw endsWithin(slice.file());
+      ByteBuffer into = reserve(length);
+      if ((recent ? file.readRecent(into, position) : file.read(into, position)) < length) {
+        throw endsWithin(file);
       }
       commit();
     } catch (IOException e) {
       fail(e);
     } finally {
-      slice.release();
+      file.release();
     }
   }
 

@@ -1,8 +1,8 @@
 package io.millrace.server.fuzz;
 
 import io.millrace.runtime.Connection;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.FileSlice;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -50,8 +50,8 @@ final class MemoryConnection implements Connection {
   }
 
   @Override
-  public void write(FileSlice slice) {
-    slice.release();
+  public void write(DiskFile file, long position, int length, boolean recent) {
+    file.release();
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.millrace.runtime.virtual;
 
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.Timer;
 import java.io.IOException;
@@ -172,8 +172,8 @@ final class VirtualConnection implements Connection {
   }
 
   @Override
-  public void write(FileSlice slice) {
-    output.write(slice);
+  public void write(DiskFile file, long position, int length, boolean recent) {
+    output.write(file, position, length, recent);
     if (closed || draining) {
       output.drop();
     }

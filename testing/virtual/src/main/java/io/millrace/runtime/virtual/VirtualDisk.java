@@ -7,6 +7,7 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.Volume;
+import io.millrace.runtime.cache.WriteRing;
 import io.millrace.runtime.virtual.DiskFaults.Operation;
 import io.millrace.runtime.virtual.Entries.Directory;
 import io.millrace.runtime.virtual.Entries.Inode;
@@ -57,6 +58,8 @@ public final class VirtualDisk implements Disk {
   private final List<VirtualFile> handles = new ArrayList<>();
 
   /// A subdirectory precedes its parent.
+  private @Nullable WriteRing writeRing;
+
   private final Map<Path, VirtualMonitor> monitors = new TreeMap<>(Comparator.reverseOrder());
 
   private int mount;
@@ -324,6 +327,18 @@ public final class VirtualDisk implements Disk {
     VirtualFile file = new VirtualFile(this, content, path, writable, mount);
     handles.add(file);
     return file;
+  }
+
+  /// Small, so that runs overwrite it often.
+  WriteRing writeRing() {
+    if (writeRing == null) {
+      writeRing = new WriteRing(64 << 10);
+    }
+    return writeRing;
+  }
+
+  long nanos() {
+    return scheduler.now();
   }
 
   void closed(VirtualFile file) {

@@ -2,11 +2,13 @@ package io.millrace.runtime.virtual;
 
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.cache.TailCache;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// A handle to a file of a [VirtualDisk]. Dies with the incarnation that opened it.
 final class VirtualFile implements DiskFile {
@@ -18,6 +20,9 @@ final class VirtualFile implements DiskFile {
   private Path path;
   private int references = 1;
   private boolean syncFailed;
+
+  /// Null until the first reader at the file's end, as in a real file.
+  private @Nullable TailCache tail;
 
   VirtualFile(VirtualDisk disk, FileContent content, Path path, boolean writable, int mount) {
     this.disk = disk;
@@ -69,14 +74,44 @@ final class VirtualFile implements DiskFile {
   }
 
   @Override
+  public int readRecent(ByteBuffer dst, long position) throws IOException {
+    int length = dst.remaining();
+    return readCached(dst, position) ? length : read(dst, position);
+  }
+
+  /// Null unless the whole range is cached.
+  byte @Nullable [] cached(long position, int length) {
+    byte[] bytes = new byte[length];
+    return readCached(ByteBuffer.wrap(bytes), position) ? bytes : null;
+  }
+
+  private boolean readCached(ByteBuffer dst, long position) {
+    if (tail == null) {
+      tail = new TailCache();
+    }
+    return references > 0 && tail.read(dst, position, disk.nanos());
+  }
+
+  @Override
   public void write(ByteBuffer src, long position) throws IOException {
     writable();
+    int start = src.position();
+    int length = src.remaining();
+    if (tail != null) {
+      tail.invalidate(position);
+    }
     disk.write(this, src, position);
+    if (tail != null) {
+      tail.add(disk.writeRing(), src, start, length, position, disk.nanos());
+    }
   }
 
   @Override
   public void truncate(long size) throws IOException {
     writable();
+    if (tail != null) {
+      tail.invalidate(size);
+    }
     disk.truncate(this, size);
   }
 

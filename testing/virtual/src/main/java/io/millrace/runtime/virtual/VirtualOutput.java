@@ -2,7 +2,6 @@ package io.millrace.runtime.virtual;
 
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DiskFile;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +10,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// What a connection has to send. File slices are read when they are sent, not when they are
-/// queued.
+/// queued, unless their file has them cached.
 final class VirtualOutput {
 
   private static final int SPARE_BYTES = 64;
@@ -94,8 +93,17 @@ final class VirtualOutput {
     }
   }
 
-  void write(FileSlice slice) {
-    add(new Piece(null, slice.file(), slice.position(), slice.length()));
+  void write(DiskFile file, long position, int length, boolean recent) {
+    byte[] cached =
+        recent && length <= Connection.COPIED_BYTES && file instanceof VirtualFile virtual
+            ? virtual.cached(position, length)
+            : null;
+    if (cached == null) {
+      add(new Piece(null, file, position, length));
+    } else {
+      add(new Piece(cached, null, 0, length));
+      file.release();
+    }
   }
 
   private void add(Piece piece) {

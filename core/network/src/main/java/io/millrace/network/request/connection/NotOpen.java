@@ -1,8 +1,8 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.runtime.Connection;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.FileSlice;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
@@ -40,7 +40,7 @@ enum NotOpen implements Connection {
   }
 
   @Override
-  public void write(FileSlice slice) {
+  public void write(DiskFile file, long position, int length, boolean recent) {
     throw notOpen();
   }
 

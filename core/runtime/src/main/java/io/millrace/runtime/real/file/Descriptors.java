@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// it.
 final class Descriptors {
 
-  /// Files beyond this number have no [RawFile], and are written a little slower.
-  private static final int MOST_OPEN_TWICE = 2_000;
+  /// Files beyond this number have no [RawFile], and are written a little slower. Each may keep a
+  /// mapping, and a process may have only 65,530.
+  private static final int MOST_OPEN_TWICE = 32_000;
 
   private final int most;
   private final Semaphore openTwice;

@@ -1,5 +1,6 @@
 package io.millrace.runtime.real.stall;
 
+import io.millrace.runtime.cache.WriteRing;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
 import java.util.Objects;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// A loop that cannot yield hands the call to a helper thread and waits, with the same outcomes.
 final class LoopThread {
   private static final ThreadLocal<@Nullable LoopThread> CURRENT = new ThreadLocal<>();
+
+  /// Up to 1 MiB with the array's header, which is G1's smallest region.
+  private static final int RING_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 512, 64 << 10, (1 << 20) - 64);
 
   private final String name;
   private final Watchdog watchdog;
@@ -77,7 +82,7 @@ final class LoopThread {
   /// On the loop.
   WriteRing ring() {
     if (ring == null) {
-      ring = new WriteRing(WriteRing.DEFAULT_BYTES);
+      ring = new WriteRing(RING_BYTES);
     }
     return ring;
   }

@@ -3,6 +3,7 @@ package io.millrace.runtime.real.stall;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.cache.TailCache;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
@@ -24,9 +25,6 @@ public final class MonitoredFile implements DiskFile {
   static final int MAX_CALL_BYTES = 2 << 20;
   private static final int PAGE_BYTES = 4096;
   private static final long IDLE_NANOS = 10_000_000_000L;
-
-  /// A reader that retries after a checksum error gets the file's bytes after this time.
-  private static final long TAIL_NANOS = 2 * Watchdog.TICK_NANOS;
 
   private final DiskFile file;
   private final Device device;
@@ -115,7 +113,7 @@ public final class MonitoredFile implements DiskFile {
     int length = dst.remaining();
     if (cache == null) {
       createTail();
-    } else if (device.coarseNanos() - writtenNanos < TAIL_NANOS && cache.read(dst, position)) {
+    } else if (cache.read(dst, position, device.coarseNanos())) {
       return length;
     }
     return read(dst, position);
@@ -173,8 +171,8 @@ public final class MonitoredFile implements DiskFile {
     device.callOnLoop(loop, CallKind.WRITE, call.transfer(file, head, rest, position));
     src.position(src.limit());
     Reference.reachabilityFence(src);
-    if (cache != null && length <= TailCache.MAX_APPEND_BYTES) {
-      cache.add(loop.ring(), src, start, length, position);
+    if (cache != null) {
+      cache.add(loop.ring(), src, start, length, position, writtenNanos);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.millrace.runtime.real.stall;
+package io.millrace.runtime.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,14 +30,14 @@ class TailCacheTest {
         random.nextBytes(bytes);
         file.put(position, bytes).position(Math.max(size, position + bytes.length));
         if (random.nextInt(20) > 0) {
-          cache.add(rings.get(random.nextInt(2)), file, position, bytes.length, position);
+          cache.add(rings.get(random.nextInt(2)), file, position, bytes.length, position, 0);
         }
       }
 
       int from = Math.max(0, file.position() - random.nextInt(300));
       int length = 1 + random.nextInt(80);
       ByteBuffer read = ByteBuffer.allocate(3 + length).position(3);
-      if (cache.read(read, from)) {
+      if (cache.read(read, from, 0)) {
         hits++;
         assertThat(from + length).isLessThanOrEqualTo(file.position());
         assertThat(read.flip().position(3)).isEqualTo(file.slice(from, length));
@@ -48,18 +48,36 @@ class TailCacheTest {
     assertThat(hits).isBetween(2_000, 18_000);
   }
 
+  private static void append(TailCache cache, WriteRing ring, int position) {
+    cache.add(ring, ByteBuffer.allocate(1), 0, 1, position, 0);
+  }
+
   @Test
-  void keepsTheNewestAppendsUntilOtherFilesOverwriteThem() {
+  void keepsTheNewestAppendsUntilOtherFilesOverwriteThemOrTheyAreOld() {
     var ring = new WriteRing(100);
     var cache = new TailCache();
-    for (int position = 0; position <= TailCache.ENTRIES; position++) {
-      cache.add(ring, ByteBuffer.allocate(1), 0, 1, position);
+    for (int position = 0; position <= TailCache.INITIAL_ENTRIES; position++) {
+      append(cache, ring, position);
     }
-    assertThat(cache.read(ByteBuffer.allocate(1), 0)).isFalse();
-    assertThat(cache.read(ByteBuffer.allocate(TailCache.ENTRIES), 1)).isTrue();
+    assertThat(cache.read(ByteBuffer.allocate(1), 0, 0)).isFalse();
+    assertThat(cache.read(ByteBuffer.allocate(TailCache.INITIAL_ENTRIES), 1, 0)).isTrue();
+    assertThat(cache.read(ByteBuffer.allocate(1), 1, TailCache.MAX_AGE_NANOS)).isFalse();
 
-    new TailCache().add(ring, ByteBuffer.allocate(90), 0, 90, 0);
+    new TailCache().add(ring, ByteBuffer.allocate(90), 0, 90, 0, 0);
 
-    assertThat(cache.read(ByteBuffer.allocate(1), TailCache.ENTRIES)).isFalse();
+    assertThat(cache.read(ByteBuffer.allocate(1), TailCache.INITIAL_ENTRIES, 0)).isFalse();
+  }
+
+  @Test
+  void followsAReaderThatIsAThousandAppendsBehind() {
+    var ring = new WriteRing(2_000);
+    var cache = new TailCache();
+    int misses = 0;
+    for (int position = 0; position < 5_000; position++) {
+      append(cache, ring, position);
+      boolean hit = position >= 1_000 && cache.read(ByteBuffer.allocate(1), position - 1_000, 0);
+      misses += position >= 2_000 && !hit ? 1 : 0;
+    }
+    assertThat(misses).isZero();
   }
 }

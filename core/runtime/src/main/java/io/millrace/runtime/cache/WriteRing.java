@@ -1,4 +1,4 @@
-package io.millrace.runtime.real.stall;
+package io.millrace.runtime.cache;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -7,17 +7,13 @@ import java.nio.ByteBuffer;
 ///
 /// Only the loop adds. Any thread may read without a lock: as with a sequence lock, it copies first
 /// and then checks that the range was not overwritten.
-final class WriteRing {
-  /// Up to 1 MiB with the array's header, which is G1's smallest region.
-  static final int DEFAULT_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 512, 64 << 10, (1 << 20) - 64);
-
+public final class WriteRing {
   private final byte[] bytes;
 
   /// The address after the newest range, which may still be incomplete. Addresses never repeat.
   private volatile long end;
 
-  WriteRing(int capacity) {
+  public WriteRing(int capacity) {
     bytes = new byte[capacity];
   }
 
@@ -41,6 +37,11 @@ final class WriteRing {
   boolean copy(long address, int length, ByteBuffer dst, int index) {
     dst.put(index, bytes, (int) (address % bytes.length), length);
     VarHandle.loadLoadFence();
+    return has(address);
+  }
+
+  /// Whether the range that begins here is not overwritten.
+  boolean has(long address) {
     return end - address <= bytes.length;
   }
 }
