@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.connection.WireConnection;
+import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.Timer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -12,17 +13,24 @@ import org.jspecify.annotations.Nullable;
 /// request completes. A producer thus costs one timer per `timeout.ms`, not one per request.
 final class ConnectionProduces {
 
+  /// Shared by all connections of a loop.
+  record LoopState(ProducePool pool, RecentTopics recentTopics) {
+    LoopState(Mailbox mailbox) {
+      this(new ProducePool(mailbox), new RecentTopics());
+    }
+  }
+
   private final WireConnection connection;
   private final ClusterTopics topics;
-  private final ProducePool pool;
+  private final LoopState loop;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private @Nullable Timer timer;
   private long timerNanos;
 
-  ConnectionProduces(WireConnection connection, ClusterTopics topics, ProducePool pool) {
+  ConnectionProduces(WireConnection connection, ClusterTopics topics, LoopState loop) {
     this.connection = connection;
     this.topics = topics;
-    this.pool = pool;
+    this.loop = loop;
     connection.whenClosed(this, this::cancelTimer);
   }
 
@@ -35,7 +43,11 @@ final class ConnectionProduces {
   }
 
   ProducePool pool() {
-    return pool;
+    return loop.pool;
+  }
+
+  RecentTopics recentTopics() {
+    return loop.recentTopics;
   }
 
   /// Calls [PendingProduce#onTimeout] at the request's deadline, unless [#stopAwaiting] comes

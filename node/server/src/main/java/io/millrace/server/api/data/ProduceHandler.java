@@ -17,6 +17,7 @@ import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.Workers;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
+import io.millrace.server.api.data.ConnectionProduces.LoopState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -56,7 +57,7 @@ public final class ProduceHandler implements WireHandler {
   private final Authorization authorization;
   private final ProduceVerification verification;
   private final ProduceOpenings openings;
-  private final Map<Mailbox, ProducePool> poolsByLoop = new ConcurrentHashMap<>();
+  private final Map<Mailbox, LoopState> loops = new ConcurrentHashMap<>();
 
   /// @param verification for requests with a transactional id
   /// @param workers for batches that take long to open
@@ -108,9 +109,8 @@ public final class ProduceHandler implements WireHandler {
   private ConnectionProduces produces(WireConnection connection, ConnectionData data) {
     ConnectionProduces produces = data.produces();
     if (produces == null) {
-      ProducePool pool =
-          poolsByLoop.computeIfAbsent(connection.context().mailbox(), ProducePool::new);
-      produces = new ConnectionProduces(connection, topics, pool);
+      LoopState loop = loops.computeIfAbsent(connection.context().mailbox(), LoopState::new);
+      produces = new ConnectionProduces(connection, topics, loop);
       data.produces(produces);
     }
     return produces;
@@ -130,17 +130,18 @@ public final class ProduceHandler implements WireHandler {
       PendingProduce response,
       WireReader in,
       boolean flexible) {
+    RecentTopics recent = produces(connection, data).recentTopics();
     HostedTopic topic;
     if (header.version() >= FIRST_TOPIC_ID_VERSION) {
       long most = in.int64();
       long least = in.int64();
-      topic = data.topic(hosted, most, least);
+      topic = recent.byId(hosted, most, least);
       response.addTopic(topic, topic == null ? new Uuid(most, least) : topic.id(), null);
     } else {
       int length = Math.max(0, in.length(flexible, 2));
       int at = in.position();
       in.skip(length);
-      topic = data.topic(hosted, in.bytes(), at, length);
+      topic = recent.byName(hosted, in.bytes(), at, length);
       byte @Nullable [] unknownName = null;
       if (topic == null) {
         unknownName = new byte[length];
