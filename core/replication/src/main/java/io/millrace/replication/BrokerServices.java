@@ -124,7 +124,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     ticking.add(partition);
   }
 
-  /// Skips the leaders that are settled. For one periodic caller.
+  /// Skips the leaders that are idle. For one periodic caller.
   void tickLeaders() {
     for (int due = ticking.size(); due > 0; due--) {
       Partition partition = ticking.remove();

@@ -416,7 +416,7 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   /// Whether the passage of time alone gives this leader nothing to do.
-  boolean isSettled() {
+  boolean isIdle() {
     return replica.isUsable()
         && pending == null
         && !replica.state().recovering()

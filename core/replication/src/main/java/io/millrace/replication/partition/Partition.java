@@ -117,7 +117,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
-  /// Who leads. It may be newer than the image that clients are shown, which follows.
+  /// The leader. It may be newer than the image that clients see.
   public KnownLeader knownLeader() {
     synchronized (replica) {
       return new KnownLeader(replica.state().leader(), replica.state().leaderEpoch());
@@ -176,22 +176,22 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
-  /// Takes over what a metadata record says. Called in the order of records.
+  /// Applies a metadata record. Called in the order of records.
   public void apply(LeaderState next, TopicSettings settings) {
     transitions.apply(next, settings);
   }
 
-  /// As far as it is news: metadata that was kept back may have been overtaken.
+  /// Applies postponed metadata, unless a later record has replaced it.
   void apply(LeaderState next) {
     transitions.apply(next);
   }
 
-  /// Takes new topic settings over.
+  /// Applies new topic settings, including the policy.
   public void configure(TopicSettings settings) {
     transitions.configure(settings);
   }
 
-  /// Time has passed: a leader looks after its followers, and says again what it proposes.
+  /// Lets a leader check its followers, and repeat its pending ISR change.
   ///
   /// @return false if it needs no more ticks until it calls [ReplicaHost#requestTick]
   public boolean onTick() {
@@ -201,12 +201,12 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
-  /// Brokers have come or gone: a leader looks after its followers.
+  /// Brokers have come or gone, so a leader checks its followers.
   public void onBrokers() {
     transitions.checkFollowers(false);
   }
 
-  /// The partition leaves this broker, for good: nobody is served any more.
+  /// The partition leaves this broker, for good.
   public void retire() {
     transitions.stop(Lifecycle::toDeleted, Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
   }
@@ -217,7 +217,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
         Lifecycle::toOffline, Errors.KAFKA_STORAGE_ERROR, "its log directory is offline");
   }
 
-  /// The broker shuts down: nobody is served any more, the log stays in use until it is closed.
+  /// The broker shuts down. Requests are refused, and the log stays in use until it is closed.
   public void stopServing() {
     transitions.stop(Lifecycle::toStopped, Errors.NOT_LEADER_OR_FOLLOWER, "the broker stops");
   }
@@ -260,7 +260,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return replica.log().nowMs();
   }
 
-  /// A transaction is about to write here for the first time. Where the answer has a token, its
+  /// A transaction is about to write here for the first time. If the result has a token, its
   /// coordinator must be asked whether the partition takes part, and [#confirm] told; until then no
   /// batch of it is taken (KIP-890).
   ///
@@ -606,7 +606,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return replica.watchers().size();
   }
 
-  /// How this replica is, and what it has done, for monitoring.
+  /// The state and the counters of this replica, for monitoring.
   public PartitionStatus status() {
     synchronized (replica) {
       return ReplicaStatus.of(replica);

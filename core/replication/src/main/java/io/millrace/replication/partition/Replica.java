@@ -193,7 +193,7 @@ final class Replica {
 
   /// Returns false if the replica needs no more ticks before its next step.
   boolean keepTicking() {
-    ticking = role instanceof LeaderReplica leader && !leader.isSettled();
+    ticking = role instanceof LeaderReplica leader && !leader.isIdle();
     return ticking;
   }
 
@@ -218,10 +218,8 @@ final class Replica {
   }
 
   void beginRewrite() {
-    if (!(lifecycle instanceof Lifecycle.Online online)) {
-      throw new IllegalStateException(this + " cannot be rewritten: " + lifecycle);
-    }
-    lifecycle = online.toRewriting();
+    Invariant.check(lifecycle instanceof Lifecycle.Online, "only an online log is rewritten");
+    lifecycle = ((Lifecycle.Online) lifecycle).toRewriting();
   }
 
   void endRewrite() {

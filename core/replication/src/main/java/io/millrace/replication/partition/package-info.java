@@ -2,9 +2,12 @@
 /// (ISR) and the high watermark.
 ///
 /// A [io.millrace.replication.partition.Partition] is a monitor around a log and a role. Each
-/// access takes the guard for a short step; whoever must be told of it gets a message afterwards. A
-/// leader counts how far its followers are and proposes who is in sync. A follower takes over what
-/// its leader sends, and truncates its log where the leader's log differs.
+/// access takes the guard for a short step, and notifications follow after the step. A leader
+/// tracks its followers' offsets and proposes ISR changes. A follower appends what its leader
+/// sends, and truncates its log where the leader's log differs.
+///
+/// No class here names a feature: features supply a
+/// [io.millrace.replication.policy.PartitionPolicy].
 ///
 /// The package does no network requests: [io.millrace.replication.fetcher] fetches,
 /// [io.millrace.replication.report] talks to the controller.
