@@ -157,6 +157,19 @@ class PendingProduceTest {
     assertThat(pendingAcks()).isZero();
   }
 
+  @Test
+  void aTopicIsNotMistakenForACachedOneWithTheSameHash() {
+    String other = "ordesT";
+    assertThat(other).hasSameHashCodeAs(TOPIC);
+    publish(commit(0));
+    send(DEFAULT_TIMEOUT_MS, batch(0));
+    assertThat(response()).containsExactly("0 NONE 0");
+
+    send(other, DEFAULT_TIMEOUT_MS, batch(0));
+
+    assertThat(response()).containsExactly("0 UNKNOWN_TOPIC_OR_PARTITION -1");
+  }
+
   private int pendingAcks() {
     return partitions.table().partitions().stream().mapToInt(Partition::waitingForAck).sum();
   }
@@ -192,10 +205,14 @@ class PendingProduceTest {
   }
 
   private void send(int timeoutMs, PartitionProduceData... batches) {
+    send(TOPIC, timeoutMs, batches);
+  }
+
+  private void send(String topic, int timeoutMs, PartitionProduceData... batches) {
     var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(timeoutMs);
     request
         .topicData()
-        .add(new TopicProduceData().setName(TOPIC).setPartitionData(List.of(batches)));
+        .add(new TopicProduceData().setName(topic).setPartitionData(List.of(batches)));
     client.send(WireStage.frame(ApiKeys.PRODUCE, VERSION, 0, request));
     stage.pass(100);
   }
