@@ -36,6 +36,11 @@ public interface Authorization {
   Authorization ALLOW_ALL =
       new Authorization() {
         @Override
+        public long version() {
+          return 0;
+        }
+
+        @Override
         public boolean allows(
             Caller caller,
             AclOperation operation,

@@ -95,9 +95,12 @@ final class NodeApis {
     sessions =
         new FetchSessions(
             world.clock(),
-            ModuleSettings.fetchSessionSlots(config.values()),
-            HeapShares.fetchSessionPartitions(),
-            ModuleSettings.replication(config.values(), world.loops().size()).fullLookNanos(),
+            forwardLoop,
+            new FetchSessions.Limits(
+                ModuleSettings.fetchSessionSlots(config.values()),
+                HeapShares.fetchSessionBytes(),
+                ModuleSettings.replication(config.values(), world.loops().size())
+                    .sessionRefreshNanos()),
             world.entropy().stream("fetch-sessions"));
     admin = new AdminApis(cluster, authorization, configs, loggers, slowLane, world.clock());
   }
@@ -213,7 +216,9 @@ final class NodeApis {
 
   private @Nullable ReplicaChoice replicaChoice() {
     ReplicaSelector selector = ReplicaChoice.selector(config.values());
-    return selector == null ? null : new ReplicaChoice(selector, cluster::image);
+    return selector == null
+        ? null
+        : new ReplicaChoice(selector, config.values().getString("broker.rack"), cluster::image);
   }
 
   /// The controller knows of cordoned directories from metadata version 4.3 on. Before that it goes

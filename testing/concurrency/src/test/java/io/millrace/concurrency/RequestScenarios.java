@@ -7,9 +7,13 @@ import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.memory.MemoryShare;
-import io.millrace.replication.session.FetchPartition;
+import io.millrace.replication.partition.ReadRequest.Isolation;
+import io.millrace.replication.session.FetchContext;
+import io.millrace.replication.session.FetchParams;
 import io.millrace.replication.session.FetchSession;
 import io.millrace.replication.session.FetchSessions;
+import io.millrace.replication.session.PartitionData;
+import io.millrace.replication.session.PartitionKey;
 import io.millrace.runtime.EventLoop;
 import java.net.InetAddress;
 import java.util.List;
@@ -18,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
@@ -93,8 +96,8 @@ public final class RequestScenarios {
   @Explores(FetchSessions.class)
   public static void fetchSessionsStayWithinTheirSlots() {
     Threads threads = new Threads();
-    FetchSessions sessions = new FetchSessions(threads, 2, 100, 1, new Random(1));
-    Runnable open = () -> open(sessions, 0, 0);
+    FetchSessions sessions = twoSlots(threads);
+    Runnable open = () -> fetch(sessions, new Fetch(0, 0));
     threads.run(open, open, open);
     assertThat(sessions.size()).isEqualTo(2);
   }
@@ -102,16 +105,47 @@ public final class RequestScenarios {
   @Explores(FetchSession.class)
   public static void oneFetchWinsASessionEpoch() {
     Threads threads = new Threads();
-    FetchSessions sessions = new FetchSessions(threads, 2, 100, 1, new Random(1));
-    int id = open(sessions, 0, 0).sessionId();
+    FetchSessions sessions = twoSlots(threads);
+    int id = fetch(sessions, new Fetch(0, 0)).sessionId();
     List<Errors> outcomes = new CopyOnWriteArrayList<>();
-    Runnable fetch = () -> outcomes.add(open(sessions, id, 1).error());
+    Runnable fetch = () -> outcomes.add(fetch(sessions, new Fetch(id, 1)).error());
     threads.run(fetch, fetch);
     assertThat(outcomes).containsExactlyInAnyOrder(Errors.NONE, Errors.INVALID_FETCH_SESSION_EPOCH);
   }
 
-  private static FetchSessions.Context open(FetchSessions sessions, int id, int epoch) {
-    return sessions.open(
-        id, epoch, true, false, List.of(new FetchPartition(null, new Uuid(1, 1), 0)), List.of());
+  private static FetchSessions twoSlots(Threads threads) {
+    var limits = new FetchSessions.Limits(2, 1 << 20, 1);
+    return new FetchSessions(threads, threads.newLoop(), limits, new Random(1));
+  }
+
+  private static FetchContext fetch(FetchSessions sessions, Fetch request) {
+    FetchContext connection = new FetchContext(sessions);
+    connection.open(request, 0);
+    connection.release();
+    return connection;
+  }
+
+  /// A consumer's request for one partition.
+  private record Fetch(
+      int sessionId,
+      int sessionEpoch,
+      int replicaId,
+      Isolation isolation,
+      boolean usesTopicIds,
+      boolean leaderOnly,
+      boolean offersPipelining,
+      long authorizationVersion,
+      boolean needsRefresh,
+      boolean hasPartitions)
+      implements FetchParams {
+
+    Fetch(int sessionId, int epoch) {
+      this(sessionId, epoch, -1, Isolation.HIGH_WATERMARK, true, true, false, 0, false, true);
+    }
+
+    @Override
+    public void visitPartitions(Visitor visitor) {
+      visitor.onPartition(new PartitionKey(), new PartitionData());
+    }
   }
 }

@@ -2,7 +2,9 @@ package io.millrace.concurrency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.replication.waiting.ChangeQueue;
 import io.millrace.replication.waiting.ProgressWatcher;
+import io.millrace.replication.waiting.Subscription;
 import io.millrace.replication.waiting.Watcher;
 import io.millrace.replication.waiting.Watchers;
 import io.millrace.runtime.Mailbox;
@@ -74,5 +76,33 @@ public final class RuntimeScenarios {
         };
     threads.run(watch, watch, () -> watchers.add(() -> {}));
     assertThat(seen.values()).containsExactly(2, 2);
+  }
+
+  @Explores({Watchers.class, Subscription.class, ChangeQueue.class})
+  public static void everySubscriberSeesTheLastChange() {
+    Threads threads = new Threads();
+    Watchers partition = new Watchers();
+    AtomicInteger highWatermark = new AtomicInteger();
+    Map<Object, Integer> seen = new ConcurrentHashMap<>();
+    Runnable subscribeAndChange =
+        () -> {
+          ChangeQueue<Watchers> changes = new ChangeQueue<>();
+          new Subscription<>(changes, partition).subscribe(partition);
+          seen.put(changes, highWatermark.get());
+          changes.await(
+              new ProgressWatcher(new Mailbox(threads.newLoop(), () -> {})) {
+                @Override
+                protected void onProgress() {
+                  changes.take();
+                  while (changes.poll() != null) {
+                    seen.put(changes, highWatermark.get());
+                  }
+                }
+              });
+          highWatermark.incrementAndGet();
+          partition.signal();
+        };
+    threads.run(subscribeAndChange, subscribeAndChange, subscribeAndChange);
+    assertThat(seen.values()).containsExactly(3, 3, 3);
   }
 }

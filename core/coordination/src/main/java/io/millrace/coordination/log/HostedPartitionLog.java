@@ -6,8 +6,8 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.partition.Verification;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.FileSlice;
@@ -112,7 +112,7 @@ final class HostedPartitionLog implements CoordinatorLog {
     request.maxBytes = into.remaining();
     request.isolation = ReadRequest.Isolation.LOG_END;
     request.minOneBatch = true;
-    ReadAnswer found = new ReadAnswer();
+    ReadResult found = new ReadResult();
     partition.read(request, found);
     if (found.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return offset < partition.logStartOffset() ? new Found.BeforeStart() : new Found.BehindEnd();

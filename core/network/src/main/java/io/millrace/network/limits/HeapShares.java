@@ -14,9 +14,6 @@ public final class HeapShares {
   /// Of all fetch sessions.
   private static final int OF_SESSIONS = 8;
 
-  /// A partition in a session, with its places in the session's tables and its watcher.
-  private static final int SESSION_PARTITION_BYTES = 256;
-
   private HeapShares() {}
 
   private static long heapBytes() {
@@ -32,8 +29,8 @@ public final class HeapShares {
     return heapBytes() / OF_ANSWER;
   }
 
-  /// How many partitions all fetch sessions together may hold.
-  public static int fetchSessionPartitions() {
-    return (int) Math.min(Integer.MAX_VALUE, heapBytes() / OF_SESSIONS / SESSION_PARTITION_BYTES);
+  /// Heap bytes that all fetch sessions together may take.
+  public static long fetchSessionBytes() {
+    return heapBytes() / OF_SESSIONS;
   }
 }

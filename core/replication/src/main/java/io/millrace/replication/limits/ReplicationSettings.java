@@ -44,14 +44,12 @@ public record ReplicationSettings(
     return metadataIdleMs <= 0 ? Long.MAX_VALUE : 2 * metadataIdleMs * 1_000_000L;
   }
 
-  /// No fetch session's partition goes unread for longer, so that a follower's session that has
-  /// nothing to fetch still says that the follower keeps up.
-  private static final long FULL_LOOK_NANOS = 2_000_000_000L;
+  private static final long MAX_SESSION_REFRESH_NANOS = 2_000_000_000L;
 
-  /// How often a fetch session looks at what has not moved: often, beside the time in which a
-  /// follower must have caught up.
-  public long fullLookNanos() {
-    return Math.min(FULL_LOOK_NANOS, lagTimeMaxNanos() / 4);
+  /// How long a partition of a follower's fetch session may go unread. Only a read shows that the
+  /// follower keeps up.
+  public long sessionRefreshNanos() {
+    return Math.min(MAX_SESSION_REFRESH_NANOS, lagTimeMaxNanos() / 4);
   }
 
   public int fetchersPerPeer(int peers) {

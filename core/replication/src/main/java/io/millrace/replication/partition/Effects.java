@@ -69,6 +69,7 @@ final class Effects {
 
   /// The step is over.
   void end(Replica replica) {
+    replica.signalNewLogStart();
     wakesReaders = replica.progress() != progressBefore;
     uncommitted &= replica.progress() == progressBefore + 1;
     IsrProposal proposal = replica.proposal();

@@ -24,6 +24,7 @@ import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.replication.waiting.Watcher;
+import io.millrace.replication.waiting.Watchers;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.DiskStalledException;
 import io.millrace.runtime.WorkerShare;
@@ -66,6 +67,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final RoleTransitions transitions;
   private final Appends appends;
   private final Reads reads;
+  private final Queries queries;
   private final Following following;
   private final Deletions deletions;
   private final LogSwap swap;
@@ -84,6 +86,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     this.replica = new Replica(this, id, brokerId, hosted.log(), highWatermark, host);
     this.appends = new Appends(this, replica);
     this.reads = new Reads(this, replica);
+    this.queries = new Queries(this, replica);
     this.following = new Following(this, replica);
     this.transitions = new RoleTransitions(this, replica);
     this.deletions = new Deletions(this, replica);
@@ -310,15 +313,23 @@ public final class Partition implements LogOwner, TrafficBook.Source {
 
   @Override
   public void guarded(LogStep step) throws IOException {
+    Effects effects;
     synchronized (replica) {
       if (!awaitSteps()) {
         throw new DiskStalledException(hosted.directory().path());
       }
-      if (replica.isUsable()) {
-        step.run(replica.log());
-        ReplicaInvariants.afterStep(replica);
+      if (!replica.isUsable()) {
+        return;
       }
+      step.run(replica.log());
+      if (!replica.hasNewLogStart()) {
+        ReplicaInvariants.afterStep(replica);
+        return;
+      }
+      effects = replica.begin();
+      effects.end(replica);
     }
+    effects.run(this, replica);
   }
 
   @Override
@@ -370,35 +381,35 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     transitions.resume();
   }
 
-  /// Finds what the reader may have, and notes how far a follower has come. The slice in the answer
+  /// Finds what the reader may have, and notes how far a follower has come. The slice in the result
   /// belongs to the caller.
-  public void read(ReadRequest request, ReadAnswer answer) {
-    reads.read(request, answer);
+  public void read(ReadRequest request, ReadResult result) {
+    reads.read(request, result);
   }
 
-  /// Counts bytes that are sent to a consumer. See [ReadRequest#countsTraffic].
-  public void countConsumed(int bytes) {
-    synchronized (replica) {
-      replica.traffic().onRead(-1, bytes);
-    }
+  /// Counts bytes that are sent to a reader. Takes no guard. See [ReadRequest#countsTraffic].
+  ///
+  /// @param replicaId negative for a consumer
+  public void countSent(int replicaId, int bytes) {
+    replica.traffic().onRead(replicaId, bytes);
   }
 
   /// Runs a short question about the log under the guard, for a reader that knows a leader epoch.
   ///
   /// @param currentLeaderEpoch that the asker knows, -1 for none
   public PartitionQuery query(int currentLeaderEpoch, PartitionQuery.Question question) {
-    return reads.query(currentLeaderEpoch, true, question);
+    return queries.query(currentLeaderEpoch, true, question);
   }
 
   /// The same question to a replica that need not lead, for tools that inspect a single broker.
   public PartitionQuery queryAnyReplica(int currentLeaderEpoch, PartitionQuery.Question question) {
-    return reads.query(currentLeaderEpoch, false, question);
+    return queries.query(currentLeaderEpoch, false, question);
   }
 
   /// The replicas that a consumer could read `offset` from, the leader among them; none where this
   /// replica does not lead.
   public List<ReplicaView> replicasHolding(long offset) {
-    return reads.replicasHolding(offset);
+    return queries.replicasHolding(offset);
   }
 
   /// Deletes all records below `offset` ([ProduceResponse#INVALID_OFFSET] for the high watermark)
@@ -426,22 +437,17 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     deletions.onStored(start);
   }
 
-  /// Tells `watcher` of moves since `seenProgress`, until [#unwatch] or [Watcher#leavesWhenTold].
-  ///
-  /// @param seenProgress [ReadAnswer#progress] of what the watcher has seen
-  /// @return false where the partition has moved on since, and the watcher has been told
-  public boolean watch(Watcher watcher, long seenProgress) {
-    synchronized (replica) {
-      boolean missed = replica.progress() != seenProgress;
-      if (!missed || !watcher.leavesWhenTold()) {
-        replica.watchers().add(watcher);
-      }
-      if (!missed) {
-        return true;
-      }
+  /// Counts the changes that a reader may wait for. Takes no guard.
+  public long progress() {
+    return replica.progress();
+  }
+
+  /// Signals `watcher` if [#progress] is past `seenProgress`, and at each change until [#unwatch].
+  public void watch(Watcher watcher, long seenProgress) {
+    replica.watchers().add(watcher);
+    if (progress() != seenProgress) {
+      watcher.signal();
     }
-    watcher.signal();
-    return false;
   }
 
   public void unwatch(Watcher watcher) {
@@ -601,9 +607,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
-  /// Those who wait for it to move on: parked fetches, and this replica's own fetcher.
-  public int watchers() {
-    return replica.watchers().size();
+  /// Readers' subscriptions, and other requests that wait for it to change.
+  public Watchers watchers() {
+    return replica.watchers();
   }
 
   /// The state and the counters of this replica, for monitoring.

@@ -33,7 +33,7 @@ public final class ReadRequest {
   /// Where the reader wants no records: only how far the log goes.
   public boolean offsetsOnly;
 
-  /// False if the reader sends only a part of the slice, and calls [Partition#countConsumed].
+  /// False if the reader may send less than it reads, and calls [Partition#countSent].
   public boolean countsTraffic = true;
 
   /// The follower that fetches, -1 for a consumer.
@@ -46,7 +46,7 @@ public final class ReadRequest {
   public long followerLogStart = -1;
 
   /// Whether the fetch offset acknowledges what lies below it: at a follower's request, once, not
-  /// when a parked one is looked at again.
+  /// when a delayed fetch reads again.
   public boolean isProgress;
 
   /// In a pipelined session, the offset after the batches that were already sent; otherwise -1.

@@ -1,14 +1,12 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.LogRead;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.log.format.DamagedBatchException;
-import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.remote.RemoteLog;
-import io.millrace.replication.state.ReplicaView;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What readers are given: consumers up to the high watermark, followers up to the log end. A
 /// follower's fetch offset acknowledges what lies below it.
-final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
+final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   /// How long a fetch waits for a cold lookup, even if its client wants no wait.
   private static final int COLD_WAIT_MS = 500;
@@ -33,39 +31,40 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     this.replica = replica;
   }
 
-  void read(ReadRequest request, ReadAnswer answer) {
-    answer.clear();
+  void read(ReadRequest request, ReadResult result) {
+    result.clear();
     if (!partition.head().onFetchRequest(request)) {
-      answer.refuse(Errors.KAFKA_STORAGE_ERROR);
+      result.refuse(Errors.KAFKA_STORAGE_ERROR);
       return;
     }
     Effects effects;
     synchronized (replica) {
       Errors error = check(request);
       if (error == Errors.NONE && request.lastFetchedEpoch >= 0) {
-        error = compareEpochs(request, answer);
+        error = compareEpochs(request, result);
       }
       if (error != Errors.NONE) {
         partition.comparison().onRefused(request);
-        answer.refuse(error);
+        result.refuse(error);
         return;
       }
       effects = replica.begin();
-      if (request.isProgress && answer.diverging == null) {
+      if (request.isProgress && result.diverging == null) {
         noteProgress(request, effects);
       }
-      answer.progress = replica.progress();
-      answer.highWatermark = replica.highWatermark();
-      answer.lastStableOffset = replica.stableOffset();
-      answer.logStartOffset = replica.log().logStartOffset();
+      result.progress = replica.progress();
+      result.highWatermark = replica.highWatermark();
+      result.lastStableOffset = replica.stableOffset();
+      result.logStartOffset = replica.log().logStartOffset();
       replica.traffic().fetchRequests++;
-      answer.throttle = throttle(request.replicaId);
+      result.throttle = throttle(request.replicaId);
       if (request.sentOffset >= 0) {
-        answer.readOffset = request.readOffset();
-        answer.nextOffset = answer.readOffset;
+        result.readOffset = request.readOffset();
+        result.nextOffset = result.readOffset;
       }
-      if (answer.diverging == null && !request.offsetsOnly && !mustWait(request, answer)) {
-        records(request, limit(request, answer), answer);
+      if (result.diverging == null && !request.offsetsOnly && !mustWait(request, result)) {
+        result.endOffset = limit(request, result);
+        records(request, result.endOffset, result);
       }
       effects.end(replica);
     }
@@ -126,7 +125,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   }
 
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).
-  private Errors compareEpochs(ReadRequest request, ReadAnswer answer) {
+  private Errors compareEpochs(ReadRequest request, ReadResult result) {
     EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
     if (request.replicaId < 0) {
       end = replica.history().endForConsumer(replica.view(), end, request.fetchOffset);
@@ -144,7 +143,7 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
       if (readsCopy(request) && end.endOffset() == replica.log().logEndOffset()) {
         return beyondLog(request);
       }
-      answer.diverging = end;
+      result.diverging = end;
     }
     return Errors.NONE;
   }
@@ -170,13 +169,13 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
   }
 
   /// A follower that catches up waits while it has paused, or the quota is exceeded.
-  private boolean mustWait(ReadRequest request, ReadAnswer answer) {
+  private boolean mustWait(ReadRequest request, ReadResult result) {
     if (request.followerPaused && !replica.state().isInSync(request.replicaId)) {
       return true;
     }
-    return answer.throttle.applies()
+    return result.throttle.applies()
         && !replica.state().isInSync(request.replicaId)
-        && answer.throttle.delayNanos() > 0;
+        && result.throttle.delayNanos() > 0;
   }
 
   /// @param follower negative for a consumer
@@ -184,89 +183,96 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
     return follower < 0 ? ReplicationThrottle.NONE : replica.leaderThrottle(follower);
   }
 
-  private boolean isAtEnd(ReadRequest request, long limit) {
-    LeaderReplica leader = replica.leader();
-    return request.readOffset() >= limit
-        && (request.replicaId < 0 || (leader != null && leader.isUnaffectedBy(request.replicaId)));
+  /// Whether further fetches at the end of the log change nothing. A follower's can change the ISR.
+  private boolean isSteady(int replicaId) {
+    return replicaId < 0
+        || (replica.leader() instanceof LeaderReplica leader && leader.isUnaffectedBy(replicaId));
   }
 
   private boolean isInLog(long offset) {
     return offset >= replica.log().logStartOffset() && offset <= replica.log().logEndOffset();
   }
 
-  private long limit(ReadRequest request, ReadAnswer answer) {
+  private long limit(ReadRequest request, ReadResult result) {
     return switch (request.isolation) {
       case LOG_END -> replica.log().logEndOffset();
-      case HIGH_WATERMARK -> answer.highWatermark;
-      case COMMITTED -> answer.lastStableOffset;
+      case HIGH_WATERMARK -> result.highWatermark;
+      case COMMITTED -> result.lastStableOffset;
     };
   }
 
-  private void records(ReadRequest request, long limit, ReadAnswer answer) {
-    Errors error;
+  private void records(ReadRequest request, long limit, ReadResult result) {
+    long offset = request.readOffset();
     DiskMonitor disk = partition.disk();
-    boolean hasRecords = request.readOffset() < limit;
-    if (hasRecords && disk.isBlocked() && !disk.mayWait()) {
-      answer.refuse(Errors.KAFKA_STORAGE_ERROR);
+    if (offset < limit && disk.isBlocked() && !disk.mayWait()) {
+      result.refuse(Errors.KAFKA_STORAGE_ERROR);
       return;
     }
-    try {
-      disk.requireCachedReads(request.cachedOnly);
-      error = local(request, request.readOffset(), limit, answer);
-      FileSlice sent = answer.slice;
-      if (sent != null && request.sentOffset >= 0) {
-        long next = answer.more ? replica.log().offsetAfter(answer.readOffset, sent) : limit;
-        answer.nextOffset = Math.clamp(next, answer.readOffset, limit);
-      }
-      if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
-        disk.requireCachedReads(false);
-        error = remote(request, limit, answer);
-      }
-    } catch (IncompleteSegmentException _) {
-      error = Errors.KAFKA_STORAGE_ERROR;
-    } catch (IOException e) {
-      error = onFailure(e, answer);
-    } finally {
-      disk.requireCachedReads(false);
-    }
+    Errors error = search(request, limit, result);
     if (error != Errors.NONE) {
       replica.traffic().failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
       boolean beyond =
           replica.effects().isDiskSound() && request.fetchOffset > replica.log().logEndOffset();
-      answer.release();
-      answer.refuse(beyond ? beyondLog(request) : error);
-      return;
+      result.release();
+      result.refuse(beyond ? beyondLog(request) : error);
+    } else if (result.bytes() > 0) {
+      onRecords(request, result.bytes());
+    } else {
+      result.atEnd = offset >= limit && isSteady(request.replicaId);
     }
-    if (answer.slice != null && request.countsTraffic) {
-      replica.traffic().onRead(request.replicaId, answer.bytes());
-    }
-    if (answer.slice != null && request.replicaId < 0) {
-      suspectIfRepeated(request.fetchOffset);
-    } else if (answer.slice != null && isUseless(request)) {
-      replica.effects().suspect(request.fetchOffset);
-    }
-    answer.atEnd = isAtEnd(request, limit);
   }
 
-  private Errors local(ReadRequest request, long offset, long limit, ReadAnswer answer)
+  private void onRecords(ReadRequest request, int bytes) {
+    if (request.countsTraffic) {
+      replica.traffic().onRead(request.replicaId, bytes);
+    }
+    if (request.replicaId < 0) {
+      suspectIfRepeated(request.fetchOffset);
+    } else if (isUseless(request)) {
+      replica.effects().suspect(request.fetchOffset);
+    }
+  }
+
+  /// The general path: any segment, local or remote, and transactions.
+  private Errors search(ReadRequest request, long limit, ReadResult result) {
+    DiskMonitor disk = partition.disk();
+    try {
+      disk.requireCachedReads(request.cachedOnly);
+      Errors error = local(request, request.readOffset(), limit, result);
+      if (request.sentOffset >= 0 && result.slice() instanceof FileSlice sent) {
+        long next = result.more ? replica.log().offsetAfter(result.readOffset, sent) : limit;
+        result.nextOffset = Math.clamp(next, result.readOffset, limit);
+      }
+      if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE && request.replicaId < 0) {
+        disk.requireCachedReads(false);
+        return remote(request, limit, result);
+      }
+      return error;
+    } catch (IncompleteSegmentException _) {
+      return Errors.KAFKA_STORAGE_ERROR;
+    } catch (IOException e) {
+      return onFailure(e, result);
+    } finally {
+      disk.requireCachedReads(false);
+    }
+  }
+
+  private Errors local(ReadRequest request, long offset, long limit, ReadResult result)
       throws IOException {
+    PartitionLog log = replica.log();
     Errors error =
-        replica
-            .log()
-            .read(offset, request.maxBytes, limit, request.minOneBatch)
-            .match(this, answer);
+        log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, result);
     if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
-      FileSlice slice = answer.slice;
       long end =
-          slice != null && answer.more
-              ? Math.min(limit, replica.log().upperBound(offset, slice))
+          result.more && result.slice() instanceof FileSlice slice
+              ? Math.min(limit, log.upperBound(offset, slice))
               : limit;
-      answer.aborted = slice == null ? List.of() : replica.log().abortedTransactions(offset, end);
+      result.aborted = result.bytes() == 0 ? List.of() : log.abortedTransactions(offset, end);
     }
     return error;
   }
 
-  private Errors remote(ReadRequest request, long limit, ReadAnswer answer) throws IOException {
+  private Errors remote(ReadRequest request, long limit, ReadResult result) throws IOException {
     RemoteLog remote = replica.policy().remote().remoteLog(replica.view());
     if (remote == null) {
       return Errors.KAFKA_STORAGE_ERROR;
@@ -280,117 +286,58 @@ final class Reads implements LogRead.Cases<ReadAnswer, Errors> {
         request.minOneBatch,
         committed ? localStart : 0)) {
       case RemoteRead.Batches batches -> {
-        answer.slice = batches.slice();
-        answer.more = true;
+        result.setRecords(batches.slice());
+        result.more = true;
         if (committed) {
-          answer.aborted = new ArrayList<>(batches.aborted());
-          answer.aborted.addAll(
+          result.aborted = new ArrayList<>(batches.aborted());
+          result.aborted.addAll(
               replica.log().abortedTransactions(request.fetchOffset, batches.endOffset()));
         }
       }
-      case RemoteRead.None.LOADING -> answer.remoteWaitMs = remote.fetchWaitMs();
-      case RemoteRead.None.FULL -> answer.more = true;
+      case RemoteRead.None.LOADING -> result.remoteWaitMs = remote.fetchWaitMs();
+      case RemoteRead.None.FULL -> result.more = true;
       case RemoteRead.None.UNAVAILABLE -> {
         return Errors.KAFKA_STORAGE_ERROR;
       }
       case RemoteRead.None.EXHAUSTED -> {
-        return local(request, localStart, limit, answer);
+        return local(request, localStart, limit, result);
       }
     }
     return Errors.NONE;
   }
 
   @Override
-  public Errors onData(LogRead.Data data, ReadAnswer answer) {
-    answer.slice = data.slice();
-    answer.more = data.more();
+  public Errors onData(LogRead.Data data, ReadResult result) {
+    result.setRecords(data.slice());
+    result.more = data.more();
     return Errors.NONE;
   }
 
   @Override
-  public Errors onEmpty(LogRead.Empty empty, ReadAnswer answer) {
-    answer.more = empty.more();
+  public Errors onEmpty(LogRead.Empty empty, ReadResult result) {
+    result.more = empty.more();
     return Errors.NONE;
   }
 
   @Override
-  public Errors onRefused(LogRead.Refused refused, ReadAnswer answer) {
+  public Errors onRefused(LogRead.Refused refused, ReadResult result) {
     return refused.error();
   }
 
   @Override
-  public Errors onFailed(LogRead.Failed failed, ReadAnswer answer) {
-    return onFailure(failed.cause(), answer);
+  public Errors onFailed(LogRead.Failed failed, ReadResult result) {
+    return onFailure(failed.cause(), result);
   }
 
-  private Errors onFailure(IOException cause, ReadAnswer answer) {
+  private Errors onFailure(IOException cause, ReadResult result) {
     if (cause instanceof DiskMonitor.NotCachedException cold) {
       cold.load(partition::afterDiskCall);
-      answer.release();
-      answer.more = false;
-      answer.remoteWaitMs = COLD_WAIT_MS;
+      result.release();
+      result.more = false;
+      result.remoteWaitMs = COLD_WAIT_MS;
       return Errors.NONE;
     }
     replica.effects().failDisk(cause);
     return Errors.KAFKA_STORAGE_ERROR;
-  }
-
-  PartitionQuery query(
-      int currentLeaderEpoch, boolean leaderOnly, PartitionQuery.Question question) {
-    PartitionQuery answer = new PartitionQuery();
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
-      answer.error = replica.checkEpoch(currentLeaderEpoch, true);
-      if (!leaderOnly && answer.error == Errors.NOT_LEADER_OR_FOLLOWER && replica.isUsable()) {
-        answer.error = Errors.NONE;
-      }
-      if (answer.error == Errors.NONE) {
-        LeaderReplica leader = replica.leader();
-        answer.leaderEpoch = replica.state().leaderEpoch();
-        answer.highWatermark = replica.highWatermark();
-        answer.lastStableOffset = replica.stableOffset();
-        answer.leaderEpochStart = leader == null ? -1 : leader.epochStart();
-        try {
-          question.ask(replica.log(), answer);
-        } catch (DamagedBatchException e) {
-          // The disk is sound, and so are the other logs on it.
-          answer.error = Errors.CORRUPT_MESSAGE;
-        } catch (CorruptIndexException | IncompleteSegmentException e) {
-          // A worker makes the index anew. Clients take this error for a reason to ask again.
-          answer.error = Errors.KAFKA_STORAGE_ERROR;
-        } catch (IOException e) {
-          effects.failDisk(e);
-          answer.error = Errors.KAFKA_STORAGE_ERROR;
-        }
-      }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    return answer;
-  }
-
-  List<ReplicaView> replicasHolding(long offset) {
-    synchronized (replica) {
-      LeaderReplica leader = replica.leader();
-      if (leader == null) {
-        return List.of();
-      }
-      List<ReplicaView> views = new ArrayList<>();
-      views.add(new ReplicaView(replica.brokerId(), replica.log().logEndOffset(), 0));
-      long now = replica.host().nanos();
-      for (FollowerProgress follower : leader.followers()) {
-        if (replica.state().isInSync(follower.brokerId())
-            && follower.logEndOffset() >= offset
-            && follower.logStartOffset() <= offset) {
-          views.add(
-              new ReplicaView(
-                  follower.brokerId(),
-                  follower.logEndOffset(),
-                  follower.nanosSinceCaughtUp(now) / 1_000_000));
-        }
-      }
-      return views;
-    }
   }
 }

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -55,7 +56,11 @@ final class Replica {
   /// The effects of a finished step, for the next one. Returned without the guard.
   private final AtomicReference<@Nullable Effects> spareEffects = new AtomicReference<>(effects);
 
-  private long progress;
+  private final AtomicLong progress = new AtomicLong();
+
+  /// The log start of which the watchers were last notified.
+  private long signalledLogStart;
+
   private boolean ticking;
 
   /// The log start offset that survives a crash: from the load, or stored since.
@@ -97,6 +102,7 @@ final class Replica {
     this.racks = new MinInSyncRacks(host);
     this.settings = new TopicSettings(log.config(), 1);
     this.durableLogStart = log.logStartOffset();
+    this.signalledLogStart = log.logStartOffset();
     this.highWatermark =
         Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
   }
@@ -176,12 +182,25 @@ final class Replica {
 
   /// Counts the changes that a parked fetch may wait for.
   long progress() {
-    return progress;
+    return progress.get();
   }
 
   /// Wakes the watchers after this step.
   void markProgress() {
-    progress++;
+    progress.incrementAndGet();
+  }
+
+  /// Whether the log start has moved since the watchers were last notified of it.
+  boolean hasNewLogStart() {
+    return isUsable() && log.logStartOffset() != signalledLogStart;
+  }
+
+  /// Readers at the end of the log are not read again until they are notified.
+  void signalNewLogStart() {
+    if (hasNewLogStart()) {
+      signalledLogStart = log.logStartOffset();
+      markProgress();
+    }
   }
 
   /// Returns true if the host must be asked for a [Partition#onTick] now.
@@ -230,7 +249,7 @@ final class Replica {
   void stop(Lifecycle next) {
     Invariant.check(next.isStopped(), "a replica stops into a running state");
     lifecycle = next;
-    progress++;
+    markProgress();
   }
 
   // Metadata and settings.
@@ -246,7 +265,7 @@ final class Replica {
     }
     state = next;
     log.usage().markActive();
-    progress++;
+    markProgress();
   }
 
   void configure(TopicSettings next) {
@@ -285,7 +304,7 @@ final class Replica {
     log = copy;
     limitLog();
     forgetStoredLogStart();
-    progress++;
+    markProgress();
   }
 
   /// Whether compaction may have removed records, possibly under an earlier `cleanup.policy`.
@@ -529,7 +548,7 @@ final class Replica {
     }
     ReplicaInvariants.beforeRaise(this, to);
     highWatermark = to;
-    progress++;
+    markProgress();
     log.producers().onHighWatermark(to);
     return true;
   }
@@ -540,7 +559,7 @@ final class Replica {
     highWatermark = Math.min(highWatermark, to);
     history().onTruncation(view);
     log.compactable().limitTo(history().compactionLimit(view));
-    progress++;
+    markProgress();
   }
 
   /// The last stable offset, up to which `read_committed` consumers read.
@@ -562,7 +581,7 @@ final class Replica {
 
   void releaseAcknowledgements() {
     heldAt = Long.MAX_VALUE;
-    progress++;
+    markProgress();
   }
 
   /// The log start offset after a crash: the stored one, or the base offset of the first segment.
@@ -579,7 +598,7 @@ final class Replica {
   /// @param start may be older than the current log start offset
   void onLogStartStored(long start) {
     durableLogStart = Math.max(durableLogStart, start);
-    progress++;
+    markProgress();
   }
 
   /// The stored offset no longer applies: the log has another directory, or a lower start.

@@ -3,6 +3,7 @@ package io.millrace.replication.partition;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.traffic.TrafficTotals;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.Errors;
 
 /// What went in and out of a partition since this broker hosts it. Used under the partition's
@@ -10,9 +11,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class Traffic {
   long recordsIn;
   long bytesIn;
-  long bytesOut;
+  private final AtomicLong bytesOut = new AtomicLong();
   long replicationBytesIn;
-  long replicationBytesOut;
+  private final AtomicLong replicationBytesOut = new AtomicLong();
   long isrShrinks;
   long isrExpands;
   long produceRequests;
@@ -24,9 +25,9 @@ final class Traffic {
     return new TrafficTotals(
         recordsIn,
         bytesIn,
-        bytesOut,
+        bytesOut.get(),
         replicationBytesIn,
-        replicationBytesOut,
+        replicationBytesOut.get(),
         isrShrinks,
         isrExpands,
         produceRequests,
@@ -64,13 +65,11 @@ final class Traffic {
     };
   }
 
+  /// Needs no guard.
+  ///
   /// @param replicaId of the follower, negative for a client
   void onRead(int replicaId, long bytes) {
-    if (replicaId >= 0) {
-      replicationBytesOut += bytes;
-    } else {
-      bytesOut += bytes;
-    }
+    (replicaId >= 0 ? replicationBytesOut : bytesOut).addAndGet(bytes);
   }
 
   /// Counts how the ISR of a led partition has changed.

@@ -1,279 +1,215 @@
 package io.millrace.replication.session;
 
-import io.millrace.replication.partition.Partition;
-import io.millrace.replication.waiting.ProgressWatcher;
-import io.millrace.replication.waiting.Watcher;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.millrace.replication.partition.ReadRequest.Isolation;
+import io.millrace.runtime.Invariant;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that one reader follows, so that it does not name them in every fetch (KIP-227).
-/// A monitor; one fetch at a time works on it, held together by the epoch. It calls nobody while it
-/// is held.
+/// One reader's partitions between its requests (KIP-227). Thread-safe.
 ///
-/// A fetch costs what has changed, not what the session holds. A partition is
-///
-/// ```
-///  DUE      --looked at: the reader has all of it, and has been told so-->  SETTLED
-///  SETTLED  --it moves on (its watcher is told), or the reader asks otherwise-->  DUE
-/// ```
-///
-/// and a fetch looks at those that are due. Now and then it looks at all: what a follower's fetch
-/// says of the partitions that it does not name (that it still follows, and has all) must not grow
-/// old, and not everything that a reader may be told moves a partition (retention raises the start
-/// of its log).
+/// One request at a time *holds* the session, from [#acquire] to [#release], and uses its
+/// [PartitionSet] without a lock. The monitor orders one holder after the other, whatever their
+/// loops. Other threads read only the members of the set and their requested fields, which change
+/// under the monitor. Partitions never take it.
 public final class FetchSession {
 
-  private final int id;
-  private final boolean topicIds;
-  private final long fullLookNanos;
-  private final LinkedHashMap<FetchPartition.Key, FetchPartition> partitions =
-      new LinkedHashMap<>();
+  /// A session without partitions, and its entries in the cache.
+  static final int SESSION_BYTES = 600;
 
-  /// In the order in which they are to be read.
-  private final DuePartitions due = new DuePartitions();
+  private final long refreshNanos;
+  private PartitionSet partitions = new PartitionSet();
 
   private int epoch = 1;
-  private long lastFullLookNanos;
+  private boolean held;
+  private boolean closed;
+  private long refreshedNanos;
 
-  /// Whether a settled partition has moved on since the last look.
-  private boolean progressed;
+  /// The connection for which the subscriptions stand; null once it has closed or moved on.
+  private @Nullable FetchContext connection;
 
-  /// The fetch that waits for something to happen.
-  private @Nullable ProgressWatcher parked;
+  /// What the partitions' results depend on, besides their requested fields.
+  private record View(
+      int replicaId, Isolation isolation, boolean leaderOnly, long authorizationVersion) {
 
-  /// What [#lastUsedNanos] was when it got its place among the [FetchSessions]. Under their guard.
-  long placedNanos;
+    boolean matches(FetchParams request) {
+      return replicaId == request.replicaId()
+          && isolation == request.isolation()
+          && leaderOnly == request.leaderOnly()
+          && authorizationVersion == request.authorizationVersion();
+    }
+  }
 
-  volatile long lastUsedNanos;
+  private @Nullable View view;
+  private boolean usesTopicIds;
 
-  /// When its reader had to wait for a quota last, where it had.
-  volatile long withheldNanos;
+  private volatile long lastUsedNanos;
 
-  volatile boolean wasWithheld;
+  /// When a response was last withheld for a quota, or null.
+  private @Nullable Long withheldNanos;
 
-  /// Whether a broker reads by it, to have a copy.
+  /// Whether a later request has taken its partitions over while it was held.
+  private volatile boolean superseded;
+
+  // Set by FetchSessions, under its monitor.
+  volatile int id = FetchMetadata.INVALID_SESSION_ID;
+  volatile long reservedBytes;
   boolean ofFollower;
 
-  /// @param fullLookNanos how long partitions may go unread
-  FetchSession(
-      int id,
-      boolean topicIds,
-      Collection<FetchPartition> initial,
-      long fullLookNanos,
-      long nowNanos) {
-    this.id = id;
-    this.topicIds = topicIds;
-    this.fullLookNanos = fullLookNanos;
-    this.lastFullLookNanos = nowNanos;
-    this.lastUsedNanos = nowNanos;
-    this.placedNanos = nowNanos;
-    for (FetchPartition partition : initial) {
-      partitions.put(partition.key(), partition);
-    }
-    for (FetchPartition partition : partitions.values()) {
-      join(partition);
-    }
+  /// @param refreshNanos the time in which [#refresh] reaches all partitions
+  FetchSession(long refreshNanos) {
+    this.refreshNanos = refreshNanos;
   }
 
-  public int id() {
-    return id;
+  /// For the holder.
+  PartitionSet partitions() {
+    return partitions;
   }
 
-  boolean usesTopicIds() {
-    return topicIds;
+  /// For the holder.
+  long heapBytes() {
+    return SESSION_BYTES + partitions.heapBytes();
   }
 
-  /// Adds where its reader is in each partition.
-  synchronized void tellPlaces(long nowNanos, Consumer<FetchSessions.Place> to) {
-    long idleNanos = nowNanos - lastUsedNanos;
-    long sinceNanos = wasWithheld ? nowNanos - withheldNanos : -1;
-    for (FetchPartition each : partitions.values()) {
-      to.accept(
-          new FetchSessions.Place(
-              each.topic(), each.topicId(), each.index(), each.fetchOffset, idleNanos, sinceNanos));
-    }
+  long lastUsedNanos() {
+    return lastUsedNanos;
   }
 
-  synchronized int size() {
-    return partitions.size();
+  boolean isSuperseded() {
+    return superseded;
   }
 
-  /// Applies what an incremental request changes.
+  /// A full request holds the session, and replaces its partitions.
+  synchronized void acquireFull(FetchContext by, FetchParams request, long nowNanos) {
+    usesTopicIds = request.usesTopicIds();
+    refreshedNanos = nowNanos;
+    hold(by, request, nowNanos);
+    partitions.apply(request, true);
+  }
+
+  /// An incremental request holds the session. If an earlier request on another connection still
+  /// holds it, the new one continues with a copy, and the earlier one fails as it does in Kafka.
   ///
-  /// @return the partitions to look at in the order in which they are to be read, or null when
-  ///   `requestEpoch` is not the one that comes next
-  synchronized @Nullable List<FetchPartition> advance(
-      int requestEpoch,
-      List<FetchPartition> changed,
-      List<FetchPartition> forgotten,
-      long nowNanos) {
-    if (requestEpoch != epoch) {
+  /// @return this session or its copy; null after [FetchContext#fail]
+  synchronized @Nullable FetchSession acquire(FetchContext by, FetchParams request, long nowNanos) {
+    Errors error = validate(request);
+    if (error != Errors.NONE) {
+      by.fail(error);
       return null;
     }
-    epoch = nextEpoch(epoch);
-    for (FetchPartition change : changed) {
-      FetchPartition known = partitions.putIfAbsent(change.key(), change);
-      if (known == null) {
-        join(change);
-      } else {
-        known.ask(change);
-        due.add(known);
-      }
+    if (held) {
+      return supersede().acquire(by, request, nowNanos);
     }
-    for (FetchPartition named : forgotten) {
-      FetchPartition gone = partitions.remove(named.key());
-      if (gone != null) {
-        leave(gone);
-      }
+    epoch = FetchMetadata.nextEpoch(epoch);
+    hold(by, request, nowNanos);
+    partitions.apply(request, false);
+    if (request.fromFollower() || request.needsRefresh()) {
+      refresh(request.fromFollower(), nowNanos);
     }
-    if (nowNanos - lastFullLookNanos >= fullLookNanos) {
-      lastFullLookNanos = nowNanos;
-      partitions.values().forEach(due::add);
-    }
-    return due();
+    return this;
   }
 
-  private void join(FetchPartition partition) {
-    partition.watcher =
-        new Watcher() {
-          @Override
-          public void signal() {
-            onProgress(partition);
-          }
-
-          @Override
-          public boolean readsUncommitted() {
-            return ofFollower;
-          }
-        };
-    due.add(partition);
+  private Errors validate(FetchParams request) {
+    if (closed) {
+      return Errors.FETCH_SESSION_ID_NOT_FOUND;
+    }
+    if (request.sessionEpoch() != epoch) {
+      return Errors.INVALID_FETCH_SESSION_EPOCH;
+    }
+    return request.usesTopicIds() == usesTopicIds
+        ? Errors.NONE
+        : Errors.FETCH_SESSION_TOPIC_ID_ERROR;
   }
 
-  private void leave(FetchPartition gone) {
-    Watcher watcher = gone.watcher;
-    Partition at = gone.watchedAt;
-    gone.watcher = null;
-    gone.watchedAt = null;
-    due.remove(gone);
-    if (watcher != null && at != null) {
-      at.unwatch(watcher);
+  private FetchSession supersede() {
+    superseded = true;
+    closed = true;
+    FetchSession copy = new FetchSession(refreshNanos);
+    copy.epoch = epoch;
+    copy.usesTopicIds = usesTopicIds;
+    copy.refreshedNanos = refreshedNanos;
+    copy.partitions.addAll(partitions);
+    return copy;
+  }
+
+  private void hold(FetchContext by, FetchParams request, long nowNanos) {
+    Invariant.check(!held, "two requests hold one fetch session");
+    held = true;
+    lastUsedNanos = nowNanos;
+    if (connection != by || view == null || !view.matches(request)) {
+      connection = by;
+      view =
+          new View(
+              request.replicaId(),
+              request.isolation(),
+              request.leaderOnly(),
+              request.authorizationVersion());
+      partitions.unsubscribe();
+      partitions.readsUncommitted(request.fromFollower());
     }
   }
 
-  /// What to look at now.
-  public synchronized List<FetchPartition> due() {
-    progressed = false;
-    return due.toList();
+  /// Makes a share of the partitions pending, in proportion to the time that has passed. A
+  /// follower's are read, which shows that it still keeps up with those that it does not name.
+  private void refresh(boolean follower, long nowNanos) {
+    int size = partitions.size();
+    long stepNanos = Math.max(1, refreshNanos / Math.max(1, size));
+    long steps = (nowNanos - refreshedNanos) / stepNanos;
+    refreshedNanos += steps * stepNanos;
+    partitions.refresh(Math.clamp(steps, 0, size), follower);
   }
 
-  /// The reader has been told all that there is of `asked`: it is not due again before `partition`
-  /// has moved on.
+  /// The holder's request is over.
   ///
-  /// @param seenProgress [io.millrace.replication.partition.ReadAnswer#progress] of the look that
-  ///   says so
-  /// @return false where it remains due
-  public boolean settle(FetchPartition asked, Partition partition, long seenProgress) {
-    Watcher watcher;
-    Partition before;
-    synchronized (this) {
-      watcher = asked.watcher;
-      if (watcher == null) {
-        return false;
-      }
-      due.remove(asked);
-      before = asked.watchedAt;
-      if (before == partition) {
-        return true;
-      }
-      asked.watchedAt = partition;
-    }
-    if (before != null) {
-      before.unwatch(watcher);
-    }
-    if (!partition.watch(watcher, seenProgress)) {
-      return false;
-    }
-    synchronized (this) {
-      if (asked.watcher == watcher) {
-        return true;
-      }
-    }
-    // It has left meanwhile.
-    partition.unwatch(watcher);
-    return false;
-  }
-
-  /// Whether nothing has happened to it since it settled.
-  public synchronized boolean isSettled(FetchPartition asked) {
-    return !due.contains(asked);
-  }
-
-  /// Any thread.
-  private void onProgress(FetchPartition asked) {
-    ProgressWatcher waiting;
-    synchronized (this) {
-      if (asked.watcher == null) {
-        return;
-      }
-      asked.watchedAt = null;
-      due.add(asked);
-      progressed = true;
-      waiting = parked;
-    }
-    if (waiting != null) {
-      waiting.signal();
+  /// @param sent whether the reader got the results
+  synchronized void release(boolean sent) {
+    Invariant.check(held, "a fetch session is released twice");
+    held = false;
+    partitions.endRequest(sent);
+    if (closed) {
+      clear();
     }
   }
 
-  /// Tells `fetch` when a settled partition comes to be due, until [#unpark].
-  public void park(ProgressWatcher fetch) {
-    boolean missed;
-    synchronized (this) {
-      parked = fetch;
-      missed = progressed;
-    }
-    if (missed) {
-      fetch.signal();
+  synchronized void onWithheld(long nowNanos) {
+    withheldNanos = nowNanos;
+  }
+
+  /// Cancels the subscriptions unless another connection has taken over. The reader may resume the
+  /// session until it expires.
+  synchronized void detach(FetchContext from) {
+    if (connection == from && !held) {
+      connection = null;
+      partitions.unsubscribe();
     }
   }
 
-  public synchronized void unpark(ProgressWatcher fetch) {
-    if (parked == fetch) {
-      parked = null;
+  synchronized boolean isAttached() {
+    return connection != null;
+  }
+
+  /// Ends the session. A request that holds it completes as usual.
+  synchronized void close() {
+    closed = true;
+    if (!held) {
+      clear();
     }
   }
 
-  /// A partition that has just given records goes to the end, so that the others come first next
-  /// time.
-  public synchronized void rotate(FetchPartition partition) {
-    if (partition.watcher != null) {
-      partitions.putLast(partition.key(), partition);
-      if (due.remove(partition)) {
-        due.add(partition);
-      }
-    }
+  private void clear() {
+    partitions.unsubscribe();
+    partitions = new PartitionSet();
+    connection = null;
   }
 
-  /// Nobody finds the session any more, and nothing settles. A fetch that is parked on it looks at
-  /// all until it ends.
-  void close() {
-    ProgressWatcher waiting;
-    synchronized (this) {
-      partitions.values().forEach(this::leave);
-      partitions.values().forEach(due::add);
-      progressed = true;
-      waiting = parked;
+  synchronized void reportPositions(long nowNanos, Consumer<FetchSessions.Position> to) {
+    long idleNanos = nowNanos - lastUsedNanos;
+    long sinceWithheld = withheldNanos == null ? -1 : nowNanos - withheldNanos;
+    for (FetchPartition partition : partitions.all()) {
+      to.accept(
+          new FetchSessions.Position(
+              partition.key(), partition.requested().fetchOffset, idleNanos, sinceWithheld));
     }
-    if (waiting != null) {
-      waiting.signal();
-    }
-  }
-
-  /// Epochs run from 1 and wrap around to 1.
-  private static int nextEpoch(int epoch) {
-    return epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
   }
 }

@@ -3,10 +3,10 @@ package io.millrace.replication.waiting;
 import io.millrace.runtime.Mailbox;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A watcher that stays until it is removed, and hears of moves on its own loop. However often
-/// partitions move on while that loop is busy, it is told once.
+/// A watcher that is notified on its own loop, once for any number of changes while that loop is
+/// busy.
 ///
-/// It is not told what moved: it looks itself, so that it always sees the latest state.
+/// It reads the partitions itself, so it always sees their latest state.
 public abstract class ProgressWatcher implements Watcher, Runnable {
 
   private final Mailbox mailbox;
@@ -18,11 +18,6 @@ public abstract class ProgressWatcher implements Watcher, Runnable {
 
   /// On the watcher's own loop, some time after the change.
   protected abstract void onProgress();
-
-  @Override
-  public final boolean leavesWhenTold() {
-    return false;
-  }
 
   @Override
   public final void signal() {

@@ -1,51 +1,49 @@
 package io.millrace.replication.waiting;
 
-import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Who wants to hear when a partition moves on. A monitor of its own, since who tells them holds no
-/// other guard.
+/// The watchers of one partition. Thread-safe; it calls no watcher while it holds its monitor.
+///
+/// Adding and removing take constant time. A signal takes no lock and allocates nothing unless the
+/// watchers have changed, and an uncommitted append costs nothing per consumer.
 public final class Watchers {
 
-  private static final Watcher[] NOBODY = {};
+  private static final Watcher[] NONE = {};
 
-  private volatile Watcher[] watching = NOBODY;
+  private final Group consumers = new Group();
+  private final Group others = new Group();
 
-  /// A fetch that names a partition a hundred thousand times watches it once.
+  /// Does nothing if the watcher is present.
   public synchronized void add(Watcher watcher) {
-    Watcher[] before = watching;
-    if (indexOf(before, watcher) < 0) {
-      Watcher[] more = Arrays.copyOf(before, before.length + 1);
-      more[before.length] = watcher;
-      watching = more;
-    }
+    (watcher.readsUncommitted() ? others : consumers).add(watcher);
   }
 
   public synchronized void remove(Watcher watcher) {
-    Watcher[] before = watching;
-    int index = indexOf(before, watcher);
-    if (index >= 0) {
-      Watcher[] rest = before.length == 1 ? NOBODY : Arrays.copyOf(before, before.length - 1);
-      System.arraycopy(before, index + 1, rest, index, before.length - index - 1);
-      watching = rest;
+    consumers.remove(watcher);
+    others.remove(watcher);
+  }
+
+  /// Checks under the monitor, so that it cannot undo the [#add] of a renewal.
+  synchronized void removeIfLapsed(Subscription<?> subscription) {
+    if (subscription.hasLapsed()) {
+      remove(subscription);
     }
   }
 
-  private static int indexOf(Watcher[] all, Watcher watcher) {
-    for (int i = 0; i < all.length; i++) {
-      if (all[i] == watcher) {
-        return i;
-      }
-    }
-    return -1;
+  /// Whether a consumer is subscribed, with or without a fetch session. Takes no lock.
+  public boolean hasConsumers() {
+    return consumers.size > 0;
   }
 
-  /// How many stay until they are removed.
-  public int size() {
-    return staying(watching, false);
-  }
-
-  public boolean isEmpty() {
-    return watching.length == 0;
+  /// The watchers that are not [Subscription]s.
+  public long waitingRequests() {
+    return Stream.of(consumers, others)
+        .flatMap(group -> Stream.of(takeSnapshot(group)))
+        .filter(watcher -> !(watcher instanceof Subscription))
+        .count();
   }
 
   public void signal() {
@@ -54,41 +52,54 @@ public final class Watchers {
 
   /// @param uncommitted whether only the log end has moved
   public void signal(boolean uncommitted) {
-    Watcher[] told = watching;
-    if (staying(told, uncommitted) < told.length) {
-      told = release(uncommitted);
+    signal(others);
+    if (!uncommitted) {
+      signal(consumers);
     }
-    for (Watcher watcher : told) {
-      if (!uncommitted || watcher.readsUncommitted()) {
-        watcher.signal();
+  }
+
+  private void signal(Group group) {
+    Watcher[] snapshot = group.snapshot;
+    for (Watcher watcher : snapshot != null ? snapshot : takeSnapshot(group)) {
+      watcher.signal();
+    }
+  }
+
+  private synchronized Watcher[] takeSnapshot(Group group) {
+    Watcher[] snapshot = group.members == null ? NONE : group.members.toArray(NONE);
+    group.snapshot = snapshot;
+    return snapshot;
+  }
+
+  /// Changed under the monitor of its [Watchers].
+  private static final class Group {
+
+    /// Null while empty, as it is for most partitions of a large broker.
+    @Nullable Set<Watcher> members;
+
+    /// The members, or null if they have changed since the last signal.
+    volatile Watcher @Nullable [] snapshot = NONE;
+
+    volatile int size;
+
+    void add(Watcher watcher) {
+      if (members == null) {
+        members = new LinkedHashSet<>(2);
+      }
+      if (members.add(watcher)) {
+        size = members.size();
+        snapshot = null;
       }
     }
-  }
 
-  /// Those who leave do so before they are told: they may come back at once.
-  private synchronized Watcher[] release(boolean uncommitted) {
-    Watcher[] told = watching;
-    int stay = staying(told, uncommitted);
-    Watcher[] rest = stay == 0 ? NOBODY : new Watcher[stay];
-    int next = 0;
-    for (Watcher watcher : told) {
-      if (stays(watcher, uncommitted)) {
-        rest[next++] = watcher;
+    void remove(Watcher watcher) {
+      if (members != null && members.remove(watcher)) {
+        size = members.size();
+        snapshot = null;
+        if (members.isEmpty()) {
+          members = null;
+        }
       }
     }
-    watching = rest;
-    return told;
-  }
-
-  private static int staying(Watcher[] all, boolean uncommitted) {
-    int staying = 0;
-    for (Watcher watcher : all) {
-      staying += stays(watcher, uncommitted) ? 1 : 0;
-    }
-    return staying;
-  }
-
-  private static boolean stays(Watcher watcher, boolean uncommitted) {
-    return !watcher.leavesWhenTold() || (uncommitted && !watcher.readsUncommitted());
   }
 }

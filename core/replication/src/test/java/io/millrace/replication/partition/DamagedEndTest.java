@@ -66,7 +66,7 @@ class DamagedEndTest {
   }
 
   /// The follower's log ends behind the second batch.
-  private static ReadAnswer fetch(Partition leader) {
+  private static ReadResult fetch(Partition leader) {
     ReadRequest request = new ReadRequest();
     request.replicaId = FOLLOWER;
     request.fetchOffset = 2 * RECORDS;
@@ -76,7 +76,7 @@ class DamagedEndTest {
     request.maxBytes = 1;
     request.isolation = ReadRequest.Isolation.LOG_END;
     request.isProgress = true;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     leader.read(request, answer);
     return answer;
   }
@@ -93,7 +93,7 @@ class DamagedEndTest {
     partition.corruption().sync(damage, ((RepairOutcome.Whole) outcome).file());
 
     world.runFor(1_000_000_000L);
-    ReadAnswer fetched = fetch(partition);
+    ReadResult fetched = fetch(partition);
     assertThat(fetched.error()).isEqualTo(Errors.NONE);
     assertThat(fetched.diverging).isNull();
     assertThat(partition.highWatermark()).isEqualTo(2 * RECORDS);
@@ -123,7 +123,7 @@ class DamagedEndTest {
     request.maxBytes = 1;
     request.minOneBatch = true;
     request.isolation = ReadRequest.Isolation.LOG_END;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
 
     partition.read(request, answer);
 

@@ -60,7 +60,7 @@ class DamagedLeaderTest {
     request.maxBytes = 1;
     request.minOneBatch = true;
     request.isolation = ReadRequest.Isolation.LOG_END;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     broker.partition().read(request, answer);
     var slice = answer.takeSlice();
     if (slice != null) {

@@ -87,7 +87,7 @@ class IsolatedLeaderTest {
     request.fetchOffset = offset;
     request.lastFetchedEpoch = lastFetchedEpoch;
     request.maxBytes = 1 << 20;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     broker.partition().read(request, answer);
     answer.release();
     return answer.error();

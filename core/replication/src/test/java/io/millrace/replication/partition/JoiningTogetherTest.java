@@ -36,14 +36,14 @@ class JoiningTogetherTest {
             new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
-  private ReadAnswer fetches(int follower) {
+  private ReadResult fetches(int follower) {
     ReadRequest request = new ReadRequest();
     request.replicaId = follower;
     request.replicaEpoch = 100 + follower;
     request.followerLogStart = 0;
     request.isProgress = true;
     request.maxBytes = 1 << 20;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     broker.partition().read(request, answer);
     answer.release();
     return answer;

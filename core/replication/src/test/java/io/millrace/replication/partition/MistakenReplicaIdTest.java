@@ -40,7 +40,7 @@ class MistakenReplicaIdTest {
     request.replicaEpoch = brokerEpoch;
     request.fetchOffset = offset;
     request.isProgress = true;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     leader.read(request, answer);
     answer.release();
   }

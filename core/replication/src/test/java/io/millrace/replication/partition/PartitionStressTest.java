@@ -158,7 +158,7 @@ class PartitionStressTest {
       request.isProgress = true;
       request.isolation = ReadRequest.Isolation.LOG_END;
       request.maxBytes = 1 << 16;
-      ReadAnswer answer = new ReadAnswer();
+      ReadResult answer = new ReadResult();
       while (!over.get()) {
         long end = partition.logEndOffset();
         followerHas.set(end);
@@ -174,7 +174,7 @@ class PartitionStressTest {
     return () -> {
       ReadRequest request = new ReadRequest();
       request.maxBytes = 1 << 16;
-      ReadAnswer answer = new ReadAnswer();
+      ReadResult answer = new ReadResult();
       long before = 0;
       while (!over.get()) {
         request.fetchOffset = before;

@@ -119,7 +119,7 @@ class RepeatedBatchTest {
     request.isolation = ReadRequest.Isolation.LOG_END;
     request.isProgress = true;
     request.maxBytes = 1;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     partition.read(request, answer);
     answer.release();
   }

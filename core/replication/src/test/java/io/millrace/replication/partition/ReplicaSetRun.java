@@ -273,7 +273,7 @@ final class ReplicaSetRun {
     request.replicaId = follower.id;
     request.replicaEpoch = follower.epoch;
     request.isProgress = true;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     leader.partition().read(request, answer);
     FetchedPartition fetched = new FetchedPartition();
     fetched.error = answer.error();

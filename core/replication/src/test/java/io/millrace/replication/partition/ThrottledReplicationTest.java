@@ -68,7 +68,7 @@ class ThrottledReplicationTest {
     request.replicaId = follower;
     request.isolation = ReadRequest.Isolation.LOG_END;
     request.maxBytes = 1 << 20;
-    ReadAnswer answer = new ReadAnswer();
+    ReadResult answer = new ReadResult();
     broker.partition().read(request, answer);
     int bytes = answer.bytes();
     answer.release();

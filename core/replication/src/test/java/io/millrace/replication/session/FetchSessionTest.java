@@ -1,37 +1,32 @@
 package io.millrace.replication.session;
 
+import static io.millrace.replication.session.TestFetch.newSession;
+import static io.millrace.replication.session.TestFetch.sessionless;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
-import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.LocalPartitions;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
+import io.millrace.replication.partition.Produced;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
-import io.millrace.replication.waiting.ProgressWatcher;
-import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,216 +34,267 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which partitions of a session a fetch looks at: those that may have something to tell.
+/// Which partitions a request reads, and how long its subscriptions stand.
 class FetchSessionTest {
 
-  private static final Uuid TOPIC = new Uuid(1, 2);
-  private static final int PARTITIONS = 5;
+  private static final int[] ALL = {0, 1, 2, 3};
   private static final int APPENDS = 2_000;
-  private static final long FULL_LOOK = 1_000;
+  private static final long REFRESH_NANOS = 1_000;
 
   private final RealWorld world = RealWorld.builder().loops(1).build();
-  private final ExecutorService threads = Executors.newFixedThreadPool(1);
   private final List<Partition> partitions = new ArrayList<>();
-  private final List<FetchPartition> asked = new ArrayList<>();
-  private final ReadAnswer answer = new ReadAnswer();
+  private FetchContext connection = connect(1 << 20);
+  private long now;
   private int epoch;
 
+  /// The partitions that the last request has read, and those in its response.
+  private final List<Integer> read = new ArrayList<>();
+
+  private final List<Integer> included = new ArrayList<>();
+
   @TempDir private Path directory;
+
+  private FetchContext connect(long heapBytes) {
+    var limits = new FetchSessions.Limits(10, heapBytes, REFRESH_NANOS);
+    return new FetchContext(
+        new FetchSessions(world.clock(), world.loops().getFirst(), limits, new Random(1)));
+  }
 
   @BeforeEach
   void lead() throws IOException {
     LocalPartitions local = new LocalPartitions(world, directory);
-    int[] alone = {1};
-    for (int i = 0; i < PARTITIONS; i++) {
-      Partition partition = local.make(new TopicIdPartition(TOPIC, i, "orders"), 1);
-      partition.apply(
-          new LeaderState(1, 0, 0, alone, alone, false), new TopicSettings(LogConfig.DEFAULTS, 1));
-      partitions.add(partition);
-      FetchPartition one = new FetchPartition(null, TOPIC, i);
-      one.maxBytes = 1 << 20;
-      asked.add(one);
+    for (int index : ALL) {
+      partitions.add(local.make(new TopicIdPartition(new Uuid(1, 2), index, "orders"), 1));
+      assign(index, 0, 1);
     }
   }
 
   @AfterEach
-  void close() throws InterruptedException {
-    threads.shutdownNow();
-    assertThat(threads.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+  void close() {
     world.close();
   }
 
   @Test
-  void looksOnlyAtWhatHasMovedSinceTheReaderHadAll() {
-    FetchSession session = session();
-    assertThat(fetch(session, 0)).hasSize(PARTITIONS);
-    assertThat(fetch(session, 0))
-        .as("settled after their high watermark was told")
-        .hasSize(PARTITIONS);
-    assertThat(fetch(session, 0)).isEmpty();
+  void aBatchCostsAConsumerOneRead() {
+    fetch(newSession(ALL));
+    assertThat(fetch(next())).isEmpty();
 
     append(3);
-    assertThat(fetch(session, 0)).extracting(FetchPartition::index).containsExactly(3);
-    assertThat(fetch(session, 0)).as("it gave records").containsExactly(asked.get(3));
-    assertThat(fetch(session, 0)).isEmpty();
+    assertThat(fetch(next())).containsExactly(3);
+    assertThat(included).containsExactly(3);
+    assertThat(fetch(next().at(3, 1))).isEmpty();
+    assertThat(included).isEmpty();
   }
 
   @Test
-  void looksAtWhatTheReaderAsksForOtherwise() {
-    FetchSession session = settled();
-    FetchPartition otherwise = new FetchPartition(null, TOPIC, 2);
-    otherwise.fetchOffset = 7;
+  void alsoWithoutASession() {
+    assertThat(fetch(sessionless(ALL))).containsExactly(0, 1, 2, 3);
 
-    assertThat(session.advance(++epoch, List.of(otherwise), List.of(asked.get(0)), 0))
-        .containsExactly(asked.get(2));
+    append(2);
+    assertThat(fetch(sessionless(3, 2, 1, 0))).containsExactly(2);
+    assertThat(included).containsExactly(3, 2, 1, 0);
+    assertThat(fetch(sessionless(ALL).at(2, 1))).isEmpty();
+    assertThat(included).containsExactly(0, 1, 2, 3);
+  }
+
+  @Test
+  void anotherOffsetLeaderEpochOrPermissionIsChecked() {
     append(0);
-    assertThat(session.due()).as("one is forgotten").containsExactly(asked.get(2));
+    fetch(sessionless().at(0, 1));
+    assertThat(fetch(sessionless().at(0, 0))).containsExactly(0);
+    assertThat(fetch(sessionless().at(0, 0))).as("the same records again").containsExactly(0);
+
+    TestFetch newerEpoch = sessionless().at(0, 1);
+    newerEpoch.leaderEpoch = 1;
+    assertThat(fetch(newerEpoch)).containsExactly(0);
+    assertThat(fetch(newerEpoch)).as("after an error").containsExactly(0);
+
+    fetch(newSession(1, 2));
+    TestFetch afterAclChange = next();
+    afterAclChange.authorizationVersion = 1;
+    assertThat(fetch(afterAclChange)).containsExactly(1, 2);
+  }
+
+  @Test
+  void partitionsThatReturnedRecordsAreReadLast() {
+    fetch(newSession(ALL));
+    append(1);
+    fetch(next());
+
+    for (int index : ALL) {
+      append(index);
+    }
+    assertThat(fetch(next().at(1, 1))).containsExactly(0, 2, 3, 1);
+  }
+
+  @Test
+  void aNewLogStartIsReportedWithoutARefresh() throws IOException {
+    append(0);
+    fetch(newSession().at(0, 1));
+
+    partitions.get(0).guarded(log -> log.incrementLogStartOffset(1));
+    fetch(next());
+    assertThat(included).containsExactly(0);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anUncommittedAppendIsDueOnlyForAFollower(boolean follower) {
-    var settings = new TopicSettings(LogConfig.DEFAULTS, 1);
-    int[] both = {1, 2};
-    partitions.get(3).apply(new LeaderState(1, 0, 1, both, both, false), settings);
-    FetchSession session = settled();
-    session.ofFollower = follower;
+  void anUncommittedAppendConcernsOnlyAFollower(boolean follower) {
+    int replicaId = follower ? 2 : -1;
+    assign(3, 1, 1, 2);
+    fetch(newSession(3).from(replicaId));
 
     append(3);
-    assertThat(session.due()).hasSize(follower ? 1 : 0);
-
-    int[] alone = {1};
-    partitions.get(3).apply(new LeaderState(1, 0, 2, alone, alone, false), settings);
-    assertThat(partitions.get(3).highWatermark()).isPositive();
-    assertThat(session.due()).containsExactly(asked.get(3));
+    assertThat(fetch(next().from(replicaId))).hasSize(follower ? 1 : 0);
+    assertThat(partitions.get(3).watchers().hasConsumers()).isEqualTo(!follower);
   }
 
   @Test
-  void looksAtAllNowAndThen() {
-    FetchSession session = settled();
+  void onlyAFollowersPartitionsAreRefreshedAndOneAfterTheOther() {
+    fetch(newSession(ALL));
+    now += 10 * REFRESH_NANOS;
+    assertThat(fetch(next())).isEmpty();
 
-    assertThat(fetch(session, FULL_LOOK)).hasSize(PARTITIONS);
-    assertThat(fetch(session, FULL_LOOK)).isEmpty();
+    for (int index : ALL) {
+      assign(index, 1, 1, 2);
+    }
+    fetch(newSession(ALL).from(2));
+    List<Integer> refreshed = new ArrayList<>();
+    for (int _ : ALL) {
+      now += REFRESH_NANOS / ALL.length;
+      assertThat(fetch(next().from(2))).hasSize(1);
+      refreshed.addAll(read);
+    }
+    assertThat(refreshed).containsExactlyInAnyOrder(0, 1, 2, 3);
   }
 
   @Test
-  void doesNotSettleOverAMoveThatItHasNotSeen() {
-    FetchSession session = session();
-    read(asked.get(1));
-    long seen = answer.progress();
+  void subscriptionsEndWithTheirPartitionOrConnection() {
+    fetch(newSession(0, 1));
+    fetch(next().forgetting(0));
+    assertThat(subscribed()).containsExactly(1);
+    TestFetch resumed = next();
+
+    fetch(sessionless(2, 3));
+    fetch(sessionless(3));
+    assertThat(subscribed()).containsExactly(1, 3);
+    connection.close();
+    assertThat(subscribed()).isEmpty();
+
     append(1);
-
-    assertThat(session.settle(asked.get(1), partitions.get(1), seen)).isFalse();
-    assertThat(session.isSettled(asked.get(1))).isFalse();
+    assertThat(fetch(resumed)).containsExactly(1);
   }
 
   @Test
-  void nothingSettlesInAClosedSession() {
-    FetchSession session = settled();
-    session.close();
+  void aReaderThatStopsIsUnsubscribedAndMissesNothing() {
+    fetch(newSession(0));
+    for (int i = 0; i < 100; i++) {
+      append(0);
+    }
+    assertThat(subscribed()).isEmpty();
 
-    assertThat(session.due()).hasSize(PARTITIONS);
-    read(asked.get(1));
-    assertThat(session.settle(asked.get(1), partitions.get(1), answer.progress())).isFalse();
+    assertThat(fetch(next().at(0, 100))).containsExactly(0);
+    append(0);
+    assertThat(fetch(next())).containsExactly(0);
   }
 
   @Test
-  void aParkedFetchHearsOfEveryMove() throws Exception {
-    FetchSession session = settled();
-    Semaphore signals = new Semaphore(0);
-    ProgressWatcher parked =
-        new ProgressWatcher(new Mailbox(world.loops().getFirst(), () -> {})) {
-          @Override
-          protected void onProgress() {
-            signals.release();
-          }
-        };
-    Future<?> producer =
-        threads.submit(() -> {
+  void withoutMemoryNothingIsKeptBetweenRequests() {
+    connection = connect(1);
+
+    assertThat(fetch(newSession(ALL))).containsExactly(0, 1, 2, 3);
+    assertThat(subscribed()).isEmpty();
+  }
+
+  @Test
+  void aDelayedFetchIsWokenByEveryAppendOfAnotherThread() throws Exception {
+    fetch(newSession(ALL));
+    var producer =
+        CompletableFuture.runAsync(() -> {
           for (int i = 0; i < APPENDS; i++) {
-            append(i % PARTITIONS);
+            append(i % ALL.length);
           }
         });
-    long had = 0;
-    while (had < APPENDS) {
-      for (List<FetchPartition> due = session.due(); !due.isEmpty(); due = session.due()) {
-        for (FetchPartition one : due) {
-          had += take(session, one);
-        }
+    long[] offsets = new long[ALL.length];
+    TestFetch request = next();
+    for (long received = 0; received < APPENDS; ) {
+      Semaphore signals = new Semaphore(0);
+      connection.open(request, now);
+      connection.await(signals::release);
+      for (var changed = connection.partitions(); !read(request, changed); ) {
+        assertThat(signals.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        changed = connection.pollChanged();
       }
-      session.park(parked);
-      assertThat(had == APPENDS || signals.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
-      session.unpark(parked);
+      request = next();
+      for (FetchPartition sent : connection.beginResponse(-1)) {
+        int index = sent.key().index();
+        received += sent.result().highWatermark() - offsets[index];
+        offsets[index] = sent.result().highWatermark();
+        request.at(index, offsets[index]);
+      }
+      connection.release();
     }
     producer.get(20, TimeUnit.SECONDS);
-    assertThat(had).isEqualTo(APPENDS);
+    assertThat(offsets).containsOnly(APPENDS / ALL.length);
   }
 
-  private FetchSession session() {
-    return new FetchSession(1, true, asked, FULL_LOOK, 0);
+  private TestFetch next() {
+    return new TestFetch(connection.sessionId(), ++epoch);
   }
 
-  /// A session whose reader has all.
-  private FetchSession settled() {
-    FetchSession session = session();
-    fetch(session, 0);
-    fetch(session, 0);
-    return session;
-  }
-
-  /// One incremental fetch that changes nothing.
+  /// Serves a request without waiting.
   ///
-  /// @return what it looked at
-  private @Nullable List<FetchPartition> fetch(FetchSession session, long now) {
-    List<FetchPartition> due = session.advance(++epoch, List.of(), List.of(), now);
-    if (due != null) {
-      due.forEach(one -> take(session, one));
-    }
-    return due;
+  /// @return the partitions that it has read
+  private List<Integer> fetch(TestFetch request) {
+    read.clear();
+    included.clear();
+    connection.open(request, now);
+    assertThat(connection.error()).isEqualTo(Errors.NONE);
+    epoch = request.sessionEpoch() == 0 ? 0 : epoch;
+    read(request, connection.partitions());
+    connection.beginResponse(request.replicaId()).forEach(it -> included.add(it.key().index()));
+    connection.release();
+    return read;
   }
 
-  /// Looks at one partition, and goes on from what it gives.
-  ///
-  /// @return how many records it gave
-  private long take(FetchSession session, FetchPartition one) {
-    Partition partition = partitions.get(one.index());
-    read(one);
-    long records = 0;
-    if (one.isNews(answer, answer.error())) {
-      one.told(answer, answer.error());
-      records = answer.bytes() > 0 ? answer.highWatermark() - one.fetchOffset : 0;
-      one.fetchOffset += records;
-    } else if (answer.atEnd()) {
-      session.settle(one, partition, answer.progress());
+  /// @return whether it has found records
+  private boolean read(TestFetch request, List<FetchPartition> candidates) {
+    boolean found = false;
+    for (FetchPartition fetched : candidates) {
+      Partition partition = partitions.get(fetched.key().index());
+      if (!fetched.isCurrent(partition)) {
+        ReadRequest from = new ReadRequest();
+        from.replicaId = request.replicaId();
+        from.isolation = request.isolation();
+        from.currentLeaderEpoch = fetched.requested().currentLeaderEpoch;
+        from.fetchOffset = fetched.requested().fetchOffset;
+        from.maxBytes = 1 << 20;
+        fetched.read(partition, from);
+        read.add(fetched.key().index());
+        found |= fetched.result().bytes() > 0;
+      }
     }
-    answer.release();
-    return records;
+    return found;
   }
 
-  private void read(FetchPartition one) {
-    ReadRequest request = new ReadRequest();
-    request.fetchOffset = one.fetchOffset;
-    request.maxBytes = one.maxBytes;
-    partitions.get(one.index()).read(request, answer);
-    assertThat(answer.error()).isEqualTo(Errors.NONE);
+  private List<Integer> subscribed() {
+    return partitions.stream()
+        .filter(partition -> partition.watchers().hasConsumers())
+        .map(partition -> partition.id().partition())
+        .toList();
+  }
+
+  private void assign(int index, int partitionEpoch, int... replicas) {
+    partitions
+        .get(index)
+        .apply(
+            new LeaderState(1, 0, partitionEpoch, replicas, replicas, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
   private void append(int index) {
-    ByteBuffer source =
+    ByteBuffer batch =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
-    ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
-    AppendResult appended = new AppendResult();
-    partitions
-        .get(index)
-        .append(
-            bytes,
-            0,
-            bytes.limit(),
-            (short) -1,
-            AppendOrigin.CLIENT,
-            ApiKeys.PRODUCE.latestVersion(),
-            -1,
-            appended);
-    assertThat(appended.error()).isEqualTo(Errors.NONE);
+    assertThat(Produced.by(partitions.get(index), batch).error()).isEqualTo(Errors.NONE);
   }
 }

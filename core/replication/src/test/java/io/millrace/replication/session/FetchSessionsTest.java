@@ -1,174 +1,219 @@
 package io.millrace.replication.session;
 
+import static io.millrace.replication.session.TestFetch.newSession;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.real.RealWorld;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Timer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import org.apache.kafka.common.Uuid;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The cache of fetch sessions, which all connection loops share: its rules, and these under real
-/// threads.
+/// Session ids and epochs, and the limits of the cache.
 class FetchSessionsTest {
 
-  private static final int SLOTS = 3;
-  private static final int PARTITIONS = 10;
-  private static final int READERS = 4;
-  private static final int ROUNDS = 2_000;
-  private static final int NONE = FetchMetadata.INVALID_SESSION_ID;
-  private static final int FIRST = FetchMetadata.INITIAL_EPOCH;
-  private static final int LAST = FetchMetadata.FINAL_EPOCH;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
-  private final RealWorld world = RealWorld.builder().loops(1).build();
-  private final ExecutorService threads = Executors.newFixedThreadPool(READERS);
-  private final FetchSessions sessions =
-      new FetchSessions(world.clock(), SLOTS, PARTITIONS, Long.MAX_VALUE, new Random(1));
+  private final ManualLoop time = new ManualLoop();
+  private FetchSessions sessions = cache(UNLIMITED, 64 << 20);
 
-  @AfterEach
-  void close() throws InterruptedException {
-    threads.shutdownNow();
-    assertThat(threads.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
-    world.close();
+  private FetchSessions cache(int slots, long bytes) {
+    return new FetchSessions(
+        time, time, new FetchSessions.Limits(slots, bytes, Long.MAX_VALUE), new Random(1));
   }
 
-  private static List<FetchPartition> partitions(int... indexes) {
-    List<FetchPartition> partitions = new ArrayList<>();
-    for (int index : indexes) {
-      partitions.add(new FetchPartition(null, new Uuid(1, 1), index));
-    }
-    return partitions;
+  private static long bytes(int sessions, int partitions) {
+    return (long) sessions * FetchSession.SESSION_BYTES
+        + (long) partitions * PartitionSet.PARTITION_BYTES;
   }
 
-  private FetchSessions.Context open(int id, int epoch, boolean follower, int... indexes) {
-    return sessions.open(id, epoch, true, follower, partitions(indexes), List.of());
+  /// Begins a request on a new connection.
+  private FetchContext open(TestFetch request) {
+    FetchContext connection = new FetchContext(sessions);
+    connection.open(request, time.nanos());
+    return connection;
   }
 
-  @Test
-  void aSessionRemembersItsPartitionsAndTakesEachEpochOnce() {
-    int id = open(NONE, FIRST, false, 0, 1).sessionId();
+  private FetchContext fetch(TestFetch request) {
+    FetchContext connection = open(request);
+    connection.release();
+    return connection;
+  }
 
-    assertThat(open(id, 1, false, 2).partitions())
-        .extracting(FetchPartition::index)
-        .containsExactly(0, 1, 2);
-    assertThat(open(id, 1, false).error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
-    assertThat(open(id, 2, false).incremental()).isTrue();
-    assertThat(sessions.open(id, 3, false, false, List.of(), List.of()).error())
-        .isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
-    assertThat(open(id, LAST, false).session()).isNull();
-    assertThat(open(id, 3, false).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+  private Errors error(int id, int epoch, int... indexes) {
+    return fetch(new TestFetch(id, epoch).with(indexes)).error();
   }
 
   @Test
-  void sessionsHoldSoManyPartitionsTogether() {
-    int id = open(NONE, FIRST, false, 0, 1, 2, 3, 4).sessionId();
-    assertThat(open(NONE, FIRST, false, 0, 1, 2, 3, 4, 5).session()).isNull();
-    int other = open(NONE, FIRST, false, 0, 1, 2, 3, 4).sessionId();
-    assertThat(other).isNotEqualTo(NONE);
+  void aSessionRemembersItsPartitionsAndAcceptsEachEpochOnce() {
+    int id = fetch(newSession(0, 1)).sessionId();
 
-    assertThat(open(id, 1, false, 5).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    assertThat(open(other, 1, false, 5).error()).isEqualTo(Errors.NONE);
+    FetchContext next = open(new TestFetch(id, 1).with(2));
+    assertThat(next.isIncremental()).isTrue();
+    assertThat(next.partitions()).extracting(it -> it.key().index()).containsExactly(0, 1, 2);
+    next.release();
+    assertThat(error(id, 1)).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
+    TestFetch byName = new TestFetch(id, 2);
+    byName.topicIds = false;
+    assertThat(fetch(byName).error()).isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
+    assertThat(error(id, 2)).isEqualTo(Errors.NONE);
+    assertThat(fetch(new TestFetch(id, FetchMetadata.FINAL_EPOCH)).sessionId()).isZero();
+    assertThat(error(id, 3)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
   }
 
   @Test
-  void whoHadToWaitForAQuotaIsKnown() {
-    int id = open(NONE, FIRST, false, 0).sessionId();
-    assertThat(sessions.places()).extracting(FetchSessions.Place::withheldNanos).containsOnly(-1L);
+  void aRequestOnAnotherConnectionSupersedesADelayedOne() {
+    int id = fetch(newSession(0, 1)).sessionId();
+    FetchContext delayed = open(new TestFetch(id, 1).at(1, 7));
 
-    sessions.withhold(open(id, 1, false));
-    assertThat(sessions.places())
-        .singleElement()
-        .satisfies(place -> assertThat(place.withheldNanos()).isNotNegative());
+    FetchContext next = open(new TestFetch(id, 2));
+    assertThat(next.sessionId()).isEqualTo(id);
+    assertThat(next.partitions())
+        .extracting(it -> it.requested().fetchOffset)
+        .containsExactly(0L, 7L);
+    assertThat(delayed.beginResponse(-1)).isEmpty();
+    assertThat(delayed.error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
+    delayed.close();
+    next.release();
+    assertThat(error(id, 3)).isEqualTo(Errors.NONE);
+    assertThat(sessions.size()).isOne();
   }
 
   @Test
-  void aSessionThatForgetsEverythingEnds() {
-    int id = open(NONE, FIRST, false, 0).sessionId();
+  void tenThousandConsumersGetSessions() {
+    assertThat(IntStream.range(0, 10_000).map(_ -> fetch(newSession(0, 1, 2)).sessionId()))
+        .doesNotContain(0);
+    assertThat(sessions.size()).isEqualTo(10_000);
+  }
 
-    assertThat(sessions.open(id, 1, true, false, List.of(), partitions(0)).session()).isNull();
-    assertThat(sessions.size()).isZero();
+  @Test
+  void memoryLimitsNewAndGrowingSessions() {
+    sessions = cache(UNLIMITED, bytes(2, 10));
+    int id = fetch(newSession(0, 1, 2, 3, 4)).sessionId();
+    FetchContext refused = open(newSession(0, 1, 2, 3, 4, 5));
+    assertThat(refused.sessionId()).isZero();
+    assertThat(refused.partitions()).hasSize(6);
+    int other = fetch(newSession(0, 1, 2, 3, 4)).sessionId();
+
+    assertThat(error(id, 1, 5)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    assertThat(error(other, 1, 5)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aConsumerEvictsOnlyAnIdleSession() {
+    sessions = cache(2, 1 << 20);
+    int active = fetch(newSession(0)).sessionId();
+    int idle = fetch(newSession(0)).sessionId();
+    assertThat(fetch(newSession(0)).sessionId()).isZero();
+
+    time.advance(FetchSessions.IDLE_NANOS + 1);
+    assertThat(error(active, 1)).isEqualTo(Errors.NONE);
+    assertThat(fetch(newSession(0)).sessionId()).isNotZero();
+    assertThat(error(idle, 1)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    assertThat(error(active, 2)).isEqualTo(Errors.NONE);
+    assertThat(sessions.evictions()).isOne();
   }
 
   @Test
   void followersNeedNoSlotsAndEvictOnlyConsumers() {
-    int oldest = open(NONE, FIRST, false, 0).sessionId();
-    for (int i = 1; i < SLOTS; i++) {
-      open(NONE, FIRST, false, 0);
-    }
+    sessions = cache(1, bytes(3, 3));
+    int consumer = fetch(newSession(0)).sessionId();
 
-    assertThat(open(NONE, FIRST, false, 0).session()).isNull();
     List<Integer> followers = new ArrayList<>();
-    for (int i = 0; i < PARTITIONS; i++) {
-      assertThat(sessions.evictions()).isEqualTo(Math.max(0, i + SLOTS - PARTITIONS));
-      followers.add(open(NONE, FIRST, true, 0).sessionId());
+    for (int i = 0; i < 3; i++) {
+      assertThat(sessions.evictions()).isZero();
+      followers.add(fetch(newSession(0).from(2)).sessionId());
     }
-    assertThat(open(oldest, 1, false).error()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    assertThat(open(NONE, FIRST, true, 0).session()).isNull();
-    assertThat(followers).allMatch(id -> open(id, 1, true).incremental());
+    assertThat(error(consumer, 1)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    assertThat(fetch(newSession(0).from(2)).sessionId()).isZero();
+    assertThat(followers).allMatch(id -> fetch(new TestFetch(id, 1).from(2)).isIncremental());
   }
 
   @Test
-  void anEpochIsTakenByOneOfTheFetchesThatAskForIt() throws Exception {
-    int id = open(NONE, FIRST, false, 0, 1).sessionId();
-    AtomicIntegerArray taken = new AtomicIntegerArray(ROUNDS + 1);
-    inAllThreads(() -> {
-      for (int epoch = 1; epoch <= ROUNDS; ) {
-        FetchSessions.Context context = open(id, epoch, false);
-        if (context.error() == Errors.NONE) {
-          assertThat(context.partitions()).hasSize(2);
-          taken.incrementAndGet(epoch++);
-          Objects.requireNonNull(context.session()).rotate(context.partitions().getFirst());
-        } else if (taken.get(epoch) > 0) {
-          epoch++;
-        }
-      }
-      return null;
-    });
-    for (int epoch = 1; epoch <= ROUNDS; epoch++) {
-      assertThat(taken.get(epoch)).as("epoch %s", epoch).isEqualTo(1);
-    }
+  void anIdleSessionExpiresOnceItsConnectionHasClosed() {
+    FetchContext paused = fetch(newSession(0));
+    fetch(newSession(0)).close();
+    fetch(newSession(0).from(2));
+
+    time.advance(FetchSessions.IDLE_NANOS);
+    assertThat(sessions.size()).isEqualTo(3);
+    time.advance(FetchSessions.IDLE_NANOS);
+    assertThat(sessions.size()).isOne();
+    paused.close();
+    time.advance(FetchSessions.IDLE_NANOS);
+    assertThat(sessions.size()).isZero();
+    assertThat(time.timers).isEmpty();
   }
 
   @Test
-  void concurrentSessionsNeverMixNorExceedTheSlots() throws Exception {
-    inAllThreads(() -> {
-      int mine = (int) Thread.currentThread().threadId();
-      for (int round = 0; round < ROUNDS; round++) {
-        FetchSessions.Context made = open(NONE, FIRST, round % 2 == 0, mine);
-        assertThat(sessions.places()).hasSizeLessThanOrEqualTo(SLOTS);
-        if (made.session() == null) {
-          continue;
-        }
-        for (int epoch = 1; epoch < 4; epoch++) {
-          FetchSessions.Context context = open(made.sessionId(), epoch, false);
-          assertThat(context.error()).isIn(Errors.NONE, Errors.FETCH_SESSION_ID_NOT_FOUND);
-          assertThat(context.partitions()).allMatch(partition -> partition.index() == mine);
-        }
-        open(made.sessionId(), LAST, false);
-      }
-      return null;
-    });
+  void aQuotaWithholdsANewSessionAndIsReportedForAnOldOne() {
+    FetchContext first = open(newSession(0));
+    first.withhold();
+    assertThat(first.sessionId()).isZero();
+    assertThat(sessions.size()).isZero();
+
+    int id = fetch(newSession(0)).sessionId();
+    assertThat(sessions.positions()).singleElement().matches(it -> it.withheldNanos() == -1);
+    open(new TestFetch(id, 1)).withhold();
+    time.advance(5);
+    assertThat(sessions.positions()).singleElement().matches(it -> it.withheldNanos() == 5);
+    assertThat(error(id, 2)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aSessionThatForgetsEverythingEnds() {
+    int id = fetch(newSession(0)).sessionId();
+
+    assertThat(fetch(new TestFetch(id, 1).forgetting(0)).sessionId()).isZero();
     assertThat(sessions.size()).isZero();
   }
 
-  private void inAllThreads(Callable<?> reader) throws Exception {
-    List<Future<?>> readers = new ArrayList<>();
-    for (int i = 0; i < READERS; i++) {
-      readers.add(threads.submit(reader));
+  /// Runs all its timers whenever time advances.
+  private static final class ManualLoop implements Clock, EventLoop {
+    final List<Runnable> timers = new ArrayList<>();
+    private long nanos;
+
+    void advance(long by) {
+      nanos += by;
+      List<Runnable> due = List.copyOf(timers);
+      timers.clear();
+      due.forEach(Runnable::run);
     }
-    for (Future<?> each : readers) {
-      each.get(60, TimeUnit.SECONDS);
+
+    @Override
+    public long nanos() {
+      return nanos;
+    }
+
+    @Override
+    public long wallMs() {
+      return 0;
+    }
+
+    @Override
+    public String name() {
+      return "manual";
+    }
+
+    @Override
+    public boolean inLoop() {
+      return true;
+    }
+
+    @Override
+    public void execute(Runnable step) {
+      step.run();
+    }
+
+    @Override
+    public Timer schedule(long delayNanos, Runnable step) {
+      timers.add(step);
+      return () -> timers.remove(step);
     }
   }
 }

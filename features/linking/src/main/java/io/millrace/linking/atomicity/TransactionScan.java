@@ -6,8 +6,8 @@ import io.millrace.linking.partition.PartitionLink;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +70,7 @@ public record TransactionScan(
     request.maxBytes = MAX_BYTES;
     request.minOneBatch = true;
     request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadAnswer();
+    var answer = new ReadResult();
     partition.read(request, answer);
     if (!(answer.takeSlice() instanceof FileSlice slice)) {
       return new TransactionScan(id, List.of(), from);

@@ -4,8 +4,8 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.log.LogRead;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,7 +55,7 @@ record BatchIdentity(
   ///
   /// @throws KafkaStorageException if the batch is unreadable, or is still being downloaded
   static @Nullable BatchIdentity read(Partition partition, long offset) {
-    ReadAnswer answer = readLog(partition, offset, BatchHeader.SIZE);
+    ReadResult answer = readLog(partition, offset, BatchHeader.SIZE);
     String failure = "Cannot read offset " + offset + " of the mirror.";
     if (answer.takeSlice() instanceof FileSlice batch) {
       var header = new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE);
@@ -75,14 +75,14 @@ record BatchIdentity(
     throw new KafkaStorageException(failure);
   }
 
-  static ReadAnswer readLog(Partition partition, long offset, int maxBytes) {
+  static ReadResult readLog(Partition partition, long offset, int maxBytes) {
     var request = new ReadRequest();
     request.fetchOffset = offset;
     request.maxBytes = maxBytes;
     request.minOneBatch = true;
     request.countsTraffic = false;
     request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadAnswer();
+    var answer = new ReadResult();
     partition.read(request, answer);
     return answer;
   }

@@ -9,7 +9,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.log.LogRead;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -115,7 +115,7 @@ record SourceComparison(
   }
 
   private Optional<Records> load(long offset) {
-    ReadAnswer answer = BatchIdentity.readLog(partition, offset, READ_BYTES);
+    ReadResult answer = BatchIdentity.readLog(partition, offset, READ_BYTES);
     Requests.check(answer.error().code(), "read " + partition.topicPartition());
     if (!(answer.takeSlice() instanceof FileSlice slice)) {
       return answer.remoteWaitMs() == 0 ? Optional.of(MemoryRecords.EMPTY) : Optional.empty();

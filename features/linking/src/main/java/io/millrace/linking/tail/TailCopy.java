@@ -9,8 +9,8 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.log.LogRead;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
@@ -152,7 +152,7 @@ record TailCopy(
     request.maxBytes = READ_BYTES;
     request.minOneBatch = true;
     request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadAnswer();
+    var answer = new ReadResult();
     partition.read(request, answer);
     if (answer.error() != Errors.KAFKA_STORAGE_ERROR
         || partition.unreadableRemoteRange(offset) == null) {

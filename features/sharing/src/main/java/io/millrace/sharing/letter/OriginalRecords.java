@@ -8,8 +8,8 @@ import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -116,7 +116,7 @@ final class OriginalRecords implements AutoCloseable {
     request.countsTraffic = false;
     // A new leader's high watermark may still be below a record that was delivered.
     request.isolation = ReadRequest.Isolation.LOG_END;
-    ReadAnswer result = new ReadAnswer();
+    ReadResult result = new ReadResult();
     partition.read(request, result);
     Errors error = result.error();
     if (result.remoteWaitMs() > 0) {

@@ -1,8 +1,8 @@
 package io.millrace.sharing.partition;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.window.DeliveryWindow;
@@ -36,7 +36,7 @@ final class RecordAcquirer {
   private final Prefetcher prefetcher;
   private final CompactionGaps gaps;
   private final ReadRequest request = new ReadRequest();
-  private final ReadAnswer result = new ReadAnswer();
+  private final ReadResult result = new ReadResult();
 
   // All offsets below observedEnd were in the log at observedMs.
   private long observedEnd;

@@ -116,7 +116,7 @@ public final class SharePartition {
       drained = !budget.isUsed();
       return error;
     }
-    partition.countConsumed(into.records().sizeInBytes());
+    partition.countSent(-1, into.records().sizeInBytes());
     return Errors.NONE;
   }
 

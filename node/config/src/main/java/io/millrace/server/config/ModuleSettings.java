@@ -90,9 +90,10 @@ public final class ModuleSettings {
     return new Usage.Windows(values.getInt(prefix + "num"), values.getInt(prefix + "size.seconds"));
   }
 
-  /// How many fetch sessions a broker remembers.
+  /// How many consumers may have a fetch session. Unless it is set, only memory limits them.
   public static int fetchSessionSlots(KafkaValues values) {
-    return values.getInt("max.incremental.fetch.session.cache.slots");
+    String key = "max.incremental.fetch.session.cache.slots";
+    return values.originals().containsKey(key) ? values.getInt(key) : Integer.MAX_VALUE;
   }
 
   /// For followers, their leaders and the copies between directories.

@@ -8,8 +8,8 @@ import io.millrace.admin.report.ConnectFailure;
 import io.millrace.log.codec.RecordStream;
 import io.millrace.log.codec.UnreadableBatchException;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,7 +86,7 @@ final class ConnectStatusScan {
     request.fetchOffset = offset;
     request.maxBytes = READ_BYTES;
     request.minOneBatch = true;
-    var answer = new ReadAnswer();
+    var answer = new ReadResult();
     partition.read(request, answer);
     try {
       answer.error().maybeThrow();

@@ -87,13 +87,14 @@ public record PartitionReports(
   private List<ReaderPlace> fetchPositions(Set<String> topics) {
     TopicsImage known = image.get().topics();
     List<ReaderPlace> positions = new ArrayList<>();
-    for (FetchSessions.Place place : sessions.places()) {
-      String name = place.topic();
-      TopicImage topic = name == null ? known.getTopic(place.topicId()) : known.getTopic(name);
+    for (FetchSessions.Position place : sessions.positions()) {
+      String name = place.key().topic();
+      TopicImage topic =
+          name == null ? known.getTopic(place.key().topicId()) : known.getTopic(name);
       if (topic != null && topics.contains(topic.name())) {
         positions.add(
             new ReaderPlace(
-                new TopicPartition(topic.name(), place.partition()),
+                new TopicPartition(topic.name(), place.key().index()),
                 place.offset(),
                 place.idleNanos(),
                 place.withheldNanos()));

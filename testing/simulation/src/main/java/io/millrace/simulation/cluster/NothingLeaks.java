@@ -115,8 +115,8 @@ public final class NothingLeaks {
       throw leak(node, partition.waitingForAck() + " produce requests wait at " + partition);
     }
     int most = MOST_WATCHERS_A_FOLLOWER * partition.status().replicas();
-    if (partition.watchers() > most) {
-      throw leak(node, partition.watchers() + " watch " + partition);
+    if (partition.watchers().waitingRequests() > most) {
+      throw leak(node, partition.watchers().waitingRequests() + " watch " + partition);
     }
   }
 

@@ -33,7 +33,7 @@ final class LateMutants {
                 "readers are not told of what followers have",
                 QUIET,
                 in("replication.partition.Effects", "run").misreads("uncommitted", true),
-                in("replication.waiting.Watcher", "readsUncommitted").returns(false))
+                in("replication.waiting.Subscription", "readsUncommitted").returns(false))
             .caught(1, LATE),
         Mutant.of(
                 "followers are not told of new records",
@@ -43,7 +43,22 @@ final class LateMutants {
         Mutant.of(
                 "a parked fetch does not wake up",
                 QUIET,
-                in("server.api.data.FetchAnswer$Watch", "onProgress").isEmpty())
+                in("server.api.data.DelayedFetch", "tryComplete").isEmpty())
+            .caught(1, LATE),
+        Mutant.of(
+                "a change does not wake its subscriber",
+                QUIET,
+                in("replication.waiting.ChangeQueue", "push").doesNotCall("wake"))
+            .caught(1, LATE),
+        Mutant.of(
+                "a subscription is not renewed after a signal",
+                QUIET,
+                in("replication.waiting.Subscription", "renew").takes("getAndSet", 1))
+            .caught(1, LATE),
+        Mutant.of(
+                "a fetch reads without subscribing",
+                QUIET,
+                in("replication.session.FetchPartition", "read").doesNotCall("subscribe"))
             .caught(1, LATE),
         Mutant.of(
                 "a synced batch is acknowledged late",

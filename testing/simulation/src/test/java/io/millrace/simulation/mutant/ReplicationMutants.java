@@ -77,7 +77,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "a fetch session keeps the old position",
                 QUIET,
-                in("replication.session.FetchSession", "advance").doesNotCall("ask"))
+                in("replication.session.PartitionSet", "onPartition").doesNotCall("update"))
             .caught(1, Mutant.STUCK),
         Mutant.of(
                 "forgets min.insync.replicas",
@@ -109,7 +109,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "does not answer a fetch that finds nothing",
                 ANY + "kill,cut,pause",
-                in("server.api.data.FetchAnswer", "onTimeout").isEmpty())
+                in("server.api.data.DelayedFetch", "onExpiration").isEmpty())
             .caught(1, Mutant.SILENT),
         Mutant.of(
                 "acknowledges a deletion before the followers",

@@ -9,8 +9,8 @@ import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadAnswer;
 import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
@@ -55,7 +55,7 @@ public final class ReplicaScenes {
     request.isolation = ReadRequest.Isolation.LOG_END;
     request.isProgress = true;
     request.offsetsOnly = true;
-    partition.read(request, new ReadAnswer());
+    partition.read(request, new ReadResult());
   }
 
   /// A new leader does not know which of its last records are committed. Who lacks them may not

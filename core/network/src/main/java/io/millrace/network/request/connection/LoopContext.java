@@ -11,7 +11,6 @@ import io.millrace.network.request.traffic.RequestCounters;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -71,14 +70,6 @@ public final class LoopContext {
   /// On the loop only.
   public LoopTraffic traffic() {
     return traffic;
-  }
-
-  /// A consumer is about to be sent these records. On the loop.
-  public void noteDelivery(FileSlice records) {
-    long now = clock.nanos();
-    if (traffic.deliveries().isDue(now)) {
-      traffic.deliveries().look(records, now, clock.wallMs());
-    }
   }
 
   RequestCounters counters() {

@@ -4,7 +4,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.RegionLinks;
-import io.millrace.replication.session.FetchPartition;
+import io.millrace.replication.session.PartitionKey;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,8 +31,9 @@ public final class ClusterTopics {
     this.choice = choice;
   }
 
-  @Nullable ReplicaChoice replicaChoice() {
-    return choice;
+  /// Null if a consumer in that rack is never sent to another replica.
+  @Nullable ReplicaChoice replicaChoice(String rack) {
+    return choice != null && choice.mayRedirect(rack) ? choice : null;
   }
 
   /// What this broker hosts.
@@ -46,12 +47,6 @@ public final class ClusterTopics {
 
   public MetadataImage image() {
     return image.get();
-  }
-
-  /// The name of the topic that a fetch asks for, by whatever it names it; null for an id that does
-  /// not exist.
-  @Nullable String nameOf(FetchPartition asked) {
-    return asked.topic() != null ? asked.topic() : nameOf(asked.topicId());
   }
 
   /// Null for an id that does not exist.
@@ -74,6 +69,11 @@ public final class ClusterTopics {
   /// NOT_LEADER_OR_FOLLOWER.
   public Errors absent(Uuid topicId, int index) {
     return absent(image.get().topics().getTopic(topicId), index, Errors.UNKNOWN_TOPIC_ID);
+  }
+
+  Errors absent(PartitionKey key) {
+    String name = key.topic();
+    return name != null ? absent(name, key.index()) : absent(key.topicId(), key.index());
   }
 
   private static Errors absent(@Nullable TopicImage topic, int index, Errors unknownTopic) {

@@ -16,6 +16,9 @@ final class ConnectionData {
   private final ProduceProgress progress = new ProduceProgress();
   private final InlineValidator validator = new InlineValidator();
 
+  /// Created for the first Fetch request.
+  @Nullable DelayedFetch fetch;
+
   AllowedTopics readable() {
     return readable;
   }

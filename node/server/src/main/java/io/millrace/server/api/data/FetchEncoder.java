@@ -6,25 +6,28 @@ import static io.millrace.network.request.wire.WireWriter.sizeOfString;
 import static io.millrace.network.request.wire.WireWriter.sizeOfUnsignedVarint;
 import static io.millrace.network.request.wire.WireWriter.string;
 import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
-import static io.millrace.network.request.wire.WireWriter.uuid;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.replication.follower.Pipelining;
+import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.LeaderHints;
-import io.millrace.replication.partition.ReadAnswer;
+import io.millrace.replication.partition.ReadResult;
+import io.millrace.replication.session.FetchContext;
 import io.millrace.replication.session.FetchPartition;
-import io.millrace.replication.session.FetchSessions;
+import io.millrace.replication.session.PartitionKey;
 import io.millrace.runtime.Connection;
-import io.millrace.runtime.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a Fetch answer, versions 4 to 18: the fields go to the connection's output, the records
-/// between them as file slices.
+/// Writes a Fetch response, versions 4 to 18: the fields go to the connection's output, the records
+/// between them as file slices. Reused for each request of a connection.
 final class FetchEncoder {
 
   /// Tag 0 of a partition: epoch and end offset of where the reader's log leaves the leader's.
@@ -41,58 +44,56 @@ final class FetchEncoder {
   /// KIP-951.
   private static final short FIRST_WITH_HINTS = 16;
 
-  private final FetchRequest request;
-  private final List<FetchPartition> partitions;
-  private final ReadAnswer[] results;
-  private final boolean[] named;
-  private final LeaderHints hints;
-  private final LeaderHints.@Nullable Leader[] leaders;
-  private final boolean flexible;
-  private final short version;
+  private static final LeaderHints.@Nullable Leader[] NO_LEADERS = {};
 
-  /// @param named which of the partitions the answer names
+  private final FetchRequest request;
+  private final FetchContext context;
+  private final ClusterTopics topics;
+  private final ListenerName listener;
+
+  // Of the response that is being encoded.
+  private List<FetchPartition> partitions = List.of();
+  private boolean flexible;
+  private short version;
+
+  /// The leader hint of each partition; empty if none has one.
+  private LeaderHints.@Nullable Leader[] leaders = NO_LEADERS;
+
   FetchEncoder(
-      FetchRequest request,
-      List<FetchPartition> partitions,
-      ReadAnswer[] results,
-      boolean[] named,
-      LeaderHints hints) {
+      FetchRequest request, FetchContext context, ClusterTopics topics, ListenerName listener) {
     this.request = request;
-    this.partitions = partitions;
-    this.results = results;
-    this.named = named;
-    this.hints = hints;
-    this.leaders = new LeaderHints.@Nullable Leader[results.length];
-    this.flexible = request.flexible();
-    this.version = request.version;
+    this.context = context;
+    this.topics = topics;
+    this.listener = listener;
   }
 
+  /// Takes the records out of the partitions' results.
+  ///
   /// @param heldMicros -1 unless the session is pipelined
   void encode(
       Connection out,
       int correlationId,
       int throttleMs,
-      FetchSessions.Context context,
+      List<FetchPartition> included,
       int heldMicros) {
-    findLeaders();
-    int groups = 0;
-    int tags = flexible ? LeaderHintEncoder.tagsSize(hints.nodes()) : 0;
-    tags += heldMicros < 0 ? 0 : PIPELINING_HEAD_BYTES + Integer.BYTES;
-    long size = 4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + tags;
-    for (int start = next(0); start < results.length; start = next(end(start))) {
-      groups++;
-      size += groupHeadSize(start) + (flexible ? 1 : 0);
-      int end = end(start);
-      for (int i = start; i < end; i++) {
-        size += named[i] ? rowSize(i) : 0;
-      }
+    partitions = included;
+    flexible = request.flexible();
+    version = request.version;
+    Collection<Node> nodes = findLeaders();
+    int tagsSize = flexible ? LeaderHintEncoder.tagsSize(nodes) : 0;
+    tagsSize += heldMicros < 0 ? 0 : PIPELINING_HEAD_BYTES + Integer.BYTES;
+    int topicCount = 0;
+    long topicsSize = 0;
+    for (int start = 0, end; start < partitions.size(); start = end) {
+      end = endOfTopic(start);
+      topicCount++;
+      topicsSize += topicSize(start, end);
     }
-    size += sizeOfLength(flexible, groups);
-
     int headSize =
-        4 + 4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + sizeOfLength(flexible, groups);
-    ByteBuffer head = out.reserve(headSize);
-    head.putInt(Math.toIntExact(size)).putInt(correlationId);
+        4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + sizeOfLength(flexible, topicCount);
+
+    ByteBuffer head = out.reserve(4 + headSize);
+    head.putInt(Math.toIntExact(headSize + topicsSize + tagsSize)).putInt(correlationId);
     if (flexible) {
       head.put((byte) 0);
     }
@@ -100,96 +101,92 @@ final class FetchEncoder {
     if (version >= 7) {
       head.putShort(context.error().code()).putInt(context.sessionId());
     }
-    length(head, flexible, groups);
+    length(head, flexible, topicCount);
     out.commit();
 
-    for (int start = next(0); start < results.length; start = next(end(start))) {
-      encodeGroup(out, start);
+    for (int start = 0, end; start < partitions.size(); start = end) {
+      end = endOfTopic(start);
+      encodeTopic(out, start, end);
     }
     if (flexible) {
-      ByteBuffer tail = out.reserve(tags);
-      LeaderHintEncoder.writeTags(tail, hints.nodes(), heldMicros < 0 ? 0 : 1);
+      ByteBuffer tail = out.reserve(tagsSize);
+      LeaderHintEncoder.writeTags(tail, nodes, heldMicros < 0 ? 0 : 1);
       if (heldMicros >= 0) {
         unsignedVarint(tail, Pipelining.TAG);
         tail.put((byte) Integer.BYTES).putInt(heldMicros);
       }
       out.commit();
     }
+    partitions = List.of();
+    leaders = NO_LEADERS;
   }
 
-  /// Only who asked the wrong broker needs to know.
-  private void findLeaders() {
-    if (version < FIRST_WITH_HINTS) {
-      return;
-    }
-    for (int i = 0; i < results.length; i++) {
-      Errors error = results[i].error();
-      if (named[i]
-          && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
-        FetchPartition asked = partitions.get(i);
-        leaders[i] = hints.leader(hints.image().topics().getTopic(asked.topicId()), asked.index());
+  /// Looks up the leaders of the partitions that were requested from the wrong broker.
+  ///
+  /// @return their endpoints
+  private Collection<Node> findLeaders() {
+    LeaderHints hints = null;
+    for (int i = 0; version >= FIRST_WITH_HINTS && i < partitions.size(); i++) {
+      Errors error = partitions.get(i).result().error();
+      if (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH) {
+        if (hints == null) {
+          hints = new LeaderHints(topics.image(), topics.hosted(), listener);
+          leaders = new LeaderHints.@Nullable Leader[partitions.size()];
+        }
+        PartitionKey key = partitions.get(i).key();
+        leaders[i] = hints.leader(hints.image().topics().getTopic(key.topicId()), key.index());
       }
     }
+    return hints == null ? List.of() : hints.nodes();
   }
 
-  /// The first partition from `from` on that is named.
-  private int next(int from) {
-    int i = from;
-    while (i < results.length && !named[i]) {
-      i++;
+  private LeaderHints.@Nullable Leader leader(int i) {
+    return leaders.length == 0 ? null : leaders[i];
+  }
+
+  /// The index after the run of partitions of one topic that begins at `start`.
+  private int endOfTopic(int start) {
+    PartitionKey first = partitions.get(start).key();
+    int end = start + 1;
+    while (end < partitions.size() && first.hasSameTopic(partitions.get(end).key())) {
+      end++;
     }
-    return i;
+    return end;
   }
 
-  /// One behind the run of partitions of the same topic that begins at `start`. Unnamed ones
-  /// between them are part of the run.
-  private int end(int start) {
+  private byte[] topicName(FetchPartition partition) {
+    return partition.topic(topics.hosted()) instanceof HostedTopic hosted
+        ? hosted.nameBytes()
+        : String.valueOf(partition.key().topic()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private int topicHeadSize(int start, int end) {
+    int topic =
+        request.usesTopicIds() ? 16 : sizeOfString(flexible, topicName(partitions.get(start)));
+    return topic + sizeOfLength(flexible, end - start);
+  }
+
+  private long topicSize(int start, int end) {
+    long size = topicHeadSize(start, end) + (flexible ? 1L : 0L);
+    for (int i = start; i < end; i++) {
+      ReadResult result = partitions.get(i).result();
+      size += (long) partitionHeadSize(result) + result.bytes() + tagsSize(result, leader(i));
+    }
+    return size;
+  }
+
+  private void encodeTopic(Connection out, int start, int end) {
     FetchPartition first = partitions.get(start);
-    int i = start + 1;
-    while (i < results.length && sameTopic(first, partitions.get(i))) {
-      i++;
-    }
-    return i;
-  }
-
-  private static boolean sameTopic(FetchPartition a, FetchPartition b) {
-    String name = a.topic();
-    return name != null ? name.equals(b.topic()) : a.topicId().equals(b.topicId());
-  }
-
-  private byte[] name(int i) {
-    String topic = partitions.get(i).topic();
-    return (topic == null ? "" : topic).getBytes(StandardCharsets.UTF_8);
-  }
-
-  private int namedIn(int start) {
-    int n = 0;
-    int end = end(start);
-    for (int i = start; i < end; i++) {
-      n += named[i] ? 1 : 0;
-    }
-    return n;
-  }
-
-  private int groupHeadSize(int start) {
-    int topic = request.topicIds() ? 16 : sizeOfString(flexible, name(start));
-    return topic + sizeOfLength(flexible, namedIn(start));
-  }
-
-  private void encodeGroup(Connection out, int start) {
-    ByteBuffer head = out.reserve(groupHeadSize(start));
-    if (request.topicIds()) {
-      uuid(head, partitions.get(start).topicId());
+    ByteBuffer head = out.reserve(topicHeadSize(start, end));
+    if (request.usesTopicIds()) {
+      head.putLong(first.key().topicIdHigh()).putLong(first.key().topicIdLow());
     } else {
-      string(head, flexible, name(start));
+      string(head, flexible, topicName(first));
     }
-    length(head, flexible, namedIn(start));
+    length(head, flexible, end - start);
     out.commit();
-    int end = end(start);
     for (int i = start; i < end; i++) {
-      if (named[i]) {
-        encodeRow(out, i);
-      }
+      encodePartition(out, partitions.get(i), leader(i));
     }
     if (flexible) {
       out.reserve(1).put((byte) 0);
@@ -197,43 +194,39 @@ final class FetchEncoder {
     }
   }
 
-  private int rowHeadSize(int i) {
+  private int partitionHeadSize(ReadResult result) {
     int size = 4 + 2 + 8 + 8 + (version >= 5 ? 8 : 0) + (version >= 11 ? 4 : 0);
-    List<AbortedTransaction> aborted = results[i].aborted();
+    List<AbortedTransaction> aborted = result.aborted();
     size += sizeOfLength(flexible, aborted == null ? -1 : aborted.size());
     if (aborted != null) {
       size += aborted.size() * (8 + 8 + (flexible ? 1 : 0));
     }
-    return size + sizeOfLength(flexible, results[i].bytes());
+    return size + sizeOfLength(flexible, result.bytes());
   }
 
-  private int rowTagsSize(int i) {
+  private int tagsSize(ReadResult result, LeaderHints.@Nullable Leader leader) {
     if (!flexible) {
       return 0;
     }
     int size = 1;
-    if (results[i].readOffset() >= 0) {
+    if (result.readOffset() >= 0) {
       size += PIPELINING_HEAD_BYTES + 2 * Long.BYTES;
     }
-    if (results[i].diverging() != null) {
+    if (result.diverging() != null) {
       size += 1 + sizeOfUnsignedVarint(DIVERGING_BYTES) + DIVERGING_BYTES;
     }
-    if (leaders[i] != null) {
+    if (leader != null) {
       size +=
           1 + sizeOfUnsignedVarint(LeaderHintEncoder.LEADER_BYTES) + LeaderHintEncoder.LEADER_BYTES;
     }
     return size;
   }
 
-  private long rowSize(int i) {
-    return (long) rowHeadSize(i) + results[i].bytes() + rowTagsSize(i);
-  }
-
-  private void encodeRow(Connection out, int i) {
-    ReadAnswer result = results[i];
-    ByteBuffer head = out.reserve(rowHeadSize(i));
-    Errors error = FetchAnswer.error(result, version);
-    head.putInt(partitions.get(i).index()).putShort(error.code());
+  private void encodePartition(
+      Connection out, FetchPartition partition, LeaderHints.@Nullable Leader leader) {
+    ReadResult result = partition.result();
+    ByteBuffer head = out.reserve(partitionHeadSize(result));
+    head.putInt(partition.key().index()).putShort(error(result).code());
     head.putLong(result.highWatermark()).putLong(result.lastStableOffset());
     if (version >= 5) {
       head.putLong(result.logStartOffset());
@@ -244,13 +237,17 @@ final class FetchEncoder {
     }
     length(head, flexible, result.bytes());
     out.commit();
-    FileSlice slice = result.takeSlice();
-    if (slice != null) {
-      out.write(slice);
-    }
+    result.transferTo(out);
     if (flexible) {
-      encodeRowTags(out, i, result.diverging(), leaders[i]);
+      encodeTags(out, result, leader);
     }
+  }
+
+  /// Clients of versions up to 5 do not know KAFKA_STORAGE_ERROR.
+  private Errors error(ReadResult result) {
+    return version <= 5 && result.error() == Errors.KAFKA_STORAGE_ERROR
+        ? Errors.NOT_LEADER_OR_FOLLOWER
+        : result.error();
   }
 
   private void encodeAborted(ByteBuffer head, @Nullable List<AbortedTransaction> aborted) {
@@ -259,7 +256,8 @@ final class FetchEncoder {
       return;
     }
     length(head, flexible, aborted.size());
-    for (AbortedTransaction transaction : aborted) {
+    for (int i = 0; i < aborted.size(); i++) {
+      AbortedTransaction transaction = aborted.get(i);
       head.putLong(transaction.producerId()).putLong(transaction.firstOffset());
       if (flexible) {
         head.put((byte) 0);
@@ -267,10 +265,10 @@ final class FetchEncoder {
     }
   }
 
-  private void encodeRowTags(
-      Connection out, int i, @Nullable EpochEnd diverging, LeaderHints.@Nullable Leader leader) {
-    ByteBuffer tags = out.reserve(rowTagsSize(i));
-    boolean pipelined = results[i].readOffset() >= 0;
+  private void encodeTags(Connection out, ReadResult result, LeaderHints.@Nullable Leader leader) {
+    EpochEnd diverging = result.diverging();
+    ByteBuffer tags = out.reserve(tagsSize(result, leader));
+    boolean pipelined = result.readOffset() >= 0;
     tags.put((byte) ((diverging == null ? 0 : 1) + (leader == null ? 0 : 1) + (pipelined ? 1 : 0)));
     if (diverging != null) {
       tags.put((byte) DIVERGING);
@@ -285,7 +283,7 @@ final class FetchEncoder {
     if (pipelined) {
       unsignedVarint(tags, Pipelining.TAG);
       tags.put((byte) (2 * Long.BYTES));
-      tags.putLong(results[i].readOffset()).putLong(results[i].nextOffset());
+      tags.putLong(result.readOffset()).putLong(result.nextOffset());
     }
     out.commit();
   }

@@ -32,14 +32,16 @@ public final class FetchHandler implements WireHandler {
 
   @Override
   public void handle(WireConnection connection, WireHeader header, WireReader in) {
-    FetchRequest request = FetchRequest.read(in, header.version());
+    DelayedFetch fetch = fetchOf(connection);
+    FetchRequest request = fetch.request();
+    request.read(in, header.version());
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
       header.markFollowerFetch();
       if (topics.regionLinks().isActive()
           && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
-        boolean heartbeat = request.sessionId == 0 && request.partitions.isEmpty();
-        topics.regionLinks().onFetch(request.replicaId, heartbeat);
+        boolean heartbeat = request.sessionId() == 0 && !request.hasPartitions();
+        topics.regionLinks().onFetch(request.replicaId(), heartbeat);
         connection.markReplica();
       }
     } else {
@@ -47,17 +49,16 @@ public final class FetchHandler implements WireHandler {
       request.maxBytes = Math.min(request.maxBytes, connection.throttle().mostFetchedBytes());
     }
     request.minBytes = Math.min(request.minBytes, request.maxBytes);
-    FetchSessions.Context context =
-        sessions.open(
-            request.sessionId,
-            request.sessionEpoch,
-            request.topicIds(),
-            request.fromFollower(),
-            request.partitions,
-            request.forgotten);
-    FetchAnswer answer =
-        new FetchAnswer(connection, header, request, sessions, context, topics, authorization);
-    connection.responses().add(answer);
-    answer.start();
+    request.authorizationVersion = authorization.version();
+    request.replicaChoice = request.leaderOnly() ? null : topics.replicaChoice(request.rackId);
+    fetch.start(header);
+  }
+
+  private DelayedFetch fetchOf(WireConnection connection) {
+    ConnectionData data = ConnectionData.of(connection);
+    if (data.fetch == null) {
+      data.fetch = new DelayedFetch(connection, sessions, topics, authorization);
+    }
+    return data.fetch;
   }
 }

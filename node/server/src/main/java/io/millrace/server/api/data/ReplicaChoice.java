@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.replica.PartitionView;
+import org.apache.kafka.common.replica.RackAwareReplicaSelector;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.replica.ReplicaView;
 import org.apache.kafka.image.MetadataImage;
@@ -23,17 +24,28 @@ public final class ReplicaChoice {
 
   private final ReplicaSelector selector;
   private final Supplier<MetadataImage> image;
+  private final @Nullable String brokerRack;
 
-  public ReplicaChoice(ReplicaSelector selector, Supplier<MetadataImage> image) {
+  /// Whether the selector is known to keep consumers without a rack, or in the leader's, here.
+  private final boolean prefersLocalLeader;
+
+  public ReplicaChoice(
+      ReplicaSelector selector, @Nullable String brokerRack, Supplier<MetadataImage> image) {
+    this.brokerRack = brokerRack;
+    this.prefersLocalLeader =
+        selector instanceof RegionReplicaSelector
+            || selector.getClass() == RackAwareReplicaSelector.class;
     this.selector = selector;
     this.image = image;
   }
 
+  /// False if [#preferred] would return -1 for every partition that this broker leads.
+  boolean mayRedirect(String rack) {
+    return !prefersLocalLeader || !(rack.isEmpty() || rack.equals(brokerRack));
+  }
+
   /// @return the id of another broker, -1 when this one will do
   int preferred(Partition partition, long fetchOffset, String rack, Caller client) {
-    if (rack.isEmpty() && selector instanceof RegionReplicaSelector) {
-      return -1;
-    }
     String listener = client.listener().value();
     Set<ReplicaView> views = new LinkedHashSet<>();
     ReplicaView leader = null;

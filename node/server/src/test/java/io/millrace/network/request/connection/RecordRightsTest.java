@@ -83,7 +83,11 @@ class RecordRightsTest {
     Partitions partitions = EmptyBroker.partitions(node);
     ClusterTopics topics = new ClusterTopics(partitions, () -> MetadataImage.EMPTY);
     FetchSessions sessions =
-        new FetchSessions(node.clock(), 10, 10, 1, node.entropy().stream("fetch-sessions"));
+        new FetchSessions(
+            node.clock(),
+            node.loops().getFirst(),
+            new FetchSessions.Limits(10, 1 << 20, 1),
+            node.entropy().stream("fetch-sessions"));
     ProduceVerification verification =
         new ProduceVerification(
             (_, _, _, _, _, then) -> then.accept(Map.of()), () -> true, _ -> {});

@@ -2,6 +2,9 @@ package io.millrace.server.api.data;
 
 import io.millrace.benchmark.wire.FetchFrame;
 import io.millrace.network.request.wire.WireReader;
+import io.millrace.replication.session.FetchParams;
+import io.millrace.replication.session.PartitionData;
+import io.millrace.replication.session.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +26,7 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class FetchDecoding {
+public class FetchDecoding implements FetchParams.Visitor {
   /// Partitions that the request names; none is what a session asks with at the end of its logs.
   @Param({"0", "1", "100"})
   public int partitions;
@@ -31,6 +34,10 @@ public class FetchDecoding {
   private final WireReader reader = new WireReader();
   private ByteBuffer frame = ByteBuffer.allocate(0);
   private int body;
+  private final FetchRequest decoded = new FetchRequest();
+
+  /// Public, so that decoding it is not dead code.
+  public long offsets;
 
   @Setup
   public void encode() {
@@ -48,8 +55,18 @@ public class FetchDecoding {
   @Benchmark
   public Object byHand() {
     reader.reset(frame, body, frame.limit() - body);
-    return FetchRequest.read(reader, ApiKeys.FETCH.latestVersion());
+    decoded.read(reader, ApiKeys.FETCH.latestVersion());
+    decoded.visitPartitions(this);
+    return decoded;
   }
+
+  @Override
+  public void onPartition(PartitionKey key, PartitionData data) {
+    offsets += data.fetchOffset;
+  }
+
+  @Override
+  public void onForgotten(PartitionKey key) {}
 
   @Benchmark
   public Object generated() {

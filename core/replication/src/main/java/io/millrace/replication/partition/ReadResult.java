@@ -3,6 +3,8 @@ package io.millrace.replication.partition;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.replication.limits.ReplicationThrottle;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -10,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What one partition has for a fetch. Filled by [Partition#read], read by whoever passed it, then
 /// used again.
-public final class ReadAnswer {
+public final class ReadResult {
 
   Errors error = Errors.NONE;
-  @Nullable FileSlice slice;
   long progress;
   long highWatermark;
   long lastStableOffset;
@@ -24,14 +25,21 @@ public final class ReadAnswer {
   boolean atEnd;
   boolean more;
   int remoteWaitMs;
+  long endOffset = -1;
   long readOffset = -1;
   long nextOffset = -1;
   private int preferredReplica = -1;
 
+  // The records, as the parts of a FileSlice, so that a fetch allocates none.
+  private @Nullable DiskFile file;
+  private long position;
+  private int bytes;
+  private boolean recent;
+
   /// Forgets what the last read said; its records must have been given back.
   public void clear() {
     error = Errors.NONE;
-    slice = null;
+    forgetRecords();
     progress = -1;
     highWatermark = -1;
     lastStableOffset = -1;
@@ -42,6 +50,7 @@ public final class ReadAnswer {
     atEnd = false;
     more = false;
     remoteWaitMs = 0;
+    endOffset = -1;
     readOffset = -1;
     nextOffset = -1;
     preferredReplica = -1;
@@ -57,33 +66,71 @@ public final class ReadAnswer {
     return error;
   }
 
-  /// The records, null when there are none. Carries a reference that the caller now owns.
-  public @Nullable FileSlice slice() {
-    return slice;
+  /// Takes over one reference to the file.
+  void setRecords(DiskFile records, long at, int length, boolean isRecent) {
+    file = records;
+    position = at;
+    bytes = length;
+    recent = isRecent;
   }
 
-  /// Gives the records' reference back, if there are any.
-  public void release() {
-    FileSlice records = slice;
-    if (records != null) {
-      slice = null;
-      records.release();
-    }
+  void setRecords(FileSlice slice) {
+    setRecords(slice.file(), slice.position(), slice.length(), slice.recent());
+  }
+
+  /// The records, or null. Their reference stays with this result. Allocates.
+  public @Nullable FileSlice slice() {
+    return file == null ? null : new FileSlice(file, position, bytes, recent);
   }
 
   /// Takes the records out; their reference goes with them.
   public @Nullable FileSlice takeSlice() {
-    FileSlice records = slice;
-    slice = null;
+    FileSlice records = slice();
+    forgetRecords();
     return records;
   }
 
-  public int bytes() {
-    FileSlice records = slice;
-    return records == null ? 0 : records.length();
+  /// Queues the records, if there are any, and hands their reference to the connection.
+  public void transferTo(Connection out) {
+    FileSlice records = takeSlice();
+    if (records != null) {
+      out.write(records);
+    }
   }
 
-  /// How often the partition had moved on when it was read; for [Partition#watch].
+  /// Gives the records' reference back, if there are any.
+  public void release() {
+    DiskFile records = file;
+    if (records != null) {
+      forgetRecords();
+      records.release();
+    }
+  }
+
+  private void forgetRecords() {
+    file = null;
+    bytes = 0;
+  }
+
+  public int bytes() {
+    return bytes;
+  }
+
+  /// Whether the read has succeeded, and `offset` is the end of what the reader could see.
+  public boolean endsAt(long offset) {
+    return offset == endOffset && offset >= 0 && offset >= logStartOffset;
+  }
+
+  /// Becomes the result of a consumer's read at the offset where this one [#endsAt].
+  public void skipToEnd() {
+    release();
+    aborted = aborted == null ? null : List.of();
+    atEnd = true;
+    more = false;
+    remoteWaitMs = 0;
+  }
+
+  /// [Partition#progress] at the time of the read.
   public long progress() {
     return progress;
   }
@@ -121,8 +168,8 @@ public final class ReadAnswer {
     return atEnd;
   }
 
-  /// Whether there are records that the reader may have, and only this answer has no room for them:
-  /// there is nothing to wait for.
+  /// Whether there are records that the reader may have, and only this response has no room for
+  /// them: there is nothing to wait for.
   public boolean more() {
     return more;
   }

@@ -1,0 +1,213 @@
+package io.millrace.replication.session;
+
+import io.millrace.replication.waiting.Watcher;
+import io.millrace.runtime.Invariant;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.jspecify.annotations.Nullable;
+
+/// The session of a connection's current Fetch request, from [#open] to [#release]. Reused for each
+/// request, on the connection's loop.
+///
+/// A full request uses the connection's *private* session, which has no id. If it asks for a
+/// session and the cache has room, the private session becomes that one.
+public final class FetchContext {
+
+  private final FetchSessions sessions;
+
+  private @Nullable FetchSession privateSession;
+  private long privateBytes;
+
+  /// The cached session that this connection used last.
+  private @Nullable FetchSession attached;
+
+  // Of the current request.
+  private @Nullable FetchSession held;
+  private Errors error = Errors.NONE;
+  private int sessionId;
+  private boolean incremental;
+  private boolean sent;
+
+  public FetchContext(FetchSessions sessions) {
+    this.sessions = sessions;
+  }
+
+  /// Finds, creates or closes the request's session, and applies the request to it.
+  public void open(FetchParams request, long nowNanos) {
+    Invariant.check(held == null, "a connection has two Fetch requests");
+    error = Errors.NONE;
+    sessionId = FetchMetadata.INVALID_SESSION_ID;
+    incremental = false;
+    sent = false;
+    FetchSession named =
+        request.sessionId() == FetchMetadata.INVALID_SESSION_ID
+            ? null
+            : sessions.find(request.sessionId());
+    int epoch = request.sessionEpoch();
+    if (epoch == FetchMetadata.INITIAL_EPOCH || epoch == FetchMetadata.FINAL_EPOCH) {
+      if (named != null) {
+        sessions.remove(named);
+      }
+      if (request.hasPartitions()) {
+        openFull(request, nowNanos);
+      }
+    } else if (named == null) {
+      fail(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    } else {
+      openIncremental(named, request, nowNanos);
+    }
+  }
+
+  private void openFull(FetchParams request, long nowNanos) {
+    FetchSession session = privateSession != null ? privateSession : sessions.newSession();
+    privateSession = session;
+    held = session;
+    session.acquireFull(this, request, nowNanos);
+    if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
+        && sessions.add(session, request.fromFollower(), nowNanos)) {
+      forgetPrivateSession();
+      attach(session);
+    } else if (!reservePrivate(session.heapBytes())) {
+      // It serves only this request.
+      closePrivateSession();
+    }
+  }
+
+  private void openIncremental(FetchSession named, FetchParams request, long nowNanos) {
+    FetchSession session = named.acquire(this, request, nowNanos);
+    if (session == null) {
+      return;
+    }
+    held = session;
+    if (session != named) {
+      sessions.replace(named, session);
+    }
+    boolean empty = session.partitions().size() == 0;
+    if (!empty && sessions.resize(session, nowNanos)) {
+      incremental = true;
+      attach(session);
+      return;
+    }
+    sessions.remove(session);
+    if (empty) {
+      release();
+    } else {
+      // The reader starts again, and has no session while there is no room.
+      fail(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    }
+  }
+
+  private void attach(FetchSession session) {
+    if (attached != null && attached != session) {
+      attached.detach(this);
+    }
+    attached = session;
+    sessionId = session.id;
+  }
+
+  /// The response has this error, and no partitions.
+  void fail(Errors sessionError) {
+    release();
+    error = sessionError;
+    sessionId = FetchMetadata.INVALID_SESSION_ID;
+  }
+
+  /// The response's top-level error.
+  public Errors error() {
+    return error;
+  }
+
+  /// Zero if the reader has no session.
+  public int sessionId() {
+    return sessionId;
+  }
+
+  /// Whether the response omits the partitions that have not changed.
+  public boolean isIncremental() {
+    return incremental;
+  }
+
+  /// False if the request has failed or has no partitions, so that it has nothing to wait for.
+  public boolean hasPartitions() {
+    return held != null;
+  }
+
+  /// The partitions that the response may have to include, in reading order: all of a full request,
+  /// and the pending ones of an incremental request.
+  public List<FetchPartition> partitions() {
+    return held == null ? List.of() : held.partitions().pending();
+  }
+
+  /// The partitions that have changed since [#open] or the last call, in reading order. They become
+  /// part of [#partitions].
+  public List<FetchPartition> pollChanged() {
+    return held == null ? List.of() : held.partitions().pollChanged();
+  }
+
+  /// Signals `watcher` whenever [#pollChanged] has something to return, until [#release].
+  public void await(Watcher watcher) {
+    Invariant.present(held, "session").partitions().await(watcher);
+  }
+
+  /// The reader has exceeded its quota: it gets no partitions and no new session, as in Kafka. An
+  /// existing session keeps its new epoch.
+  public void withhold() {
+    FetchSession session = Invariant.present(held, "session");
+    if (incremental) {
+      session.onWithheld(sessions.clock().nanos());
+    } else if (sessionId != FetchMetadata.INVALID_SESSION_ID) {
+      sessionId = FetchMetadata.INVALID_SESSION_ID;
+      sessions.remove(session);
+    }
+    release();
+  }
+
+  /// The partitions of the response, which count as sent from now on.
+  public List<FetchPartition> beginResponse(int replicaId) {
+    if (held != null && held.isSuperseded()) {
+      fail(Errors.INVALID_FETCH_SESSION_EPOCH);
+    }
+    sent = true;
+    return held == null ? List.of() : held.partitions().beginResponse(incremental, replicaId);
+  }
+
+  /// The request is over: releases its session, and the records that were not sent. Idempotent.
+  public void release() {
+    FetchSession session = held;
+    held = null;
+    if (session != null) {
+      session.release(sent);
+    }
+  }
+
+  /// The connection has closed. Cancels its subscriptions.
+  public void close() {
+    release();
+    closePrivateSession();
+    if (attached != null) {
+      attached.detach(this);
+      attached = null;
+    }
+  }
+
+  private boolean reservePrivate(long bytes) {
+    if (bytes != privateBytes && !sessions.reservePrivate(bytes - privateBytes)) {
+      return false;
+    }
+    privateBytes = bytes;
+    return true;
+  }
+
+  private void closePrivateSession() {
+    if (privateSession != null) {
+      privateSession.close();
+      forgetPrivateSession();
+    }
+  }
+
+  private void forgetPrivateSession() {
+    privateSession = null;
+    reservePrivate(0);
+  }
+}

@@ -1,0 +1,202 @@
+package io.millrace.server.api.data;
+
+import io.millrace.network.request.connection.Answer;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.replication.partition.ReadResult;
+import io.millrace.replication.session.FetchContext;
+import io.millrace.replication.session.FetchPartition;
+import io.millrace.replication.session.FetchSessions;
+import io.millrace.replication.waiting.ProgressWatcher;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.FileSlice;
+import io.millrace.security.Authorization;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A connection's Fetch request, from its first read until its response is encoded.
+///
+/// ```
+///  IDLE    --a request that finds enough, or may not wait-->                  IDLE
+///  IDLE    --a request that finds too little-->                               DELAYED
+///  DELAYED --partitions change: only they are read, and it is too little-->   DELAYED
+///  DELAYED --enough, the deadline, or a follower's next request-->            IDLE
+/// ```
+///
+/// A connection handles one Fetch at a time, so it reuses one instance. Belongs to its loop.
+final class DelayedFetch extends Answer {
+
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  /// How long a follower may go without a new high watermark, which most often comes with the next
+  /// records.
+  private static final long WATERMARK_LINGER_NANOS = 20 * NANOS_PER_MS;
+
+  private final WireConnection connection;
+  private final Clock clock;
+  private final FetchRequest request = new FetchRequest();
+  private final FetchContext context;
+  private final FetchReader reader;
+  private final FetchEncoder encoder;
+  private final ProgressWatcher watcher;
+  private final Deadline deadline;
+
+  private int correlationId;
+  private long receivedNanos;
+  private boolean delayed;
+
+  DelayedFetch(
+      WireConnection connection,
+      FetchSessions sessions,
+      ClusterTopics topics,
+      Authorization authorization) {
+    this.connection = connection;
+    this.clock = sessions.clock();
+    this.context = new FetchContext(sessions);
+    AllowedTopics readable = ConnectionData.of(connection).readable();
+    this.reader = new FetchReader(request, context, topics, authorization, readable);
+    this.encoder = new FetchEncoder(request, context, topics, connection.listener().name());
+    this.deadline = new Deadline(connection.context(), clock, this::onExpiration);
+    this.watcher =
+        new ProgressWatcher(connection.context().mailbox()) {
+          @Override
+          protected void onProgress() {
+            tryComplete();
+          }
+        };
+    connection.whenClosed(this, this::discard);
+  }
+
+  /// The request to fill before [#start].
+  FetchRequest request() {
+    return request;
+  }
+
+  void start(WireHeader header) {
+    correlationId = header.correlationId();
+    receivedNanos = clock.nanos();
+    reset();
+    connection.responses().add(this);
+    context.open(request, receivedNanos);
+    reader.begin(header.caller());
+    int waitMs = Math.max(request.maxWaitMs, reader.remoteWaitMs());
+    if (!context.hasPartitions() || reader.isSatisfied() || waitMs <= 0) {
+      complete();
+      return;
+    }
+    delayed = true;
+    deadline.set(receivedNanos + waitMs * NANOS_PER_MS);
+    keepWaiting();
+    context.await(watcher);
+  }
+
+  private void tryComplete() {
+    if (!delayed) {
+      return;
+    }
+    reader.readChanged();
+    if (!reader.isSatisfied()) {
+      keepWaiting();
+      return;
+    }
+    if (reader.hasReleasedRecords()) {
+      reader.readAll();
+    }
+    complete();
+  }
+
+  private void keepWaiting() {
+    reader.releaseRecords();
+    lingerIfOffsetsChanged();
+  }
+
+  private void lingerIfOffsetsChanged() {
+    if (request.fromFollower() && context.isIncremental() && reader.hasNewOffsets()) {
+      deadline.limit(clock.nanos() + WATERMARK_LINGER_NANOS);
+    }
+  }
+
+  /// A follower sends its next request early when it has something to acknowledge. Consumers wait
+  /// in order, as with Kafka.
+  @Override
+  protected void onSuccessor() {
+    if (request.fromFollower() || reader.isPipelined()) {
+      onExpiration();
+    }
+  }
+
+  private void onExpiration() {
+    if (delayed) {
+      context.pollChanged();
+      reader.readAll();
+      complete();
+    }
+  }
+
+  private void complete() {
+    delayed = false;
+    deadline.clear();
+    reader.end();
+    connection.responses().ready(this);
+  }
+
+  @Override
+  protected void discard() {
+    delayed = false;
+    deadline.close();
+    context.close();
+  }
+
+  @Override
+  protected long fetchedBytes() {
+    return isExempt() ? 0 : reader.bytes();
+  }
+
+  @Override
+  protected void withhold() {
+    context.withhold();
+  }
+
+  @Override
+  protected boolean isExempt() {
+    return request.fromFollower();
+  }
+
+  @Override
+  protected short countedAs() {
+    return request.fromFollower() ? LoopTraffic.FOLLOWER_FETCH : super.countedAs();
+  }
+
+  @Override
+  protected void encode(Connection out, int throttleMs) {
+    List<FetchPartition> partitions = context.beginResponse(request.replicaId());
+    long nowNanos = clock.nanos();
+    recordMetrics(partitions, nowNanos);
+    encoder.encode(out, correlationId, throttleMs, partitions, heldMicros(nowNanos));
+    context.release();
+  }
+
+  /// Counts the errors, and samples the age of the records that consumers receive.
+  private void recordMetrics(List<FetchPartition> partitions, long nowNanos) {
+    LoopTraffic traffic = connection.context().traffic();
+    boolean samples = !request.fromFollower() && traffic.deliveries().isDue(nowNanos);
+    for (int i = 0; i < partitions.size(); i++) {
+      ReadResult result = partitions.get(i).result();
+      if (result.error() != Errors.NONE) {
+        traffic.onError(countedAs(), result.error());
+      } else if (samples && result.slice() instanceof FileSlice records) {
+        traffic.deliveries().look(records, nowNanos, clock.wallMs());
+        samples = false;
+      }
+    }
+  }
+
+  /// How long a pipelined request has waited here; otherwise -1.
+  private int heldMicros(long nowNanos) {
+    return reader.isPipelined()
+        ? Math.clamp((nowNanos - receivedNanos) / 1_000, 0, Integer.MAX_VALUE)
+        : -1;
+  }
+}

@@ -1,0 +1,165 @@
+package io.millrace.simulation.work;
+
+import static io.millrace.simulation.work.MeteredCluster.MILLISECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// When a broker responds to Fetch, and with what, while subscriptions stand between requests.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DelayedFetchTest {
+
+  /// A little less than one of [Producer]'s batches.
+  private static final int BATCH_BYTES = 1_050;
+
+  private final MeteredCluster cluster = new MeteredCluster(3, 2, MILLISECOND / 10, Map.of());
+  private final Client producerConnection = cluster.connect(1);
+  private final Producer producer = new Producer(cluster, 1);
+  private final List<FetchResponseData> responses = new ArrayList<>();
+  private Client consumer = cluster.connect(1);
+  private List<TopicIdPartition> partitions = List.of();
+  private int topics;
+
+  @BeforeEach
+  void createTopic() {
+    partitions = cluster.createOnFirstBroker("topic-" + topics++, 3);
+    consumer = cluster.connect(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void minBytesAddsUpOverPartitionsAndWakeUps(boolean session) {
+    send(afterFirstFetch(session).setMinBytes(3 * BATCH_BYTES));
+
+    produce(2);
+    produce(0);
+    assertThat(responses).isEmpty();
+    produce(2);
+    assertThat(batches()).isEqualTo(session ? List.of("0:1", "2:2") : List.of("0:1", "1:0", "2:2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theDeadlineReturnsWhatIsThere(boolean session) {
+    send(afterFirstFetch(session).setMinBytes(1 << 20).setMaxWaitMs(1_000));
+    cluster.runFor(900 * MILLISECOND);
+    produce(1);
+    assertThat(responses).isEmpty();
+
+    cluster.runFor(100 * MILLISECOND);
+    assertThat(batches()).contains("1:1");
+  }
+
+  @Test
+  void eachRequestOfAConnectionHasItsOwnDeadline() {
+    send(request(0, 0, 0).setMaxWaitMs(1_000));
+    cluster.runFor(500 * MILLISECOND);
+    produce(0);
+    assertThat(batches()).containsExactly("0:1", "1:0", "2:0");
+
+    for (int waitMs : new int[] {100, 2_000}) {
+      send(request(1, 0, 0).setMaxWaitMs(waitMs));
+      cluster.runFor((waitMs - 10) * MILLISECOND);
+      assertThat(responses).isEmpty();
+      cluster.runFor(20 * MILLISECOND);
+      assertThat(batches()).containsExactly("0:0", "1:0", "2:0");
+    }
+  }
+
+  @Test
+  void withoutASessionEachRequestSetsTheOrderAndTheOffsets() {
+    IntStream.range(0, 3).forEach(this::produce);
+    send(request(0, 0, 0).setMaxBytes(1));
+    assertThat(batches()).containsExactly("0:1", "1:0", "2:0");
+
+    FetchRequestData reversed = request(0, 0, 1).setMaxBytes(1);
+    FetchTopic topic = reversed.topics().getFirst();
+    topic.setPartitions(topic.partitions().reversed());
+    send(reversed);
+    assertThat(batches()).containsExactly("2:0", "1:1", "0:0");
+  }
+
+  @Test
+  void aSessionServesItsPartitionsInTurnAtTheByteLimit() {
+    FetchRequestData next = afterFirstFetch(true).setMaxBytes(1);
+    IntStream.of(2, 1, 0, 0).forEach(this::produce);
+
+    List<String> served = new ArrayList<>();
+    for (int epoch = 1; epoch <= 4; epoch++) {
+      send(next.duplicate().setSessionEpoch(epoch));
+      batches().stream().filter(it -> it.endsWith(":1")).forEach(served::add);
+    }
+    assertThat(served).containsExactly("0:1", "1:1", "2:1", "0:1");
+  }
+
+  @Test
+  void theDefaultSlotsDoNotLimitSessions() {
+    FetchRequestData first = request(0).setMaxWaitMs(0).setSessionEpoch(0);
+    for (int i = 0; i < 1_001; i++) {
+      cluster.send(consumer, first, FetchResponseData.class, responses::add);
+    }
+    cluster.drain();
+
+    assertThat(responses).hasSize(1_001).noneMatch(response -> response.sessionId() == 0);
+    responses.clear();
+  }
+
+  /// Fetches all partitions once, and returns the request that follows.
+  private FetchRequestData afterFirstFetch(boolean session) {
+    int epoch = session ? FetchMetadata.INITIAL_EPOCH : FetchMetadata.FINAL_EPOCH;
+    send(request(0, 0, 0).setMaxWaitMs(0).setSessionEpoch(epoch));
+    int id = responses.removeFirst().sessionId();
+    return session ? request().setSessionId(id).setSessionEpoch(1) : request(0, 0, 0);
+  }
+
+  private FetchRequestData request(long... offsets) {
+    FetchTopic topic = new FetchTopic().setTopicId(partitions.getFirst().topicId());
+    for (int i = 0; i < offsets.length; i++) {
+      topic
+          .partitions()
+          .add(
+              new FetchPartition()
+                  .setPartition(i)
+                  .setFetchOffset(offsets[i])
+                  .setPartitionMaxBytes(1 << 20));
+    }
+    return new FetchRequestData().setMaxWaitMs(60_000).setMinBytes(1).setTopics(List.of(topic));
+  }
+
+  private void send(FetchRequestData request) {
+    consumer.send(request, FetchResponseData.class, responses::add);
+    cluster.runFor(5 * MILLISECOND);
+  }
+
+  private void produce(int partition) {
+    producer.send(producerConnection, List.of(partitions.get(partition)));
+    cluster.drain();
+  }
+
+  /// Takes the only response, as `partition:batches` in its order.
+  private List<String> batches() {
+    assertThat(responses).hasSize(1);
+    List<String> found = new ArrayList<>();
+    for (PartitionData partition : responses.removeFirst().responses().getFirst().partitions()) {
+      int batches = FetchResponse.recordsSize(partition) / BATCH_BYTES;
+      found.add(partition.partitionIndex() + ":" + batches);
+    }
+    return found;
+  }
+}
