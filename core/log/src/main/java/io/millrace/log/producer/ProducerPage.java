@@ -1,6 +1,5 @@
 package io.millrace.log.producer;
 
-import io.millrace.log.format.BatchHeader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -89,14 +88,14 @@ final class ProducerPage {
   }
 
   private void loadOlder(int at, ProducerState state) {
+    int sequence = state.lastSequences[0];
     for (int age = 1; age < state.count; age++) {
+      sequence = (sequence - state.offsetDeltas[age - 1] - 1) & Integer.MAX_VALUE;
       long distances = rows[at + DISTANCES + age - 1];
-      state.set(
-          age,
-          sequenceBefore(state, age - 1),
-          state.lastOffsets[0] - high(distances),
-          (char) (rows[at + DELTAS] >> Character.SIZE * (age - 1)),
-          state.timestamps[0] - (int) distances);
+      state.lastSequences[age] = sequence;
+      state.lastOffsets[age] = state.lastOffsets[0] - (distances >> Integer.SIZE);
+      state.offsetDeltas[age] = (char) (rows[at + DELTAS] >> Character.SIZE * (age - 1));
+      state.timestamps[age] = state.timestamps[0] - (int) distances;
     }
   }
 
@@ -133,14 +132,16 @@ final class ProducerPage {
   /// @return whether the older batches fit the row
   private boolean storeOlder(int at, ProducerState state) {
     long deltas = 0;
+    int sequence = state.lastSequences[0];
     for (int age = 1; age < state.count; age++) {
+      sequence = (sequence - state.offsetDeltas[age - 1] - 1) & Integer.MAX_VALUE;
       long offsets = state.lastOffsets[0] - state.lastOffsets[age];
       long millis = state.timestamps[0] - state.timestamps[age];
       int delta = state.offsetDeltas[age];
       if (offsets != (int) offsets
           || millis != (int) millis
           || delta != (char) delta
-          || state.lastSequences[age] != sequenceBefore(state, age - 1)) {
+          || state.lastSequences[age] != sequence) {
         return false;
       }
       rows[at + DISTANCES + age - 1] = pair((int) offsets, (int) millis);
@@ -168,11 +169,6 @@ final class ProducerPage {
     words[at + 1] = state.lastMarkerOffset;
     words[at + 2] = state.lastTimestampMs;
     words[at + 3] = state.coordinatorEpoch;
-  }
-
-  /// The sequence just before the first one of a batch.
-  private static int sequenceBefore(ProducerState state, int age) {
-    return BatchHeader.subtractFromSequence(state.firstSequenceOf(age), 1);
   }
 
   /// The array, grown by a quarter if it ends before the row.
