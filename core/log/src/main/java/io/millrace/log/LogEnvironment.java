@@ -1,6 +1,5 @@
 package io.millrace.log;
 
-import io.millrace.log.segment.LookupMemory;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.runtime.World;
 import java.util.function.IntSupplier;
@@ -16,7 +15,7 @@ public record LogEnvironment(
     LogReports reports,
     IntSupplier producerExpiration,
     ScanMemory recovery,
-    LookupMemory lookups) {
+    ScanMemory lookups) {
 
   public LogEnvironment(
       World world,
@@ -28,7 +27,7 @@ public record LogEnvironment(
         reports,
         producerExpiration,
         new ScanMemory(segmentRecoveryBufferBytes),
-        new LookupMemory());
+        new ScanMemory(ScanMemory.LOOKUP_BYTES));
   }
 
   /// With Kafka's defaults.

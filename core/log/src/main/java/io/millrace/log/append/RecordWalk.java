@@ -11,21 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// for each header key length, key, value length or -1, value.
 final class RecordWalk {
 
-  /// In the place of a varint of more than two bytes.
-  private static final int LONGER = Integer.MIN_VALUE;
-
-  /// The largest length that a varint of two bytes holds.
-  private static final int MAX_PLAIN_BYTES = (1 << 13) - 1;
-
-  private @Nullable RecordErrors errors;
-  private long maxTimestamp;
+  private final RecordRules rules = new RecordRules();
   private int cursor;
 
-  /// Walks `BatchHeader.recordCount` records and finds their largest timestamp.
+  /// Walks `BatchHeader.recordCount` records, and applies the [RecordRules].
   ///
-  /// @param keysRequired whether a record without key is an error (compacted topic)
-  /// @param oldestMs records before are errors; records without timestamp (-1) never are
-  /// @param newestMs records after are errors
   /// @return null when the structure is sound, else what is wrong with it; [#errors] tells of
   ///   single records
   @Nullable String walk(
@@ -45,16 +35,11 @@ final class RecordWalk {
       boolean keysRequired,
       long oldestMs,
       long newestMs) {
-    errors = null;
-    maxTimestamp = -1;
+    rules.begin(keysRequired, oldestMs, newestMs);
     int end = bytes.limit();
     cursor = bytes.position();
     try {
-      int plain =
-          maxRecordBytes < MAX_PLAIN_BYTES
-              ? 0
-              : skipPlain(bytes, count, baseTimestamp, keysRequired, oldestMs, newestMs);
-      for (int i = plain; i < count; i++) {
+      for (int i = 0; i < count; i++) {
         int length = readInt(bytes);
         int bodyEnd = cursor + length;
         if (length < 0 || bodyEnd > end || bodyEnd < cursor) {
@@ -80,96 +65,12 @@ final class RecordWalk {
         if (cursor != bodyEnd) {
           return "Record " + i + " does not have its declared length";
         }
-        if (timestamp > maxTimestamp) {
-          maxTimestamp = timestamp;
-        }
-        if (keysRequired && keyLength < 0) {
-          errors().keyless(i);
-        } else if ((timestamp < oldestMs || timestamp > newestMs) && timestamp != -1) {
-          errors().outOfTime(i, timestamp, oldestMs, newestMs);
-        }
+        rules.check(i, keyLength >= 0, timestamp);
       }
     } catch (IndexOutOfBoundsException e) {
       return "A record extends past the end of its batch";
     }
     return cursor == end ? null : "There are " + (end - cursor) + " bytes after the last record";
-  }
-
-  /// Moves behind the first records as long as they are small, sound and without headers. Such a
-  /// record takes three reads here, and nine in [#walk], which judges all others.
-  ///
-  /// @return how many they are
-  private int skipPlain(
-      ByteBuffer bytes,
-      int count,
-      long baseTimestamp,
-      boolean keysRequired,
-      long oldestMs,
-      long newestMs) {
-    int end = bytes.limit();
-    int at = cursor;
-    long largest = maxTimestamp;
-    int i = 0;
-    for (; i < count && at <= end - Long.BYTES; i++) {
-      // Length, attributes and both deltas leave at least one byte of it for the key's length.
-      long word = bytes.getLong(at);
-      int lengthBytes = shortSize(word);
-      int length = shortValue(word);
-      word <<= Byte.SIZE * (lengthBytes + 1);
-      int timeBytes = shortSize(word);
-      int timeDelta = shortValue(word);
-      word <<= Byte.SIZE * timeBytes;
-      int offsetBytes = shortSize(word);
-      int offsetDelta = shortValue(word);
-      word <<= Byte.SIZE * offsetBytes;
-      int keyLength = shortValue(word);
-      int next = at + lengthBytes + length;
-      int valueAt = at + lengthBytes + timeBytes + offsetBytes + 2 + Math.max(0, keyLength);
-      long timestamp = baseTimestamp + timeDelta;
-      if (length < 0
-          || next > end
-          || timeDelta == LONGER
-          || offsetDelta != i
-          || word < 0
-          || keyLength < (keysRequired ? 0 : -1)
-          || valueAt + Short.BYTES > next
-          || timestamp < oldestMs
-          || timestamp > newestMs) {
-        break;
-      }
-      word = (long) bytes.getShort(valueAt) << (Long.SIZE - Short.SIZE);
-      int valueLength = shortValue(word);
-      if (valueLength < -1
-          || valueAt + shortSize(word) + Math.max(0, valueLength) != next - 1
-          || bytes.get(next - 1) != 0) {
-        break;
-      }
-      if (timestamp > largest) {
-        largest = timestamp;
-      }
-      at = next;
-    }
-    cursor = at;
-    maxTimestamp = largest;
-    return i;
-  }
-
-  /// The bytes of the varint that a word begins with, if it has one or two.
-  private static int shortSize(long word) {
-    return word >= 0 ? 1 : 2;
-  }
-
-  /// Its value, or [#LONGER].
-  private static int shortValue(long word) {
-    int raw = (int) (word >>> 56);
-    if (word < 0) {
-      int second = (byte) (word >>> 48);
-      if (second < 0) {
-        return LONGER;
-      }
-      raw = (raw & 0x7f) | second << 7;
-    }
-    return (raw >>> 1) ^ -(raw & 1);
   }
 
   static String timestampOutOfRange(long timestamp, long oldestMs, long newestMs) {
@@ -184,20 +85,17 @@ final class RecordWalk {
 
   /// Largest timestamp of the records walked, -1 without any.
   long maxTimestamp() {
-    return maxTimestamp;
+    return rules.maxTimestamp();
   }
 
   /// Whether the structure is sound, but not each record.
   boolean hasErrors() {
-    return errors != null;
+    return rules.hasErrors();
   }
 
   /// The records at fault.
   RecordErrors errors() {
-    if (errors == null) {
-      errors = new RecordErrors();
-    }
-    return errors;
+    return rules.errors();
   }
 
   /// Moves behind a field of `length` bytes; -1 stands for null.

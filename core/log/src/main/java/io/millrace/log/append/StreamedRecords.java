@@ -11,16 +11,12 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the records of one batch as a stream, and can write them with another codec meanwhile.
-/// Memory does not depend on the records' sizes. Applies the rules of [RecordWalk].
+/// Memory does not depend on the records' sizes. Applies the [RecordRules].
 final class StreamedRecords {
 
   private final ByteBuffer batch;
   private final int maxRecordBytes;
-  private final boolean keysRequired;
-  private final long oldestMs;
-  private final long newestMs;
-  private final RecordErrors errors = new RecordErrors();
-  private long maxTimestamp = -1;
+  private final RecordRules rules = new RecordRules();
   private long bytesRead;
 
   /// @param batch whole, from 0 to its limit
@@ -30,15 +26,13 @@ final class StreamedRecords {
     this.batch = batch;
     this.maxRecordBytes =
         BatchHeader.codec(batch, 0) == CompressionType.NONE.id ? Integer.MAX_VALUE : maxRecordBytes;
-    this.keysRequired = keysRequired;
-    this.oldestMs = oldestMs;
-    this.newestMs = newestMs;
+    rules.begin(keysRequired, oldestMs, newestMs);
   }
 
   /// @param maxBytes of all records
   void validate(long maxBytes) throws UnreadableBatchException {
     try (RecordStream records = RecordStream.open(batch, maxBytes)) {
-      while (!errors.isFull() && records.next()) {
+      while (!errors().isFull() && records.next()) {
         check(records);
       }
     }
@@ -54,17 +48,17 @@ final class StreamedRecords {
         BatchOutput output = new BatchOutput(batch, target, maxBatchBytes)) {
       output.keepProducerAttributes();
       records.copyTo(output.records());
-      while (!errors.isFull() && records.next()) {
+      while (!errors().isFull() && records.next()) {
         check(records);
         if (output.isFull()) {
           records.copyTo(null);
         }
       }
-      if (!errors.isEmpty() || output.isFull()) {
+      if (!errors().isEmpty() || output.isFull()) {
         return null;
       }
       records.copyTo(null);
-      return output.finish(records.index() + 1, false, maxTimestamp);
+      return output.finish(records.index() + 1, false, maxTimestamp());
     }
   }
 
@@ -81,22 +75,16 @@ final class StreamedRecords {
       throw new UnreadableBatchException(
           Reason.MALFORMED, "record " + index + " has offset delta " + record.offsetDelta());
     }
-    long timestamp = record.timestamp();
-    if (keysRequired && !record.hasKey()) {
-      errors.keyless(index);
-    } else if (timestamp != -1 && (timestamp < oldestMs || timestamp > newestMs)) {
-      errors.outOfTime(index, timestamp, oldestMs, newestMs);
-    }
-    maxTimestamp = Math.max(maxTimestamp, timestamp);
+    rules.check(index, record.hasKey(), record.timestamp());
   }
 
   /// The invalid records of a well-formed batch.
   RecordErrors errors() {
-    return errors;
+    return rules.errors();
   }
 
   long maxTimestamp() {
-    return maxTimestamp;
+    return rules.maxTimestamp();
   }
 
   long bytesRead() {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 /// Entries of an offset index that were read from its file at once.
 final class IndexBlock {
 
-  static final int ENTRIES = LookupMemory.BYTES / ENTRY_SIZE / 2;
+  static final int ENTRIES = ScanMemory.LOOKUP_BYTES / ENTRY_SIZE / 2;
 
   private final long baseOffset;
   private final ByteBuffer entries;

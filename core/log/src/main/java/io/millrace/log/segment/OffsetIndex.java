@@ -21,13 +21,13 @@ public final class OffsetIndex {
 
   private final long baseOffset;
   private final IndexFile file;
-  private final LookupMemory lookups;
+  private final ScanMemory lookups;
 
   /// Offsets of the first entries of blocks, as far as searches came by them; 0 for not yet, which
   /// no entry has.
   private int[] blockOffsets = new int[0];
 
-  OffsetIndex(Disk disk, Path dir, long baseOffset, int entries, LookupMemory lookups) {
+  OffsetIndex(Disk disk, Path dir, long baseOffset, int entries, ScanMemory lookups) {
     this.baseOffset = baseOffset;
     this.file = new IndexFile(disk, dir, baseOffset, LogFiles.OFFSET_INDEX, ENTRY_SIZE, entries);
     this.lookups = lookups;

@@ -4,11 +4,14 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// The large buffers that recovery and the scrub read segments through. A new buffer for each read
-/// would keep the garbage collector busy, which stops the node.
+/// The direct buffers that recovery, the scrub and lookups read segments through. A new buffer for
+/// each read would keep the garbage collector busy, which stops the node.
 ///
 /// Spare buffers are held weakly, so a node that scans nothing keeps none. Any thread.
 public final class ScanMemory {
+
+  /// What a lookup reads at once: an index interval, or a block of index entries.
+  public static final int LOOKUP_BYTES = 4096;
 
   private final int bytes;
   private final ArrayDeque<WeakReference<ByteBuffer>> spare = new ArrayDeque<>();
@@ -23,7 +26,8 @@ public final class ScanMemory {
     return new Loan(take());
   }
 
-  private synchronized ByteBuffer take() {
+  /// A cleared buffer, for [#giveBack].
+  synchronized ByteBuffer take() {
     while (!spare.isEmpty()) {
       ByteBuffer kept = spare.removeLast().get();
       if (kept != null) {
@@ -33,7 +37,7 @@ public final class ScanMemory {
     return ByteBuffer.allocateDirect(bytes);
   }
 
-  private synchronized void giveBack(ByteBuffer buffer) {
+  synchronized void giveBack(ByteBuffer buffer) {
     spare.addLast(new WeakReference<>(buffer));
   }
 

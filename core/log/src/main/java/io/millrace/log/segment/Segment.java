@@ -29,7 +29,7 @@ public final class Segment {
 
   private final Disk disk;
   private final long baseOffset;
-  private final LookupMemory lookups;
+  private final ScanMemory lookups;
   private final SegmentIndexes indexes;
   private final SegmentTimes times;
   private final RecentBatches recent;
@@ -56,7 +56,7 @@ public final class Segment {
       Disk disk,
       Path dir,
       long baseOffset,
-      LookupMemory lookups,
+      ScanMemory lookups,
       SegmentIndexes indexes,
       long createdMs,
       long jitterMs) {
@@ -74,7 +74,7 @@ public final class Segment {
 
   /// Makes the files of a new, empty segment.
   public static Segment create(
-      Disk disk, Path dir, long baseOffset, long createdMs, long jitterMs, LookupMemory lookups)
+      Disk disk, Path dir, long baseOffset, long createdMs, long jitterMs, ScanMemory lookups)
       throws IOException {
     try {
       SegmentIndexes indexes = SegmentIndexes.create(disk, dir, baseOffset, lookups);
@@ -106,7 +106,7 @@ public final class Segment {
       long baseOffset,
       long createdMs,
       long jitterMs,
-      LookupMemory lookups)
+      ScanMemory lookups)
       throws IOException {
     SegmentIndexes indexes = SegmentIndexes.open(disk, dir, names, baseOffset, lookups);
     Segment segment = new Segment(disk, dir, baseOffset, lookups, indexes, createdMs, jitterMs);
@@ -352,7 +352,7 @@ public final class Segment {
   private void remeasure() throws IOException {
     times.readIndex();
     OffsetIndex.Entry from = offsetIndex().floor(times.maxOffset());
-    BatchScanner scanner = scan(from.position(), LookupMemory.BYTES, false);
+    BatchScanner scanner = scan(from.position(), ScanMemory.LOOKUP_BYTES, false);
     while (corruption.next(scanner)) {
       times.note(scanner.maxTimestamp(), scanner.lastOffset(), false);
     }

@@ -37,7 +37,7 @@ final class SegmentIndexes {
 
   /// Empty ones of a new segment. Kafka takes a segment without index files for damaged, so the
   /// files exist from the start; that of the transactions appears with the first.
-  static SegmentIndexes create(Disk disk, Path dir, long baseOffset, LookupMemory lookups)
+  static SegmentIndexes create(Disk disk, Path dir, long baseOffset, ScanMemory lookups)
       throws IOException {
     disk.overwrite(LogFiles.file(dir, baseOffset, LogFiles.OFFSET_INDEX), new byte[0]);
     disk.overwrite(LogFiles.file(dir, baseOffset, LogFiles.TIME_INDEX), new byte[0]);
@@ -53,7 +53,7 @@ final class SegmentIndexes {
   ///
   /// @param names of all files in `dir`: a node has tens of thousands of indexes to look at
   static SegmentIndexes open(
-      Disk disk, Path dir, Set<String> names, long baseOffset, LookupMemory lookups)
+      Disk disk, Path dir, Set<String> names, long baseOffset, ScanMemory lookups)
       throws IOException {
     Found offsets = Found.of(disk, dir, names, baseOffset, LogFiles.OFFSET_INDEX);
     Found times = Found.of(disk, dir, names, baseOffset, LogFiles.TIME_INDEX);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentSearch {
 
   private final Segment segment;
-  private final LookupMemory lookups;
+  private final ScanMemory lookups;
   private final RecentBatches recent;
 
   /// Null in a segment that nobody reads: a node has very many of those.
@@ -20,7 +20,7 @@ public final class SegmentSearch {
   /// The index entries that a consumer is moving through. Null unless the last batch was large.
   private @Nullable IndexBlock block;
 
-  SegmentSearch(Segment segment, LookupMemory lookups, RecentBatches recent) {
+  SegmentSearch(Segment segment, ScanMemory lookups, RecentBatches recent) {
     this.segment = segment;
     this.lookups = lookups;
     this.recent = recent;
@@ -74,7 +74,7 @@ public final class SegmentSearch {
     if (segment.isRecent(found.position())) {
       recent.onMiss();
     }
-    if (found.size() <= LookupMemory.BYTES) {
+    if (found.size() <= ScanMemory.LOOKUP_BYTES) {
       block = null;
     } else if (block == null) {
       block = new IndexBlock(segment.baseOffset());
@@ -157,7 +157,8 @@ public final class SegmentSearch {
   public @Nullable Found findTimestamp(long timestampMs, long fromOffset) throws IOException {
     TimeIndex.Entry older = segment.timeIndex().below(timestampMs);
     BatchScanner scanner =
-        scannerFrom(Math.max(older.offset(), fromOffset), ByteBuffer.allocate(LookupMemory.BYTES));
+        scannerFrom(
+            Math.max(older.offset(), fromOffset), ByteBuffer.allocate(ScanMemory.LOOKUP_BYTES));
     while (segment.corruption().next(scanner)) {
       if (scanner.maxTimestamp() >= timestampMs && scanner.lastOffset() >= fromOffset) {
         return new Found((int) scanner.position(), scanner.size());
@@ -172,7 +173,7 @@ public final class SegmentSearch {
   /// @param offset that the border stands for
   public boolean holdsBefore(int position, long offset) throws IOException {
     long end = segment.offsetIndex().floor(offset - 1).position();
-    BatchScanner batches = segment.scan((int) end, LookupMemory.BYTES, true);
+    BatchScanner batches = segment.scan((int) end, ScanMemory.LOOKUP_BYTES, true);
     while (end < position && segment.corruption().next(batches)) {
       end = batches.position() + batches.size();
     }

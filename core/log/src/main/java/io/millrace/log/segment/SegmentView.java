@@ -64,7 +64,8 @@ public final class SegmentView {
     if (entry.index() < 0 || entry.position() < 0 || entry.position() > size) {
       return 0;
     }
-    BatchScanner batch = new BatchScanner(file, entry.position(), size, LookupMemory.BYTES, false);
+    BatchScanner batch =
+        new BatchScanner(file, entry.position(), size, ScanMemory.LOOKUP_BYTES, false);
     return batch.next() && batch.lastOffset() == entry.lastOffset() ? entry.position() : 0;
   }
 }

@@ -67,6 +67,7 @@ class OffsetIndexTest {
   }
 
   private OffsetIndex index() {
-    return new OffsetIndex(world.disk(), directory, BASE, 0, new LookupMemory());
+    return new OffsetIndex(
+        world.disk(), directory, BASE, 0, new ScanMemory(ScanMemory.LOOKUP_BYTES));
   }
 }
