@@ -10,6 +10,7 @@ public final class Mailbox {
 
   private final EventLoop loop;
   private final Runnable afterBatch;
+  private final Runnable delivery = this::deliver;
   private final Object guard = new Object();
   private ArrayList<Runnable> incoming = new ArrayList<>();
   private ArrayList<Runnable> spare = new ArrayList<>();
@@ -38,7 +39,7 @@ public final class Mailbox {
       }
       scheduled = true;
     }
-    loop.execute(this::deliver);
+    loop.execute(delivery);
   }
 
   private void deliver() {
@@ -77,6 +78,6 @@ public final class Mailbox {
       }
       scheduled = true;
     }
-    loop.execute(this::deliver);
+    loop.execute(delivery);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /// Gives small responses to their socket without Netty's queue, and keeps their buffers for the
@@ -18,14 +19,18 @@ final class DirectSends {
   /// One for each connection of a [SendBurst].
   private static final int MOST_KEPT = SendBurst.MOST_SENDERS;
 
-  private final ArrayDeque<ByteBuf> spare = new ArrayDeque<>();
+  /// @param view of the whole capacity, for encoders
+  record Buffer(ByteBuf bytes, ByteBuffer view) {}
+
+  private final ArrayDeque<Buffer> spare = new ArrayDeque<>();
 
   /// An empty buffer of at least `bytes`.
-  ByteBuf buffer(ByteBufAllocator allocator, int bytes) {
+  Buffer buffer(ByteBufAllocator allocator, int bytes) {
     if (bytes <= BUFFER_BYTES && !spare.isEmpty()) {
       return spare.removeLast();
     }
-    return DirectBuffers.make(allocator, Math.max(bytes, BUFFER_BYTES));
+    ByteBuf made = DirectBuffers.make(allocator, Math.max(bytes, BUFFER_BYTES));
+    return new Buffer(made, made.nioBuffer(0, made.capacity()));
   }
 
   /// Sends what the socket takes at once, and moves the reader index behind it. Netty must hold
@@ -50,16 +55,17 @@ final class DirectSends {
   }
 
   /// Takes back a [#buffer] that Netty has never got.
-  void giveBack(ByteBuf buffer) {
-    if (buffer.capacity() == BUFFER_BYTES && spare.size() < MOST_KEPT) {
-      spare.addLast(buffer.clear());
+  void giveBack(Buffer buffer) {
+    if (buffer.bytes.capacity() == BUFFER_BYTES && spare.size() < MOST_KEPT) {
+      buffer.bytes.clear();
+      spare.addLast(buffer);
     } else {
-      buffer.release();
+      buffer.bytes.release();
     }
   }
 
   void close() {
-    spare.forEach(ByteBuf::release);
+    spare.forEach(buffer -> buffer.bytes.release());
     spare.clear();
   }
 }

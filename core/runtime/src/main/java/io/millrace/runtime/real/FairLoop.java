@@ -11,6 +11,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Netty's loop, made to look at its sockets often: between the turns of bulk readers, and after a
 /// millisecond of tasks. Netty's own runs tasks for a second.
@@ -18,6 +19,10 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   private static final long TASKS_MS = 1;
 
+  private static final ThreadLocal<@Nullable FairLoop> CURRENT = new ThreadLocal<>();
+
+  private final WakeUps wakeUps = new WakeUps(System::nanoTime);
+  private final Runnable wakeUp = this::wakeForTasks;
   private final BulkTurns turns = new BulkTurns();
   private final Runnable serve = turns::serve;
   private final SendBurst burst = new SendBurst(System::nanoTime);
@@ -64,6 +69,39 @@ final class FairLoop extends SingleThreadIoEventLoop {
     return burst;
   }
 
+  WakeUps wakeUps() {
+    return wakeUps;
+  }
+
+  /// As [#execute], but another loop of the group leaves the wake-up to its [WakeUps].
+  void post(Runnable task) {
+    FairLoop caller = CURRENT.get();
+    if (caller == null || inEventLoop() || !caller.parent().equals(parent())) {
+      execute(task);
+    } else {
+      lazyExecute(task);
+      caller.wakeUps.add(wakeUp);
+    }
+  }
+
+  private void wakeForTasks() {
+    if (pendingTasks() > 0) {
+      wakeup(false);
+    }
+  }
+
+  @Override
+  protected void run() {
+    CURRENT.set(this);
+    super.run();
+  }
+
+  @Override
+  protected void afterRunningAllTasks() {
+    super.afterRunningAllTasks();
+    wakeUps.run();
+  }
+
   @Override
   protected int runIo() {
     slice.maybeAsk();
@@ -74,6 +112,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
     try {
       return super.runIo();
     } finally {
+      wakeUps.run();
       burst.close();
     }
   }

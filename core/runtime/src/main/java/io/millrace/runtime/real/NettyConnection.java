@@ -39,6 +39,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private final Output output;
   private final SendBurst burst;
   private final Runnable sender = this::sendWithBurst;
+  private final Runnable receiveComplete;
   private final boolean encrypted;
 
   /// Null until a TLS handshake has completed.
@@ -67,6 +68,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.loop = loop;
     this.channel = channel;
     this.handler = handler;
+    this.receiveComplete = handler::onReceiveComplete;
     this.encrypted = TlsChannels.isEncrypted(channel);
     this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
@@ -130,8 +132,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   public void channelReadComplete(ChannelHandlerContext context) {
     received.endRead();
     if (!closed) {
-      guarded(handler::onReceiveComplete);
+      guarded(receiveComplete);
     }
+    loop.netty().wakeUps().runIfOverdue();
     if (afterFlush != null && hasReadItsEnd()) {
       burst.send(); // Netty closes the channel next, but the client may still read.
     }
@@ -333,7 +336,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     if (reading && !closed && received.readableBytes() > 0) {
       offer();
       received.endRead();
-      guarded(handler::onReceiveComplete);
+      guarded(receiveComplete);
     }
     if (draining && reading && !offerPosted) {
       close();

@@ -61,7 +61,7 @@ final class NettyLoop implements EventLoop {
 
   @Override
   public void execute(Runnable step) {
-    netty.execute(() -> run(step));
+    netty.post(() -> run(step));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.real.DirectSends.Buffer;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioFile;
 import io.millrace.runtime.real.file.ReadAhead;
@@ -102,8 +103,7 @@ final class Output implements ChannelFutureListener {
   private boolean closed;
   private @Nullable Throwable failure;
 
-  private @Nullable ByteBuf tail;
-  private @Nullable ByteBuffer tailView;
+  private @Nullable Buffer tail;
 
   /// Where a large answer is being encoded.
   private @Nullable ByteBuffer large;
@@ -151,27 +151,25 @@ final class Output implements ChannelFutureListener {
       large = onHeap;
       return onHeap;
     }
-    ByteBuf into = tail;
-    ByteBuffer view = tailView;
-    if (into == null || view == null || into.writableBytes() < bytes) {
+    Buffer into = tail;
+    if (into == null || into.bytes().writableBytes() < bytes) {
       into = nextTail(bytes);
-      view = into.nioBuffer(0, into.capacity());
       tail = into;
-      tailView = view;
     }
-    int start = into.writerIndex();
-    return view.limit(start + bytes).position(start);
+    int start = into.bytes().writerIndex();
+    return into.view().limit(start + bytes).position(start);
   }
 
   /// A response with many small slices grows its buffer, so that it takes one send or encryption.
-  private ByteBuf nextTail(int bytes) {
-    ByteBuf full = tail;
-    if (full == null || stuck || full.readableBytes() + bytes > MAX_GROWN_BYTES) {
+  private Buffer nextTail(int bytes) {
+    Buffer full = tail;
+    if (full == null || stuck || full.bytes().readableBytes() + bytes > MAX_GROWN_BYTES) {
       closeTail();
       return sends.buffer(channel.alloc(), bytes);
     }
-    int capacity = Math.min(2 * (full.readableBytes() + bytes), MAX_GROWN_BYTES);
-    ByteBuf grown = sends.buffer(channel.alloc(), capacity).writeBytes(full);
+    int capacity = Math.min(2 * (full.bytes().readableBytes() + bytes), MAX_GROWN_BYTES);
+    Buffer grown = sends.buffer(channel.alloc(), capacity);
+    grown.bytes().writeBytes(full.bytes());
     sends.giveBack(full);
     return grown;
   }
@@ -190,13 +188,12 @@ final class Output implements ChannelFutureListener {
       drain();
       return;
     }
-    ByteBuf into = tail;
-    ByteBuffer view = tailView;
-    if (into == null || view == null) {
+    Buffer into = tail;
+    if (into == null) {
       throw new IllegalStateException("commit without reserve");
     }
-    queued(view.position() - into.writerIndex());
-    into.writerIndex(view.position());
+    queued(into.view().position() - into.bytes().writerIndex());
+    into.bytes().writerIndex(into.view().position());
   }
 
   void write(DiskFile file, long position, int length, boolean recent) {
@@ -258,16 +255,15 @@ final class Output implements ChannelFutureListener {
   ///
   /// @return whether all of it has left
   private boolean sendsDirectly() {
-    ByteBuf only = tail;
-    if (only == null || encrypts || stuck || queuedBytes != only.readableBytes()) {
+    Buffer only = tail;
+    if (only == null || encrypts || stuck || queuedBytes != only.bytes().readableBytes()) {
       return false;
     }
-    queuedBytes -= DirectSends.send(channel, only);
-    if (only.isReadable()) {
+    queuedBytes -= DirectSends.send(channel, only.bytes());
+    if (only.bytes().isReadable()) {
       return false;
     }
     tail = null;
-    tailView = null;
     sends.giveBack(only);
     onLess();
     return true;
@@ -315,11 +311,9 @@ final class Output implements ChannelFutureListener {
   /// Drops all that Netty has not got; Netty drops the rest itself.
   void close() {
     closed = true;
-    ByteBuf into = tail;
-    if (into != null) {
-      into.release();
+    if (tail != null) {
+      tail.bytes().release();
       tail = null;
-      tailView = null;
     }
     for (Object message : held) {
       if (message instanceof Part part) {
@@ -347,12 +341,11 @@ final class Output implements ChannelFutureListener {
 
   /// Ends the buffer that is encoded into and queues it.
   private void closeTail() {
-    ByteBuf full = tail;
-    if (full == null) {
+    if (tail == null) {
       return;
     }
+    ByteBuf full = tail.bytes();
     tail = null;
-    tailView = null;
     if (!full.isReadable() || closed) {
       full.release();
     } else if (!held.isEmpty()) {

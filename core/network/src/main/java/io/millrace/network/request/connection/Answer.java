@@ -18,14 +18,8 @@ public abstract class Answer {
   }
 
   /// The step in which the request came ends, and there is no answer yet.
-  ///
-  /// @return whether that is news
-  final boolean hold(long nowNanos) {
-    if (heldNanos > 0) {
-      return false;
-    }
+  final void hold(long nowNanos) {
     heldNanos = Math.max(1, nowNanos - begunNanos);
-    return true;
   }
 
   /// What had passed by then; 0 where the request was answered within its step.

@@ -119,7 +119,7 @@ final class Dispatcher {
               + " are)");
     }
     SaslSession sasl = connection.sasl();
-    if (sasl != null && !sasl.admits(row.api(), path.clock().nanos())) {
+    if (sasl != null && !sasl.admits(row.api(), connection.activity().lastNanos())) {
       // Larger requests of an unauthenticated client are not worth decoding.
       if (size > RequestMeter.FREE_BYTES || !sasl.abortExchange()) {
         throw new MalformedRequestException(row.api() + " from an unauthenticated client");

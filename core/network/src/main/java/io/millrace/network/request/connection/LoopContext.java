@@ -38,6 +38,7 @@ public final class LoopContext {
   private boolean sweeping;
   private boolean inStep;
   private boolean flushPosted;
+  private final Runnable onFlushPosted = () -> flushPosted = false;
 
   LoopContext(EventLoop loop, Clock clock, RequestPath path) {
     this.loop = loop;
@@ -218,7 +219,7 @@ public final class LoopContext {
     if (!inStep && !flushPosted && !mailbox.isDelivering()) {
       // Somebody else's step on this loop answered: the batch of this message flushes.
       flushPosted = true;
-      mailbox.post(() -> flushPosted = false);
+      mailbox.post(onFlushPosted);
     }
   }
 

@@ -5,7 +5,7 @@ import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.Faults;
 import java.util.ArrayDeque;
-import java.util.Iterator;
+import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +26,9 @@ public final class ResponseQueue {
   private final RequestPath path;
   private final ConnectionMemory memory;
   private final ArrayDeque<Answer> pending = new ArrayDeque<>();
+
+  /// Those that were added in the running step.
+  private final ArrayList<Answer> added = new ArrayList<>(0);
 
   /// Whether the running step is the connection's own, which flushes at its end.
   private boolean receiving;
@@ -57,6 +60,7 @@ public final class ResponseQueue {
   public void add(Answer answer) {
     answer.begin(current, owner.activity().lastNanos());
     pending.add(answer);
+    added.add(answer);
   }
 
   /// Whether the client reads too little of what it is sent.
@@ -87,18 +91,20 @@ public final class ResponseQueue {
   /// The connection begins, or ends, a step that it flushes by itself.
   void setReceiving(boolean now) {
     receiving = now;
-    if (!now && !pending.isEmpty()) {
+    if (!now) {
       hold();
     }
   }
 
   /// Notes for the figures when the last requests began to wait.
   private void hold() {
-    long now = path.clock().nanos();
-    Iterator<Answer> newest = pending.descendingIterator();
-    while (newest.hasNext() && newest.next().hold(now)) {
-      // Earlier ones were noted in their own steps.
+    if (!added.isEmpty() && !pending.isEmpty()) {
+      long now = path.clock().nanos();
+      for (int i = Math.max(0, added.size() - pending.size()); i < added.size(); i++) {
+        added.get(i).hold(now);
+      }
     }
+    added.clear();
   }
 
   /// A response that was added can be sent. On the loop.
