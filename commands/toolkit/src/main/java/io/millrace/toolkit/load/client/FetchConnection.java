@@ -7,6 +7,7 @@ import io.millrace.toolkit.load.wire.Responses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Fetches one consumer's partitions from one leader, in a fetch session if the broker grants one.
 final class FetchConnection extends Connection implements Responses.FetchedPartition {
+  private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /// Ordered by partition.
   private final List<Subscription> subscriptions = new ArrayList<>(1);
 
@@ -24,6 +27,7 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
   private int sessionEpoch;
 
   private boolean hasChanged;
+  private long respondedNanos;
 
   /// Rotates the order in full requests, since a response has room for the first partitions only.
   private int first;
@@ -43,7 +47,7 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
     hasChanged = true;
   }
 
-  /// A binary search, with the result of [Arrays#binarySearch(int[], int)].
+  /// A binary search, with the result of `Arrays.binarySearch`.
   private int indexOf(int partition) {
     int low = 0;
     for (int high = subscriptions.size() - 1; low <= high; ) {
@@ -58,6 +62,11 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
       }
     }
     return -low - 1;
+  }
+
+  /// Whether a recent response confirms the state of its subscriptions. A throttled one does not.
+  boolean isCurrent() {
+    return LoadLoop.nowNanos() - respondedNanos < CURRENT_NANOS;
   }
 
   @Override
@@ -112,6 +121,9 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
     response.readFetch(in, version, this);
     onThrottle(response.throttleMs());
     if (response.error() == Errors.NONE) {
+      if (response.throttleMs() == 0) {
+        respondedNanos = LoadLoop.nowNanos();
+      }
       sessionId = response.sessionId();
       sessionEpoch = sessionId == 0 ? 0 : Math.max(1, sessionEpoch + 1);
     } else {

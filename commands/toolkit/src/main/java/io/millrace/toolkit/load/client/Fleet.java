@@ -146,7 +146,8 @@ public final class Fleet implements AutoCloseable {
       for (Subscription subscription : loop.consumers.subscriptions()) {
         int partition = subscription.partition;
         boolean isAtEnd =
-            subscription.position >= endOffsets[partition] || (hasStalled && subscription.isAtEnd);
+            subscription.position >= endOffsets[partition]
+                || (hasStalled && subscription.isConfirmedAtEnd());
         verdict =
             verdict.plus(
                 subscription.check.verdict(producer -> acknowledged(producer, partition), isAtEnd));

@@ -32,6 +32,11 @@ final class Subscription implements Batches.Receiver {
     check = new SequenceCheck(partition, producers);
   }
 
+  /// Whether the leader has just confirmed that it has no further record.
+  boolean isConfirmedAtEnd() {
+    return isAtEnd && connection != null && connection.isCurrent();
+  }
+
   @Override
   public void onRecord(LoadRecord record) {
     if (check.onRecord(record)) {
