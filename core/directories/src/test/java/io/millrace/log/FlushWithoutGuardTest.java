@@ -23,7 +23,7 @@ class FlushWithoutGuardTest {
   @ValueSource(booleans = {false, true})
   void flushesAndAStopWriteIndexesAndSnapshotsWithoutTheGuard(boolean syncsVolume) {
     if (syncsVolume) {
-      hosted.disk().faults().syncsVolumeFrom(1);
+      hosted.disk().faults().syncsVolumeFrom(3);
     }
     hosted.start();
     hosted.create(ORDERS, DATA);

@@ -22,6 +22,9 @@ final class FlushRound {
 
   private static final int MOST_PASSES = 4;
 
+  /// A segment and its two indexes.
+  private static final int FILES_PER_FULL_FLUSH = 3;
+
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
@@ -48,7 +51,8 @@ final class FlushRound {
 
   /// On a worker.
   void run() {
-    Volume volume = world.disk().volumeToSync(directory.path(), left.size());
+    int files = left.size() * (full ? FILES_PER_FULL_FLUSH : 1);
+    Volume volume = world.disk().volumeToSync(directory.path(), files);
     if (volume == null) {
       flushOneByOne();
     } else {
