@@ -2,6 +2,7 @@ package io.millrace.admin.link;
 
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Reviewed;
+import io.millrace.admin.plan.Risk;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +36,25 @@ public record LinkPlan(
   /// @param lastKnownLag the same at the last contact, which is a lower bound
   /// @param rpoMs older records are kept; null if unknown
   /// @param atomicity as in [LinkStatus]
+  /// @param splitTransactionalIds the only ids whose transactions may be split; null if any may be
+  /// @param recopying older offsets that may be missing although the RPO covers them, because their
+  ///   partitions are being copied again, or may be next
+  /// @param leaseMs the lease that expires before this cluster accepts writes; null without one
   public record Assessment(
       boolean sourceReachable,
       @Nullable Long lag,
       long lastKnownLag,
       @Nullable Long rpoMs,
-      String atomicity) {}
+      String atomicity,
+      @Nullable List<String> splitTransactionalIds,
+      List<Risk.Range> recopying,
+      @Nullable Integer leaseMs) {
+
+    /// Earlier releases send only the first five components.
+    public Assessment {
+      recopying = Objects.requireNonNullElse(recopying, List.of());
+    }
+  }
 
   /// Earlier releases send no review.
   public LinkPlan {

@@ -22,14 +22,33 @@ public final class Atomicity {
   /// The value of [LinkStatus#atomicity], without the names of hidden resources.
   public static String describe(
       MetadataImage image, Link link, BiPredicate<ResourceType, String> visible) {
-    return limitation(image, link, visible) instanceof String reason
-        ? LinkStatus.PER_PARTITION + ": " + reason
-        : LinkStatus.WHOLE_TRANSACTIONS;
+    CutSnapshot cut = CutStore.load(image, link.name());
+    if (limitation(image, link, cut, visible) instanceof String reason) {
+      return LinkStatus.PER_PARTITION + ": " + reason;
+    }
+    List<String> uncovered = cut.guarantee().uncoveredIds();
+    return uncovered.isEmpty()
+        ? LinkStatus.WHOLE_TRANSACTIONS
+        : LinkStatus.PER_PARTITION
+            + ": these transactional ids reuse their producer epoch, and are covered once they pause or restart: "
+            + abbreviate(uncovered, ResourceType.TRANSACTIONAL_ID, visible);
   }
 
-  private static @Nullable String limitation(
+  /// The only transactional ids whose transactions a failover may split. Null if it may split any,
+  /// or if one of those ids is hidden.
+  public static @Nullable List<String> splitIds(
       MetadataImage image, Link link, BiPredicate<ResourceType, String> visible) {
     CutSnapshot cut = CutStore.load(image, link.name());
+    List<String> uncovered = cut.guarantee().uncoveredIds();
+    return limitation(image, link, cut, visible) == null
+            && uncovered.stream().allMatch(id -> visible.test(ResourceType.TRANSACTIONAL_ID, id))
+        ? uncovered
+        : null;
+  }
+
+  /// Why the cut may split the transactions of any producer; null if it does not.
+  private static @Nullable String limitation(
+      MetadataImage image, Link link, CutSnapshot cut, BiPredicate<ResourceType, String> visible) {
     if (cut.partitions().isEmpty()) {
       return "there is no cut; it needs a running mirror of the primary, and READ on "
           + String.join(" and ", CutStore.INTERNAL_TOPICS)
@@ -53,10 +72,7 @@ public final class Atomicity {
       return "transactions also write to topics outside the link: "
           + abbreviate(guarantee.untrackedTopics(), ResourceType.TOPIC, visible);
     }
-    return guarantee.uncoveredIds().isEmpty()
-        ? null
-        : "these transactional ids reuse their producer epoch, and are covered once they pause or restart: "
-            + abbreviate(guarantee.uncoveredIds(), ResourceType.TRANSACTIONAL_ID, visible);
+    return null;
   }
 
   private static String abbreviate(

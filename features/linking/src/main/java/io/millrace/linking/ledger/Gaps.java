@@ -10,9 +10,12 @@ import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -133,6 +136,27 @@ public record Gaps(MetadataImage image, Link link) {
                 recopyEnd(id)))
         .filter(range -> range.from() < range.to())
         .toList();
+  }
+
+  /// Also the offsets that may be removed at any moment: the partitions of a topic begin their new
+  /// copies one after the other, each when it has compared its log with the source.
+  ///
+  /// @param overdue the topics that may have missed tombstones
+  public List<Risk.Range> mayBeRecopied(
+      Map<TopicPartition, LinkedPartitionStatus> logs, List<String> overdue) {
+    Set<String> topics =
+        Stream.concat(recopies().map(TopicIdPartition::topic), overdue.stream())
+            .collect(Collectors.toSet());
+    Map<TopicPartition, Risk.Range> ranges = new LinkedHashMap<>();
+    recopying(logs).forEach(range -> ranges.put(range.partition(), range));
+    for (TopicIdPartition id : link.partitions(image)) {
+      if (topics.contains(id.topic())
+          && logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
+          && (!log.verified() || log.lag() == null)) {
+        ranges.put(log.id(), new Risk.Range(log.id(), 0, Math.max(log.endOffset(), recopyEnd(id))));
+      }
+    }
+    return ranges.values().stream().filter(range -> range.from() < range.to()).toList();
   }
 
   /// @param logs collected after this image was read

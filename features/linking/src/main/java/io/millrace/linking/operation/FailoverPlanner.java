@@ -9,7 +9,6 @@ import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkPlan.Assessment;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
-import io.millrace.linking.atomicity.Atomicity;
 import io.millrace.linking.coordinator.SwitchRisks;
 import io.millrace.linking.host.BrokerCalls;
 import io.millrace.linking.host.LinkHost;
@@ -22,6 +21,7 @@ import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.SyncReview;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.network.management.OperationContext;
@@ -120,7 +120,10 @@ record FailoverPlanner(LinkHost host, OperationContext context, List<String> acc
   }
 
   private CompletableFuture<LinkPlan> takeOver(Link link, Draft draft, FailoverRisks risks) {
-    Assessment assessment = risks.assess(Atomicity.describe(host.image(), link, context::sees));
+    Assessment assessment =
+        risks.assess(
+            context,
+            link.state().fetches() ? new CaughtUpTimes(host, link).overdueTopics() : List.of());
     draft.assess(assessment);
     draft.step(
         "Stop mirroring, and end the transactions that are open in the mirror. Atomicity: "
@@ -128,12 +131,10 @@ record FailoverPlanner(LinkHost host, OperationContext context, List<String> acc
             + ".",
         "Accept writes in this cluster.",
         link.controlsRemote() ? DEMOTION : "Leave the source unchanged.");
-    if (Lease.of(host.image(), link) instanceof Lease lease) {
+    if (assessment.leaseMs() instanceof Integer leaseMs) {
       draft.warn(
           List.of(
-              "This needs the witness, and waits for the lease of "
-                  + lease.durationMs()
-                  + " ms to expire."));
+              "This needs the witness, and waits for the lease of " + leaseMs + " ms to expire."));
     }
     if (link.state().fetches()) {
       draft.warn(new SwitchWarnings(host, link).compactedTopics());

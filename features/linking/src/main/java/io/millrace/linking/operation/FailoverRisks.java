@@ -5,6 +5,7 @@ import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
+import io.millrace.linking.atomicity.Atomicity;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.ledger.Gaps;
@@ -12,6 +13,7 @@ import io.millrace.linking.ledger.SourceFacts;
 import io.millrace.linking.peer.MirrorLag;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
+import io.millrace.network.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,8 @@ record FailoverRisks(
     LinkProgress progress,
     boolean peerResponded) {
 
-  Assessment assess(String atomicity) {
+  /// @param overdue the compacted topics that may have missed tombstones
+  Assessment assess(OperationContext context, List<String> overdue) {
     var lag = MirrorLag.of(link.partitions(image), logs);
     boolean reachable =
         peerResponded
@@ -43,7 +46,13 @@ record FailoverRisks(
         lag.lag(),
         unmirrored().stream().mapToLong(range -> range.to() - range.from()).sum(),
         lag.totalRpoMs(progress),
-        atomicity);
+        Atomicity.describe(image, link, context::sees),
+        Atomicity.splitIds(image, link, context::sees),
+        new Gaps(image, link)
+            .mayBeRecopied(logs, overdue).stream()
+                .filter(range -> context.seesTopic(range.partition().topic()))
+                .toList(),
+        Lease.of(image, link) instanceof Lease lease ? lease.durationMs() : null);
   }
 
   Review review(Assessment assessment, List<String> otherPrimaries) {
