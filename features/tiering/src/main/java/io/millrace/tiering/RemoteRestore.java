@@ -1,13 +1,16 @@
 package io.millrace.tiering;
 
 import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.CatalogRecovery;
 import io.millrace.tiering.catalog.Change;
+import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.catalog.PartitionSegments;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentContent;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -32,26 +35,45 @@ record RemoteRestore(
     TierHost host, Catalog catalog, TopicIdPartition target, Completion<Done> then) {
 
   void begin(TopicIdPartition source, Chain.Extent log) {
-    catalog.confirm(
-        source,
-        step(_ -> {
-          Chain chain =
-              catalog.segmentsOf(source) instanceof PartitionSegments known
-                  ? Chain.of(known.all(), log)
-                  : null;
-          if (chain == null || chain.missing() > 0) {
-            then.onFailed(
-                new IOException("remote segments of " + source.topicPartition() + " are missing"));
-          } else if (source.equals(target)) {
-            then.onDone(Done.DONE);
-          } else {
-            copyNext(
-                chain.links().stream()
-                    .filter(link -> link.from() < log.localStartOffset())
-                    .map(link -> link.segment().metadata())
-                    .iterator());
-          }
-        }));
+    boolean isDeleted = catalog.image().topics().getTopic(source.topicId()) == null;
+    catalog.confirm(source, step(_ -> restore(source, log, isDeleted)));
+  }
+
+  /// @param mayRecover whether no leader adds the segments that the catalog has lost
+  private void restore(TopicIdPartition source, Chain.Extent log, boolean mayRecover) {
+    Chain chain =
+        catalog.segmentsOf(source) instanceof PartitionSegments known
+            ? Chain.of(known.all(), log)
+            : null;
+    if (chain != null && chain.missing() > 0 && mayRecover) {
+      new CatalogRecovery(
+              host, catalog, source, -1, deletedLog(log), step(_ -> restore(source, log, false)))
+          .begin();
+    } else if (chain == null || chain.missing() > 0) {
+      then.onFailed(
+          new IOException("remote segments of " + source.topicPartition() + " are missing"));
+    } else if (source.equals(target)) {
+      then.onDone(Done.DONE);
+    } else {
+      copyNext(
+          chain.links().stream()
+              .filter(link -> link.from() < log.localStartOffset())
+              .map(link -> link.segment().metadata())
+              .iterator());
+    }
+  }
+
+  /// The chain selects segments by their leader epochs, so no records are compared or saved.
+  private static LocalLog deletedLog(Chain.Extent log) {
+    return new LocalLog(
+        log.logStartOffset(),
+        log.localStartOffset(),
+        log.logEndOffset(),
+        Long.MAX_VALUE,
+        log.epochs(),
+        false,
+        (_, done) -> done.onDone(Long.MAX_VALUE),
+        (_, _, _) -> Call.of(Done.DONE));
   }
 
   private <T> Completion<T> step(Consumer<T> next) {
