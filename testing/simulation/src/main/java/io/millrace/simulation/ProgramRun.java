@@ -149,6 +149,9 @@ final class ProgramRun {
       each(it -> it.quorum.acceptedRequests().forEach(api -> effects.add(Words.of(api.name()))));
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
+    if (!model.account().isEmpty()) {
+      timeline.tell("run", new Account().add(model.account()).toString());
+    }
     List<String> story = new ArrayList<>(timeline.lines());
 
     story.addAll(FailureStory.stack(failure));
@@ -167,7 +170,8 @@ final class ProgramRun {
         figures,
         CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
         story,
-        effects);
+        effects,
+        model.account());
   }
 
   private long requests() {

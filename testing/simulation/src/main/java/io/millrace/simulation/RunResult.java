@@ -17,6 +17,7 @@ import java.util.Map;
 /// @param coverageMarks rare situations that it came by
 ///   ([io.millrace.simulation.rewrite.CoverageMark])
 /// @param effects the features, commands and faults that took effect on shared topics
+/// @param account the acknowledged records by the name of their fate; see [Account]
 public record RunResult(
     long seed,
     String scenario,
@@ -31,14 +32,15 @@ public record RunResult(
     Map<String, Long> figures,
     List<String> coverageMarks,
     List<String> story,
-    List<String> effects) {
+    List<String> effects,
+    Map<String, Long> account) {
 
   /// A result with only an outcome.
   public static RunResult of(long seed, String scenario, String failure, List<String> story) {
     String summary = "seed " + seed + ": " + (failure.isEmpty() ? "passed" : "FAILED: " + failure);
     return new RunResult(
         seed, scenario, failure, summary, 0, 0, 0, 0, Map.of(), 0, Map.of(), List.of(), story,
-        List.of());
+        List.of(), Map.of());
   }
 
   public Program program() {

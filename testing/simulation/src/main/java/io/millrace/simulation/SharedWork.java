@@ -17,6 +17,7 @@ import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.fault.StoredLogs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.link.WanFault;
@@ -29,7 +30,6 @@ import io.millrace.simulation.operator.ClusterReader;
 import io.millrace.simulation.operator.HangingTransactionAbort;
 import io.millrace.simulation.operator.LinkMonitor;
 import io.millrace.simulation.operator.Operator;
-import io.millrace.simulation.operator.RestoreProbe;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -52,6 +52,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
 /// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
@@ -65,7 +68,6 @@ final class SharedWork {
   private final VirtualWorld world;
   private final Model model;
   private final Map<String, ClusterAccess> access = new LinkedHashMap<>();
-  private final List<RestoreProbe> probes = new ArrayList<>();
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
   private final Map<String, Bucket> buckets = new TreeMap<>();
@@ -80,6 +82,7 @@ final class SharedWork {
     this.model = model;
     World machine = world.node(SimulatedCluster.CLIENTS);
     for (Site site : clusters.sites()) {
+      model.faults.add(site.name, site.cluster.faultLog());
       access.put(
           site.name,
           new ClusterAccess(
@@ -155,16 +158,8 @@ final class SharedWork {
   }
 
   void start() {
-    access.forEach((name, site) -> {
-      if (program.steps().stream()
-          .anyMatch(it -> it.action().equals("restore-cluster") && it.cluster().equals(name))) {
-        clusters.site(name).createTopic(RestoreProbe.TOPIC, 1, Map.of("retention.ms", "-1"));
-        probes.add(new RestoreProbe(site));
-      }
-    });
     new SharedSetUp(program, clusters).run();
     operator.start();
-    probes.forEach(RestoreProbe::start);
     long pauseNanos = program.scenario().hasDefaultTimers() ? 2 * SECOND : 160 * MS;
     for (String name : program.topology().dataClusters()) {
       Site site = clusters.site(name);
@@ -198,7 +193,6 @@ final class SharedWork {
 
   void execute(Step step) {
     if (step.isFault()) {
-      model.operator.onFault(step);
       if (step.action().equals("lost-catalog") && program.scenario().nodes() > 1) {
         // Otherwise, all nodes recover at the same speed, and always in the same order.
         storeFaults.slowDown(
@@ -217,7 +211,40 @@ final class SharedWork {
           .filter(it -> it.is(step.options().text("group"), step.cluster()))
           .forEach(it -> it.suspend(nanos));
     } else {
+      if (step.options().is("type", "unclean")) {
+        reportReplicas(step);
+      }
       operator.execute(step);
+    }
+  }
+
+  private void reportReplicas(Step election) {
+    SimulatedCluster cluster = clusters.site(election.cluster()).cluster;
+    String name =
+        program.topology().localName(election.cluster(), election.options().text("topic"));
+    int index = election.options().integer("partition");
+    if (cluster.image() instanceof MetadataImage image
+        && image.topics().getTopic(name) instanceof TopicImage topic
+        && topic.partitions().get(index) instanceof PartitionRegistration partition) {
+      model.onElection(
+          election,
+          cluster.nodes().stream()
+              .filter(node -> node.isUp() && Replicas.contains(partition.replicas, node.id()))
+              .map(node -> StoredLogs.records(node, (name + "-" + index)::equals))
+              .toList());
+    }
+  }
+
+  private void reportUnlistedLogs(Site site) {
+    if (site.cluster.faultLog().restores().stream().anyMatch(it -> !it.wholeDisks())) {
+      Predicate<String> isUnlisted =
+          folder ->
+              folder.endsWith("-stray")
+                  && program.topicNames().stream()
+                      .anyMatch(Topology.sharedName(folder)::startsWith);
+      site.cluster
+          .nodes()
+          .forEach(node -> model.onUnlistedLogs(StoredLogs.records(node, isUnlisted)));
     }
   }
 
@@ -230,14 +257,13 @@ final class SharedWork {
   /// After the clusters have recovered.
   void audit() {
     clusters.await("the operator's commands end", operator::isIdle);
-    probes.forEach(RestoreProbe::stop);
     if (program.scenario().hasDefaultTimers()) {
       eventually(() -> read(0), SharedWork::requireNoRemedy);
       views
           .values()
           .forEach(view ->
               BackgroundKeepsUp.check(
-                  model, view, world.clock().wallMs() - program.clockErrorNanos() / MS));
+                  model, view, world.clock().wallMs() - model.faults.clockErrorNanos() / MS));
     }
 
     long healedNanos = world.nanos();
@@ -272,7 +298,9 @@ final class SharedWork {
 
   private List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
     return access.values().stream()
-        .flatMap(site -> new ClusterReader(program, site, 0).readTrash(wanted).stream())
+        .flatMap(site ->
+            new ClusterReader(program, site, 0)
+                .readTrash(wanted, model.trash.mayHaveDamagedEntries()).stream())
         .toList();
   }
 
@@ -294,13 +322,13 @@ final class SharedWork {
   ///
   /// @return that cluster and its problems, or an empty string
   private String read(int replica) {
-    probes.forEach(probe -> probe.report(model));
     for (var entry : access.entrySet()) {
       ClusterAccess site = entry.getValue();
       ClusterView view =
           new ClusterReader(program, site, replica)
-              .read(model.mayHaveUndoneHealing(entry.getKey()));
+              .read(model.operator.mayHaveUndoneHealing(entry.getKey()));
       views.put(view.name(), view);
+      reportUnlistedLogs(clusters.site(view.name()));
       model.checkSafety(view);
       if (model.operator.isPrimary(view.name())) {
         new HangingTransactionAbort(site).applyTo(view);

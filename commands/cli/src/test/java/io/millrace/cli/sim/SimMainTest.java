@@ -73,7 +73,8 @@ class SimMainTest {
         Map.of(),
         List.of(),
         List.of("the story"),
-        List.of());
+        List.of(),
+        Map.of("KEPT", 9L, "EXPIRED", 1L));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.millrace.simulation.client.rights.AppliedRights;
 import io.millrace.simulation.rewrite.Deterministic;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ public final class SimulatedCluster {
   private final Map<String, String> more;
   private final Map<String, String> directories;
   private final List<SimulatedNode> nodes = new ArrayList<>();
+  private final FaultLog faultLog = new FaultLog();
   private int lastId;
 
   public SimulatedCluster(
@@ -319,6 +321,10 @@ public final class SimulatedCluster {
   /// What the brokers know of a client's rights.
   public AppliedRights rightsOf(String client) {
     return new ClientRights(nodes, client);
+  }
+
+  public FaultLog faultLog() {
+    return faultLog;
   }
 
   public void startAll() {

@@ -351,6 +351,7 @@ public final class SimCommand implements Callable<Integer> {
     map.put("events", result.events());
     map.put("requests", result.requests());
     map.put("faults", result.faults());
+    map.put("account", result.account());
     map.put("trace", String.format("%016x", result.trace()));
     return map;
   }
@@ -403,10 +404,12 @@ public final class SimCommand implements Callable<Integer> {
       map.put("seeds", explorer.totals().seeds());
       map.put("failed", explorer.totals().failed());
       map.put("totals", totals);
+      map.put("account", explorer.totals().account());
       map.put("coverage", explorer.totals().coverage());
       console.json(map);
     } else {
       explorer.totals().coverage().forEach(console::line);
+      console.line(explorer.totals().account());
       console.line(totals);
     }
     return explorer.totals().failed() == 0 ? ExitCode.OK : ExitCode.FAILED;

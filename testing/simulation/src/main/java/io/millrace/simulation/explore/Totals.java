@@ -1,6 +1,7 @@
 package io.millrace.simulation.explore;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.millrace.simulation.Account;
 import io.millrace.simulation.RunResult;
 import io.millrace.simulation.generator.Effects;
 import io.millrace.simulation.link.WanFault;
@@ -25,6 +26,7 @@ public final class Totals {
   private final Coverage coverage = new Coverage();
   private final Map<String, Integer> faults = new TreeMap<>();
   private final Map<String, Long> figures = new TreeMap<>();
+  private final Account account = new Account();
   private int seeds;
   private int failed;
   private long virtualNanos;
@@ -34,6 +36,7 @@ public final class Totals {
   synchronized void add(RunResult result) {
     seeds++;
     coverage.add(result);
+    account.add(result.account());
     failed += result.failed() ? 1 : 0;
     virtualNanos += result.virtualNanos();
     events += result.events();
@@ -57,6 +60,10 @@ public final class Totals {
 
   public synchronized int seeds() {
     return seeds;
+  }
+
+  public synchronized String account() {
+    return account.toString();
   }
 
   synchronized double virtualDays() {

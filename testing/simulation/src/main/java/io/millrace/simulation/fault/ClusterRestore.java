@@ -5,6 +5,7 @@ import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
   private static final int PARTITIONS = 2;
 
   private final Map<SimulatedNode, DiskSnapshot> backups = new LinkedHashMap<>();
+  private long backupNanos;
 
   ClusterRestore(Context context, Fault fault) {
     super(context, fault, "restored");
@@ -40,6 +42,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
 
   final void takeBackups() {
     log("all nodes are backed up");
+    backupNanos = world.nanos();
     cluster.nodes().forEach(node -> backups.put(node, node.machine().disk().snapshot()));
   }
 
@@ -70,6 +73,11 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
     clientMachine().kill();
     Path path = fault.kind() == FaultKind.RESTORE_CLUSTER ? ROOT : METADATA_LOG;
     Copies before = Copies.on(cluster.nodes(), ROOT);
+    cluster
+        .faultLog()
+        .onRestored(
+            new FaultLog.Restore(
+                path.equals(ROOT), backupNanos, world.nanos(), StoredLogs.endOffsets(cluster)));
     backups.forEach((node, backup) -> {
       takeDown(node);
       node.machine().disk().restore(backup, path);

@@ -233,6 +233,7 @@ public final class FaultInjector {
     }
     timeline.tell("fault", fault.toString());
     done.merge(fault.kind(), 1, Integer::sum);
+    cluster.faultLog().onInjected(fault, world.nanos());
     SimulatedNode node = cluster.nodes().get(fault.node());
     if (fault.kind().isFeltByClients()) {
       disturbances.last(node.name(), fault.lastsNanos());

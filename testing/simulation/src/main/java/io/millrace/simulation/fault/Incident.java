@@ -79,6 +79,7 @@ abstract class Incident {
 
   final void end() {
     over = true;
+    cluster.faultLog().onEnded(fault, world.nanos());
   }
 
   final void after(long nanos, Runnable action) {

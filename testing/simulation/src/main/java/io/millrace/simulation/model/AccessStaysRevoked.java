@@ -21,7 +21,7 @@ final class AccessStaysRevoked {
                   it.has("topic", topic)
                       && (it.acceptedNanos > revocation.sentNanos || !it.atPrimary));
       // A backup may be older than the revocation.
-      boolean restored = end.operator.any(Attempt::isRestore);
+      boolean restored = end.faults.restores().findAny().isPresent();
       if (!granted && !restored && end.view(revocation.step.cluster()).acls().contains(topic)) {
         throw new InvariantBroken(AccessStaysRevoked.class, "the ACL exists after " + revocation);
       }

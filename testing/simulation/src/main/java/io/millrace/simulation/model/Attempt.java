@@ -1,11 +1,13 @@
 package io.millrace.simulation.model;
 
 import io.millrace.admin.link.LinkPlan;
-import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.Topology;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,15 @@ public final class Attempt {
 
   /// When the former primary first reported that it mirrors again.
   long healedNanos = Write.NEVER;
+
+  /// When it first reported that its logs match those of the new primary.
+  long verifiedNanos = Write.NEVER;
+
+  /// When any response arrived.
+  long respondedNanos = Write.NEVER;
+
+  /// When the operator stopped waiting, with or without a response.
+  long endedNanos = Write.NEVER;
 
   @Nullable ApiMessage response;
 
@@ -57,32 +68,45 @@ public final class Attempt {
     return is("links/failover");
   }
 
-  boolean isRestore() {
-    return step.isFault() && step.toFault(0).kind().destroysCluster();
+  boolean configures(String topic) {
+    return has("topic", topic) && step.options().has("set");
+  }
+
+  String settingKey() {
+    return step.options().text("set").split("=", 2)[0];
+  }
+
+  String settingValue() {
+    return step.options().text("set").split("=", 2)[1];
   }
 
   boolean isSwitch() {
     return isFailover() || is("links/reverse", "links/promote");
   }
 
+  private Optional<LinkPlan.Assessment> assessment() {
+    return Optional.ofNullable(plan).map(LinkPlan::assessment);
+  }
+
   boolean promisedWholeTransactions(Program.Client producer) {
-    return planSays("Atomicity: " + LinkStatus.WHOLE_TRANSACTIONS)
-        || (planSays("reuse their producer epoch") && !planSays("'" + producer.name() + "'"));
+    return assessment()
+        .map(LinkPlan.Assessment::splitTransactionalIds)
+        .filter(ids -> !ids.contains(producer.name()))
+        .isPresent();
   }
 
   boolean promisedOneWriter() {
-    return !isFailover() || planSays("waits for the lease");
+    return !isFailover() || assessment().map(LinkPlan.Assessment::leaseMs).isPresent();
   }
 
-  /// Whether the plan said that the mirror also lacks records from before its last RPO.
-  boolean warnedOfRecopy() {
-    return planSays("are being copied again");
-  }
-
-  boolean planSays(String text) {
-    return plan != null
-        && Stream.concat(plan.steps().stream(), plan.warnings().stream())
-            .anyMatch(line -> line.contains(text));
+  /// Whether the plan said that the mirror lacks records of this partition from before its RPO.
+  boolean warnedOfRecopy(TopicPartition partition) {
+    return assessment().stream()
+        .flatMap(it -> it.recopying().stream())
+        .map(Risk.Range::partition)
+        .anyMatch(it ->
+            it.partition() == partition.partition()
+                && Topology.sharedName(it.topic()).equals(partition.topic()));
   }
 
   @Override

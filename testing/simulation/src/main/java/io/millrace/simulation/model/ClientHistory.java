@@ -1,9 +1,11 @@
 package io.millrace.simulation.model;
 
 import io.millrace.simulation.audit.NothingInvented;
+import io.millrace.simulation.client.producer.BatchWriter;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -23,6 +27,11 @@ public final class ClientHistory {
 
   final List<Write> writes = new ArrayList<>();
   final Map<String, Write.Item> items = new LinkedHashMap<>();
+
+  private final Map<String, List<Write.Item>> itemsByKey = new LinkedHashMap<>();
+
+  /// By client name and cluster, the last committed transaction, until it is known to be complete.
+  private final Map<List<String>, Write> committed = new LinkedHashMap<>();
 
   /// When each value was first delivered, by client name and cluster.
   private final Map<List<String>, Map<String, Long>> deliveries = new LinkedHashMap<>();
@@ -55,32 +64,86 @@ public final class ClientHistory {
             : value;
     var item =
         new Write.Item(write, new TopicPartition(write.topic(), partition), key, value, input);
-    write.items.add(item);
-    items.put(value, item);
+    register(item);
     return new SimpleRecord(timestampMs, Utils.utf8(key), Utils.utf8(value));
   }
 
   /// Adds a tombstone for the unique key of an earlier record.
   public SimpleRecord delete(Write write, long timestampMs, String key) {
     var item = new Write.Item(write, item(key).partition(), key, key + TOMBSTONE, null);
-    write.items.add(item);
-    items.put(item.value(), item);
+    register(item);
     return new SimpleRecord(timestampMs, Utils.utf8(key), (byte[]) null);
   }
 
   /// The value that identifies a record. That of a tombstone is derived from its key.
   public static String valueOf(Record record) {
-    return record.hasValue() ? Utils.utf8(record.value()) : Utils.utf8(record.key()) + TOMBSTONE;
+    return valueOf(record.key(), record.value());
+  }
+
+  private static String valueOf(ByteBuffer key, @Nullable ByteBuffer value) {
+    return value != null ? Utils.utf8(value) : Utils.utf8(key) + TOMBSTONE;
+  }
+
+  private void register(Write.Item item) {
+    item.write().items.add(item);
+    items.put(item.value(), item);
+    itemsByKey.computeIfAbsent(item.key(), _ -> new ArrayList<>()).add(item);
+  }
+
+  /// The records that may have replaced this one, the newest first.
+  Stream<Write.Item> successors(Write.Item item) {
+    return itemsByKey.getOrDefault(item.key(), List.of()).reversed().stream()
+        .filter(other -> other.maySupersede(item));
+  }
+
+  /// Records where a batch of one write is stored.
+  public BatchWriter.Receipt receipt(SimpleRecord... batch) {
+    return new BatchWriter.Receipt() {
+      private long sentNanos;
+
+      @Override
+      public void onSent() {
+        sentNanos = nanos.getAsLong();
+      }
+
+      @Override
+      public void onStored(Uuid topicId, long baseOffset) {
+        for (int i = 0; i < batch.length; i++) {
+          long offset = baseOffset < 0 ? -1 : baseOffset + i;
+          place(
+              item(valueOf(batch[i].key(), batch[i].value())),
+              new Write.Placement(topicId, offset, sentNanos));
+        }
+      }
+    };
+  }
+
+  private void place(Write.Item item, Write.Placement placement) {
+    Write write = item.write();
+    write.placements.put(item.value(), placement);
+    if (committed.get(session(write)) instanceof Write previous
+        && previous.acknowledgedNanos <= write.beganNanos) {
+      previous.completedNanos = nanos.getAsLong();
+      committed.remove(session(write));
+    }
+  }
+
+  private static List<String> session(Write write) {
+    return List.of(write.producer.name(), write.cluster);
   }
 
   /// The partitions have acknowledged all records of this write.
-  public void stored(Write write, long offset) {
+  public void stored(Write write) {
     write.storedNanos = nanos.getAsLong();
-    write.offset = offset;
   }
 
   public void acknowledged(Write write) {
     write.acknowledgedNanos = nanos.getAsLong();
+    if (write.isTransaction()) {
+      committed.put(session(write), write);
+    } else {
+      write.completedNanos = write.acknowledgedNanos;
+    }
   }
 
   public void aborted(Write write) {

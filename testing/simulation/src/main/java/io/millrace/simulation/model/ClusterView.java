@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 
 /// The responses of one cluster at the end of a run. Its statements were read before its records.
@@ -31,21 +33,60 @@ public record ClusterView(
 
   public static final String REMOTE_UNREADABLE = "remote_unreadable";
 
-  /// A partition, read with `read_committed`.
+  /// A partition.
   ///
+  /// @param endOffset the end of the read: the last stable offset
   /// @param stable whether no transaction is open
-  /// @param offsets of the records, by value
+  /// @param records as `read_committed` returns them
+  /// @param offsets of those records, by value
+  /// @param stored the offsets of all records by value, also of aborted and unstable ones
   public record Contents(
-      long startOffset, boolean stable, List<Record> records, Map<String, Long> offsets) {
-    public static Contents of(long startOffset, boolean stable, List<Record> records) {
+      Uuid topicId,
+      long startOffset,
+      long endOffset,
+      boolean stable,
+      List<Record> records,
+      Map<String, Long> offsets,
+      Map<String, Long> stored) {
+    static final Contents ABSENT = of(Uuid.ZERO_UUID, 0, 0, true, List.of(), List.of());
+
+    public static Contents of(
+        Uuid topicId,
+        long startOffset,
+        long endOffset,
+        boolean stable,
+        List<Record> records,
+        List<Record> stored) {
+      return new Contents(
+          topicId, startOffset, endOffset, stable, records, offsets(records), offsets(stored));
+    }
+
+    private static Map<String, Long> offsets(List<Record> records) {
       Map<String, Long> offsets = new LinkedHashMap<>();
       records.forEach(record -> offsets.put(ClientHistory.valueOf(record), record.offset()));
-      return new Contents(startOffset, stable, records, offsets);
+      return offsets;
     }
   }
 
   Contents log(TopicPartition partition) {
-    return logs.get(partition) instanceof Contents log ? log : Contents.of(0, true, List.of());
+    return logs.getOrDefault(partition, Contents.ABSENT);
+  }
+
+  Contents sideLog(TopicPartition partition) {
+    return log(
+        new TopicPartition(
+            partition.topic() + LinkReport.SIDE_TOPIC_SUFFIX, partition.partition()));
+  }
+
+  /// Whether the read has passed the record's offset, in the topic that acknowledged it.
+  boolean hasPassed(Write.Item item) {
+    Contents log = log(item.partition());
+    return item.mayBeIn(log.topicId) && item.offset() >= 0 && item.offset() < log.endOffset;
+  }
+
+  boolean hasUnstable(Write.Item item) {
+    Contents log = log(item.partition());
+    return log.stored.getOrDefault(item.value(), -1L) >= log.endOffset;
   }
 
   boolean keeps(Write.Item item) {
@@ -53,27 +94,17 @@ public record ClusterView(
   }
 
   boolean saved(Write.Item item) {
-    var side =
-        new TopicPartition(
-            item.partition().topic() + LinkReport.SIDE_TOPIC_SUFFIX, item.partition().partition());
-    return log(side).offsets.containsKey(item.value());
+    return sideLog(item.partition()).offsets.containsKey(item.value());
   }
 
   boolean lacksKeys(TopicPartition partition) {
     return reports(health, MissingKeysReturn.PROBLEM, partition);
   }
 
-  /// The end of the offsets that are reported as unreadable, or were given up in a healing; or 0.
-  long unreadableBelow(TopicPartition partition) {
+  Stream<LinkReport.SavedTail> tails(TopicPartition partition) {
     return reports.values().stream()
         .flatMap(report -> report.tails().stream())
-        .filter(tail ->
-            tail.unreadableOffsets() > 0
-                && new TopicPartition(tail.topic(), tail.partition()).equals(partition))
-        .mapToLong(LinkReport.SavedTail::toOffset)
-        .reduce(
-            reports(health, REMOTE_UNREADABLE, partition) ? log(partition).startOffset() : 0,
-            Math::max);
+        .filter(tail -> new TopicPartition(tail.topic(), tail.partition()).equals(partition));
   }
 
   public static boolean reports(HealthReport health, String kind, TopicPartition partition) {

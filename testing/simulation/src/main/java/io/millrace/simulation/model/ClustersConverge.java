@@ -4,6 +4,8 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.scenario.Topology;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// After the faults and the remedies, every cluster is healthy and no transaction stays open. If
 /// the operator followed the runbooks, every switch has ended, and its report is complete.
@@ -53,11 +55,21 @@ final class ClustersConverge {
 
   /// Other rules judge links, which an operator may have broken, and missing records.
   private static boolean isExpected(FinalState end, ClusterView view, String kind) {
-    return kind.equals("link_broken")
+    return (kind.equals("link_broken") && mayHaveBrokenLink(end, view))
         || (kind.equals(ClusterView.REMOTE_UNREADABLE)
-            && end.restores.mayHaveUndoneHealing(view.name(), end.operator))
+            && end.operator.mayHaveUndoneHealing(view.name()))
         || (kind.equals(MissingKeysReturn.PROBLEM)
-            && end.operator.any(it -> it.is("restore-cluster") || it.has("type", "unclean")));
+            && (end.faults.restores().findAny().isPresent()
+                || end.operator.any(it -> it.has("type", "unclean"))));
+  }
+
+  /// Without a switch, only an event at a mirror or at one of its sources can stop its link.
+  private static boolean mayHaveBrokenLink(FinalState end, ClusterView view) {
+    Set<String> clusters = new TreeSet<>(Set.of(view.name(), Topology.ORIGIN));
+    view.links().forEach(link -> clusters.add(link.link().remote()));
+    return !end.operator.switches().isEmpty()
+        || end.program.topicNames().stream().anyMatch(end.operator::blockedByCommand)
+        || clusters.stream().anyMatch(it -> end.operator.replacementNanos(it) != Write.NEVER);
   }
 
   /// That check looks up timestamps, which needs the remote segments.

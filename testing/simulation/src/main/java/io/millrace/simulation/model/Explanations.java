@@ -11,10 +11,6 @@ import org.apache.kafka.common.requests.DeleteRecordsRequest;
 ///
 /// Partitions have the names that they have in this cluster.
 public record Explanations(Model model, String cluster) {
-  private static final String[] CLUSTER_LOSSES = {
-    "restore-cluster", "restore-metadata", "lost-quorum", "empty-cluster", "empty-voters"
-  };
-
   /// Commands after which every valid request still succeeds.
   private static final String[] HARMLESS = {
     "alter-broker-configs", "alter-partition-reassignments", "delete-records", "elect-leaders"
@@ -24,7 +20,7 @@ public record Explanations(Model model, String cluster) {
   public boolean mayHaveRewound(TopicPartition partition) {
     return mayTruncateMirror(partition)
         || uncleanElections(partition) > 0
-        || local(CLUSTER_LOSSES).findAny().isPresent()
+        || model.faults.replacements(cluster).findAny().isPresent()
         || local("delete-topics").anyMatch(it -> names(it, partition));
   }
 
@@ -50,7 +46,8 @@ public record Explanations(Model model, String cluster) {
         && (settings.has("retention.ms")
             || settings.has("retention.bytes")
             || settings.has("delete.retention.ms")
-            || model.operator.any(it -> it.is(CLUSTER_LOSSES) || names(it, partition)));
+            || model.faults.hasReplacedCluster()
+            || model.operator.any(it -> names(it, partition)));
   }
 
   /// Whether the partition may have lost the state of a producer.
@@ -73,12 +70,11 @@ public record Explanations(Model model, String cluster) {
   /// retriable. A link rejects writes whenever it has no lease or is not the primary.
   public boolean mayRefuse(String topic) {
     return model.program.topology() != Topology.SINGLE
+        || model.faults.hasReplacedCluster()
         || model.operator.any(it ->
-            it.step.isFault()
-                ? it.is(CLUSTER_LOSSES)
-                : it.has("type", "unclean")
-                    || (!it.is(HARMLESS)
-                        && (!it.step.options().has("topic") || it.has("topic", topic))));
+            it.has("type", "unclean")
+                || (!it.is(HARMLESS)
+                    && (!it.step.options().has("topic") || it.has("topic", topic))));
   }
 
   /// The virtual time, as the history records it.

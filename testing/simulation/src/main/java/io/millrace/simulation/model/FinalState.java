@@ -1,47 +1,37 @@
 package io.millrace.simulation.model;
 
-import static io.millrace.simulation.program.Step.MS;
-
-import io.millrace.simulation.program.ClientKind;
+import io.millrace.admin.link.LinkReport;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.FaultKind;
-import java.util.ArrayList;
+import io.millrace.simulation.scenario.FaultLog.Restore;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/// The clusters at the end of a run, and the valid reasons for a record to be absent from them.
+/// The clusters as they were last read, and the events that name a record that one of them lacks.
 final class FinalState {
+  final Model model;
   final Program program;
   final ClientHistory clients;
   final OperatorHistory operator;
-  final RestoresAreReported restores;
-
-  /// The acknowledged records that commands have removed from all clusters.
-  final List<Write.Item> removed = new ArrayList<>();
-
-  /// The acknowledged records that compaction has replaced with records that a restore has undone.
-  final List<Write.Item> replaced = new ArrayList<>();
-
-  private final Map<String, ClusterView> views;
-  private final long latestClockNanos;
+  final FaultHistory faults;
   final long nowNanos;
+  private final Map<String, ClusterView> views;
+  private final List<Removal> removals;
 
   FinalState(Model model, Map<String, ClusterView> views) {
+    this.model = model;
     this.program = model.program;
     this.clients = model.clients;
     this.operator = model.operator;
-    this.restores = model.restores;
-    this.views = views;
+    this.faults = model.faults;
     this.nowNanos = model.nanos.getAsLong();
-    this.latestClockNanos =
-        nowNanos
-            + program.clockErrorNanos()
-            + (program.has("suspend") ? FaultKind.SHORT_SUSPEND.toNanos() : 0);
+    this.views = views;
+    this.removals = Removals.of(program, operator);
   }
 
   List<ClusterView> views() {
@@ -60,163 +50,195 @@ final class FinalState {
     return view.log(partition).offsets().keySet().stream().map(clients::item);
   }
 
+  Program.SharedTopic topic(String name) {
+    return program.topics().get(program.topicNames().indexOf(name));
+  }
+
+  /// Whether the cluster lacks the record, and no event names it.
   boolean isMissing(Write.Item item, ClusterView view) {
     return !view.keeps(item)
-        && !isCleanedUp(item, view)
-        && !isRemovedByOperator(item, view)
-        && !isAfterBackup(item)
-        && !MissingKeysReturn.explains(this, item, view);
+        && removals(item, view).findAny().isEmpty()
+        && !faults.undid(item)
+        && unlistedNanos(item) == Write.NEVER
+        && MissingKeysReturn.undoneSuccessors(this, item).isEmpty()
+        && !isUnreadable(item, view);
   }
 
-  /// Whether a cluster reports that the record's remote segment may be gone, and a restore explains
-  /// that.
-  boolean isReportedUnreadable(Write.Item item) {
-    // A cluster that failed over while it copied its log again has left its own records to the
-    // other.
-    return views.values().stream()
-        .anyMatch(view ->
-            (view.name().equals(item.write().cluster)
-                    || operator.any(it -> it.isAt(item.write().cluster) && it.warnedOfRecopy()))
-                && restores.mayHaveUndoneHealing(view.name(), operator)
-                && Math.max(0, item.write().offset) < view.unreadableBelow(item.partition()));
+  /// The removals that name the record in this cluster, the routine ones first.
+  Stream<Removal> removals(Write.Item item, ClusterView view) {
+    return applicable(item, view).filter(it -> names(it, item, view));
   }
 
-  /// Whether a restored cluster may lack the record, its marker, or its copy in a side topic.
-  boolean isAfterBackup(Write.Item item) {
+  /// The commands that may have removed the record from a side topic, where it has another offset.
+  Stream<Removal> sideRemovals(Write.Item item) {
+    String side = item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX;
+    return removals.stream()
+        .filter(it -> it.topic().equals(side) && item.write().beganNanos < it.untilNanos());
+  }
+
+  /// A mirror follows the trims, settings and truncations of its source, but not its deletions. Its
+  /// copy of a setting can outlast the original.
+  private Stream<Removal> applicable(Write.Item item, ClusterView view) {
+    boolean mirrors = operator.mayMirror(view.name());
+    return removals.stream()
+        .filter(it ->
+            it.topic().equals(item.write().topic())
+                && (it.isRoutine()
+                    || it.isAt(view.name())
+                    || (mirrors && !(it.cause() instanceof Removal.Deletion)))
+                && item.write().beganNanos < untilNanos(it, view));
+  }
+
+  private long untilNanos(Removal removal, ClusterView view) {
+    boolean isSetting =
+        removal.cause() instanceof Removal.Retention
+            || removal.cause() instanceof Removal.Compaction;
+    return isSetting && operator.mayMirror(view.name()) ? Write.NEVER : removal.untilNanos();
+  }
+
+  private boolean names(Removal removal, Write.Item item, ClusterView view) {
+    int index = item.partition().partition();
+    long untilNanos = Math.min(nowNanos, untilNanos(removal, view));
+    return switch (removal.cause()) {
+      case Removal.Deletion(var topicId) -> item.mayBeIn(topicId);
+      case Removal.Trim(int partition, long belowOffset) ->
+          partition == index
+              && item.offset() < belowOffset
+              && (isBeforeStart(item, view)
+                  || (removal.isAt(item.write().cluster)
+                      && logEndedNanos(item, view) != Write.NEVER));
+      case Removal.Retention(long ms) -> hasExpired(item, view, ms, untilNanos);
+      case Removal.Compaction() ->
+          isReplaced(
+              item, untilNanos, later -> view.keeps(later) || isSavedWith(item, later), view);
+      case Removal.UncleanElection(int partition, long fromOffset) ->
+          partition == index && (item.offset() >= fromOffset || mayLoseMarker(item, fromOffset));
+    };
+  }
+
+  /// Whether the marker of the record's transaction may lie at or above this offset.
+  boolean mayLoseMarker(Write.Item item, long offset) {
     Write write = item.write();
-    return mayBeUnlisted(item)
-        || operator
-            .all("restore-cluster")
-            .anyMatch(it ->
-                !operator.switches().isEmpty()
-                    || (it.isAt(write.cluster) && write.acknowledgedNanos > it.sentNanos));
+    return write.isTransaction()
+        && clients.items.values().stream()
+            .noneMatch(next ->
+                next.partition().equals(item.partition())
+                    && next.write().producer.equals(write.producer)
+                    && next.write().beganNanos >= write.acknowledgedNanos
+                    && next.offset() > item.offset()
+                    && next.offset() < offset);
   }
 
-  /// Restored metadata does not list newer partitions and side topics. Their logs stay on disk.
-  boolean mayBeUnlisted(Write.Item item) {
-    Write write = item.write();
-    return operator.any(it -> it.is("restore-metadata"))
-        && (!operator.failoversAffecting(write).isEmpty()
-            || item.partition().partition() >= topic(write.topic()).partitions()
-            || operator.all("create-topics").anyMatch(it -> it.has("topic", write.topic())));
-  }
-
-  /// By the settings that the topic was created with.
-  boolean isCleanedUp(Write.Item item, ClusterView view) {
-    Program.SharedTopic topic = topic(item.write().topic());
-    return (topic.isCompacted() && isSuperseded(item, view))
-        || (topic.settings().has("retention.ms")
-            && isExpired(item, topic.settings().number("retention.ms"))
-            && isBeforeStart(item, view));
-  }
-
-  /// The same for a log that no longer exists.
-  boolean mayBeCleanedUp(Write.Item item) {
-    Program.SharedTopic topic = topic(item.write().topic());
-    return (topic.isCompacted()
-            && clients.items.values().stream()
-                .anyMatch(other -> other.key().equals(item.key()) && !other.equals(item)))
-        || (topic.settings().has("retention.ms")
-            && isExpired(item, topic.settings().number("retention.ms") * 9 / 10));
-  }
-
-  boolean isRemovedByOperator(Write.Item item, ClusterView view) {
-    String topic = item.write().topic();
-    Predicate<Attempt> affects =
-        it -> it.has("topic", topic) && item.write().beganNanos < it.acceptedNanos;
-    boolean trimmed =
-        operator
-                .all("delete-records")
-                .filter(affects)
-                .anyMatch(it -> trims(it.step.options(), item))
-            || operator
-                .values(topic, "retention.ms")
-                .anyMatch(ms -> isExpired(item, Long.parseLong(ms)))
-            || operator.values(topic, "retention.bytes").findAny().isPresent();
-    return (trimmed && isBeforeStart(item, view))
-        || isCompactable(item, view)
-        || operator.any(
-            affects.and(it ->
-                it.has("type", "unclean")
-                    && it.step.options().integer("partition") == item.partition().partition()))
-        || operator
-            .all("delete-topics")
-            .anyMatch(it -> it.has("topic", topic) && precedesCreation(item, it));
-  }
-
-  /// A broker acknowledges writes to a deleted topic until it learns of the deletion.
-  private boolean precedesCreation(Write.Item item, Attempt deletion) {
-    return operator
-        .all("create-topics")
-        .noneMatch(it ->
-            it.has("topic", item.write().topic())
-                && it.isAt(item.write().cluster)
-                && it.sentNanos > deletion.acceptedNanos
-                && it.acceptedNanos < item.write().beganNanos
-                && program.scenario().nodes() == 1);
-  }
-
-  private static boolean trims(Options trim, Write.Item item) {
-    return trim.integer("partition") == item.partition().partition()
-        && (trim.number("offset") == -1 || item.write().offset < trim.number("offset"));
-  }
-
-  /// Replicas compact independently, so a leader may have removed such a record although the
-  /// replica in this view still has it.
-  boolean isCompactable(Write.Item item, ClusterView view) {
-    return mayBeCompacted(item.write().topic()) && isSuperseded(item, view);
-  }
-
-  boolean mayBeCompacted(String topic) {
-    return topic(topic).isCompacted()
-        || operator.values(topic, "cleanup.policy").anyMatch(policy -> policy.contains("compact"));
-  }
-
-  private boolean isExpired(Write.Item item, long retentionMs) {
-    return retentionMs >= 0 && (latestClockNanos - item.write().beganNanos) / MS >= retentionMs;
-  }
-
-  /// Retention and trims remove only a prefix. That of a former primary's log is no longer visible.
   private boolean isBeforeStart(Write.Item item, ClusterView view) {
-    long start = view.log(item.partition()).startOffset();
-    return !operator.failoversAffecting(item.write()).isEmpty()
-        || (start > Math.max(0, item.write().offset)
-            && items(view, item.partition())
-                .limit(1)
-                .noneMatch(first ->
-                    first.write().acknowledgedNanos < item.write().beganNanos
-                        && first.write().producer.kind() != ClientKind.PLAIN));
+    ClusterView.Contents log = view.log(item.partition());
+    return item.mayBeIn(log.topicId()) && Math.max(0, item.offset()) < log.startOffset();
+  }
+
+  /// Retention removes a prefix of a log. It explains no record that an earlier read has missed.
+  private boolean hasExpired(Write.Item item, ClusterView view, long retentionMs, long untilNanos) {
+    if (isBeforeStart(item, view) && !model.gaps.contains(item)) {
+      return faults.ageMs(item.write(), untilNanos) >= retentionMs;
+    }
+    long endedNanos = logEndedNanos(item, view);
+    return endedNanos != Write.NEVER
+        && faults.ageMs(item.write(), Math.min(untilNanos, endedNanos)) >= retentionMs
+        && !followsSavedRecord(item);
+  }
+
+  /// When the log with the record ceased to exist, so that its start offset is unknown: by a
+  /// deletion, a metadata restore or a healing. [Write#NEVER] if it has not.
+  private long logEndedNanos(Write.Item item, ClusterView view) {
+    LongStream deletions =
+        applicable(item, view)
+            .filter(
+                it -> it.cause() instanceof Removal.Deletion(var topicId) && item.mayBeIn(topicId))
+            .mapToLong(it -> Math.min(nowNanos, it.untilNanos()));
+    LongStream healings =
+        operator.failoversAffecting(item.write()).stream()
+            .mapToLong(
+                it -> operator.followedRunbook() ? Math.min(nowNanos, it.healedNanos) : nowNanos);
+    return Math.min(
+        unlistedNanos(item), LongStream.concat(deletions, healings).max().orElse(Write.NEVER));
+  }
+
+  /// Whether the record's cluster has saved an earlier record of the same tail.
+  private boolean followsSavedRecord(Write.Item item) {
+    Write write = item.write();
+    return views.get(write.cluster) instanceof ClusterView home
+        && faults.restores().findAny().isEmpty()
+        && !operator.replacedByCommand(write.topic())
+        && home.sideLog(item.partition()).records().stream()
+            .map(clients::item)
+            .filter(it ->
+                it.write().cluster.equals(write.cluster)
+                    && it.write().acknowledgedNanos < write.beganNanos)
+            .filter(it -> !operator.failoversAffecting(it.write()).isEmpty())
+            // A cluster writes to a new tail only after a command has made it the primary again.
+            .anyMatch(earlier ->
+                !operator.any(it ->
+                    it.isAt(write.cluster)
+                        && it.plan != null
+                        && it.acceptedNanos > earlier.write().beganNanos
+                        && it.sentNanos < write.acknowledgedNanos));
+  }
+
+  /// Whether a later record of the same key exists, or has expired as a tombstone.
+  ///
+  /// @param untilNanos the end of compaction
+  boolean isReplaced(
+      Write.Item item, long untilNanos, Predicate<Write.Item> exists, ClusterView view) {
+    if (item.isTombstone()) {
+      // Healing restores the value of a key whose tombstone has expired in the diverged tail.
+      return isExpiredTombstone(item, view)
+          || (mayExpire(item) && !operator.failoversAffecting(item.write()).isEmpty());
+    }
+    return clients
+        .successors(item)
+        .filter(later -> later.write().beganNanos <= untilNanos)
+        .anyMatch(later -> exists.test(later) || (later.isTombstone() && mayExpire(later)));
+  }
+
+  /// A tail is compacted before it is saved, and an unlisted log before the restore.
+  private boolean isSavedWith(Write.Item item, Write.Item later) {
+    return (isSaved(later) && mayBeSaved(item)) || isUnlisted(later);
   }
 
   /// A tombstone may disappear only after the value that it deletes.
   boolean isExpiredTombstone(Write.Item item, ClusterView view) {
-    return item.value().endsWith(ClientHistory.TOMBSTONE)
-        && mayExpire(item)
-        && !view.keeps(clients.item(item.key()));
+    return item.isTombstone() && mayExpire(item) && !view.keeps(clients.item(item.key()));
   }
 
   private boolean mayExpire(Write.Item tombstone) {
     Options settings = topic(tombstone.write().topic()).settings();
     return settings.has("delete.retention.ms")
-        && isExpired(tombstone, settings.number("delete.retention.ms"));
+        && faults.ageMs(tombstone.write(), nowNanos) >= settings.number("delete.retention.ms");
   }
 
-  private boolean isSuperseded(Write.Item item, ClusterView view) {
-    if (item.value().endsWith(ClientHistory.TOMBSTONE)) {
-      // Healing restores the value of a key whose tombstone has expired in the diverged tail.
-      return isExpiredTombstone(item, view)
-          || (mayExpire(item) && !operator.failoversAffecting(item.write()).isEmpty());
-    }
-    if (item.key().equals(item.value())) {
-      Write.Item tombstone = clients.items.get(item.key() + ClientHistory.TOMBSTONE);
-      if (tombstone == null || mayExpire(tombstone)) {
-        return tombstone != null;
-      }
-    }
-    Predicate<Write.Item> supersedes = other -> other.maySupersede(item);
-    return items(view, item.partition()).anyMatch(supersedes)
-        || (!operator.failoversAffecting(item.write()).isEmpty()
-            && clients.items.values().stream().filter(supersedes).anyMatch(this::isSaved));
+  /// Replicas compact independently, so a leader may have removed such a record although the
+  /// replica in this view still has it.
+  boolean isCompactable(Write.Item item, ClusterView view) {
+    return removals(item, view).anyMatch(it -> it.cause() instanceof Removal.Compaction);
+  }
+
+  boolean mayBeCompacted(String topic) {
+    return removals.stream()
+        .anyMatch(it -> it.topic().equals(topic) && it.cause() instanceof Removal.Compaction);
+  }
+
+  boolean isTiered(String topic) {
+    return topic(topic).isTiered()
+        || operator.values(topic, "remote.storage.enable").anyMatch("true"::equals);
+  }
+
+  /// Whether an unclean election names the record.
+  boolean mayBeTruncated(Write.Item item) {
+    return views.values().stream()
+        .flatMap(view ->
+            applicable(item, view)
+                .filter(
+                    it -> it.cause() instanceof Removal.UncleanElection && names(it, item, view)))
+        .findAny()
+        .isPresent();
   }
 
   /// After two failovers, a record can be in the side topic of a cluster that only mirrored it.
@@ -224,7 +246,56 @@ final class FinalState {
     return views.values().stream().anyMatch(view -> view.saved(item));
   }
 
-  private Program.SharedTopic topic(String name) {
-    return program.topics().get(program.topicNames().indexOf(name));
+  /// Whether a failover has not promised to keep the record, or a restore has changed the roles.
+  boolean mayBeSaved(Write.Item item) {
+    return !operator.failoversAffecting(item.write()).isEmpty() || mayHaveReturnedToFormerRole();
+  }
+
+  boolean mayHaveReturnedToFormerRole() {
+    return !operator.switches().isEmpty() && faults.restores().anyMatch(Restore::wholeDisks);
+  }
+
+  /// The time of a metadata restore whose backup may lack the record's partition or side topic.
+  /// [Write#NEVER] without one.
+  long unlistedNanos(Write.Item item) {
+    Write write = item.write();
+    return faults
+        .restores()
+        .filter(it -> !it.wholeDisks() && write.beganNanos < it.restoreNanos())
+        .filter(_ ->
+            item.partition().partition() >= topic(write.topic()).partitions()
+                || operator.all("create-topics").anyMatch(it -> it.has("topic", write.topic()))
+                || !operator.failoversAffecting(write).isEmpty())
+        .mapToLong(Restore::restoreNanos)
+        .max()
+        .orElse(Write.NEVER);
+  }
+
+  boolean isUnlisted(Write.Item item) {
+    return model.unlisted.contains(item.value());
+  }
+
+  /// Whether the record has an offset that its cluster, or this one, had already used before a
+  /// restore of all disks. Running consumers and mirrors may be beyond it.
+  boolean reusesOffset(Write.Item item, ClusterView view) {
+    return Stream.of(item.write().cluster, view.name())
+        .anyMatch(cluster -> {
+          String log = program.topology().localName(cluster, item.partition().toString());
+          return faults
+              .diskRestores(cluster)
+              .anyMatch(it ->
+                  item.write().acknowledgedNanos > it.backupNanos()
+                      && item.offset() < it.endOffsets().getOrDefault(log, 0L));
+        });
+  }
+
+  /// Whether the cluster reports that the record's remote segment may be gone, and a restore
+  /// explains that.
+  boolean isUnreadable(Write.Item item, ClusterView view) {
+    return operator.mayHaveUndoneHealing(view.name())
+        && ((ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
+                && isBeforeStart(item, view))
+            || view.tails(item.partition())
+                .anyMatch(it -> it.unreadableOffsets() > 0 && item.offset() < it.toOffset()));
   }
 }

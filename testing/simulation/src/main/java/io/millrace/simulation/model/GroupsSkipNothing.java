@@ -3,11 +3,15 @@ package io.millrace.simulation.model;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
@@ -25,7 +29,7 @@ final class GroupsSkipNothing {
 
   static void check(FinalState end) {
     for (Program.Client client : end.program.clients()) {
-      if (client.kind().hasGroup() && end.operator.leftUsable(client.topic())) {
+      if (client.kind().hasGroup() && !end.operator.blockedByCommand(client.topic())) {
         var rule = new GroupsSkipNothing(end, client);
         rule.checkIsolation();
         if (client.kind() == ClientKind.SHARE_CONSUMER && end.operator.switches().isEmpty()) {
@@ -51,6 +55,7 @@ final class GroupsSkipNothing {
   private void checkExpiredJobs(ClusterView view) {
     Set<String> delivered = end.clients.deliveredTo(group, view.name());
     if (!end.mayBeCompacted(group.topic())
+        && end.faults.restores(view.name()).findAny().isEmpty()
         && view.health().problems().stream().noneMatch(it -> it.kind().startsWith("share_"))) {
       end.clients.items.values().stream()
           .filter(item ->
@@ -58,7 +63,7 @@ final class GroupsSkipNothing {
                   && item.write().isAcknowledged()
                   && !delivered.contains(item.value())
                   && !view.keeps(item)
-                  && end.isCleanedUp(item, view))
+                  && end.removals(item, view).anyMatch(Removal::isRoutine))
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }
@@ -74,7 +79,9 @@ final class GroupsSkipNothing {
         .forEach((value, offset) -> {
           if (places.stream()
                   .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))
-              || mayHaveBeenCompacted(end.clients.item(value), primary)) {
+              || isSkippedAfterRestore(end.clients.item(value), primary)
+              || mayHaveBeenCompacted(
+                  end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {
             return;
           }
           List<Attempt> resets =
@@ -96,27 +103,49 @@ final class GroupsSkipNothing {
         });
   }
 
-  /// Compaction explains no skip before the key was written again. That time is known only for a
-  /// group that reads in order: not with redeliveries, resets or switches.
-  private boolean mayHaveBeenCompacted(Write.Item item, ClusterView primary) {
+  /// A running consumer, or the offsets that a link copies, may be beyond the end of a restored
+  /// log. A consumer also stops at remote segments that are gone.
+  private boolean isSkippedAfterRestore(Write.Item item, ClusterView primary) {
+    boolean linked = end.operator.mayMirror(primary.name());
+    return end.reusesOffset(item, primary)
+        || (linked
+            && end.faults
+                .restores()
+                .anyMatch(it -> item.write().acknowledgedNanos > it.backupNanos()))
+        || ClusterView.reports(primary.health(), ClusterView.REMOTE_UNREADABLE, input);
+  }
+
+  /// Compaction explains no skip before the key was written again.
+  private boolean mayHaveBeenCompacted(
+      Write.Item item, ClusterView primary, LongSupplier skippedNanos) {
     if (!end.isCompactable(item, primary)) {
       return false;
     }
-    if (group.kind() == ClientKind.SHARE_CONSUMER
-        || !end.operator.switches().isEmpty()
-        || end.operator.any(it -> it.has("group", group.name()))
-        || end.isExpiredTombstone(item, primary)) {
-      return true;
+    long nanos = skippedNanos.getAsLong();
+    return item.isTombstone()
+        || end.clients.successors(item).anyMatch(later -> later.write().beganNanos <= nanos);
+  }
+
+  /// When the group had passed an offset for good. A share group returns to it when a lock expires.
+  private long passedNanos(long offset, ClusterView primary, List<ClusterView> places) {
+    Map<String, Long> offsets = primary.log(input).offsets();
+    NavigableSet<Long> times = new TreeSet<>(Set.of(Write.NEVER));
+    for (ClusterView place : places) {
+      end.clients
+          .deliveryNanos(group, place.name())
+          .forEach((value, nanos) -> {
+            if (offsets.getOrDefault(value, -1L) > offset) {
+              times.add(nanos);
+            }
+          });
     }
-    long skippedNanos =
-        end.clients.deliveryNanos(group, primary.name()).entrySet().stream()
-            .filter(it ->
-                end.clients.item(it.getKey()).write().beganNanos > item.write().acknowledgedNanos)
-            .mapToLong(Map.Entry::getValue)
-            .min()
-            .orElse(Write.NEVER);
-    return end.clients.items.values().stream()
-        .anyMatch(other -> other.maySupersede(item) && other.write().beganNanos <= skippedNanos);
+    if (group.kind() != ClientKind.SHARE_CONSUMER) {
+      return times.first();
+    }
+    long lockNanos = (end.program.scenario().hasDefaultTimers() ? 30 : 2) * Step.SECOND;
+    return times
+        .tailSet(end.faults.propagatedNanos(FaultHistory.plus(times.first(), lockNanos)), true)
+        .first();
   }
 
   /// At a mirror, a regional group starts from copied offsets. It is independent once it has
@@ -149,10 +178,11 @@ final class GroupsSkipNothing {
   }
 
   private void checkCopies(ClusterView primary) {
-    if (!end.operator.followedRunbook()
+    boolean neverMirrored = !end.operator.mayMirror(primary.name());
+    if (!(end.operator.followedRunbook() || (neverMirrored && keepsInternalTopics(primary)))
         || end.operator.any(it ->
             it.has("group", group.name())
-                || (it.isFailover() && !it.promisedWholeTransactions(group)))) {
+                || (it.isFailover() && !neverMirrored && !it.promisedWholeTransactions(group)))) {
       return;
     }
     Set<String> kept = new HashSet<>();
@@ -160,6 +190,7 @@ final class GroupsSkipNothing {
     for (Write.Item copy : end.clients.items.values()) {
       if (copy.write().producer.equals(group)
           && copy.input() instanceof String value
+          && (!neverMirrored || copy.write().cluster.equals(primary.name()))
           && !end.isMissing(copy, primary)) {
         copied.add(value);
         Write.Item original = end.clients.item(value);
@@ -178,8 +209,31 @@ final class GroupsSkipNothing {
       }
     }
     end.items(primary, input)
-        .filter(item -> !copied.contains(item.value()) && !end.isCompactable(item, primary))
+        .filter(item -> !copied.contains(item.value()) && !isSkippedAfterRestore(item, primary))
+        .filter(item -> !mayHaveBeenCompacted(item, primary, () -> copiedLaterNanos(item, primary)))
         .forEach(item -> fail("did not copy " + item));
+  }
+
+  /// Whether every metadata backup lists the topics with the copier's offsets and transactions.
+  private boolean keepsInternalTopics(ClusterView primary) {
+    return end.faults
+        .restores(primary.name())
+        .allMatch(restore ->
+            restore.wholeDisks()
+                || end.clients.writes.stream()
+                    .anyMatch(it ->
+                        it.producer.equals(group) && it.acknowledgedNanos < restore.backupNanos()));
+  }
+
+  /// When the first transaction began that has copied a later record.
+  private long copiedLaterNanos(Write.Item item, ClusterView primary) {
+    Map<String, Long> offsets = primary.log(input).offsets();
+    long offset = offsets.getOrDefault(item.value(), Long.MAX_VALUE);
+    return end.items(primary, new TopicPartition(group.topic(), Program.SharedTopic.OUTPUT))
+        .filter(copy -> copy.input() != null && offsets.getOrDefault(copy.input(), -1L) > offset)
+        .mapToLong(copy -> copy.write().beganNanos)
+        .min()
+        .orElse(Write.NEVER);
   }
 
   private void fail(String message) {

@@ -3,56 +3,198 @@ package io.millrace.simulation.model;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
 
-/// The cluster that acknowledged a record has it once, unless it was superseded, expired or
-/// deleted. A failover may move it to a side topic instead, if the RPO did not cover it. A complete
-/// report then names that side topic.
+/// Every acknowledged record has a [Fate]. The cluster that acknowledged it has it once, at its
+/// offset, unless an event names it. A failover may move it to a side topic, if the RPO did not
+/// cover it. A complete report then names that side topic.
 final class KeptOrReported {
-  private KeptOrReported() {}
+  private final FinalState end;
+  private final Map<Write.Item, Fate> fates = new LinkedHashMap<>();
 
+  /// The records that only the trash can have, with the commands that name them.
+  private final Map<Write.Item, List<Removal>> removed = new LinkedHashMap<>();
+
+  private KeptOrReported(FinalState end) {
+    this.end = end;
+  }
+
+  /// Checks what must hold in every read of a cluster, however the others lag.
   static void checkLogs(FinalState end, ClusterView view) {
     view.logs()
         .forEach((partition, log) -> {
           if (end.program.topicNames().contains(partition.topic())) {
             checkOrder(end, log);
-            if (end.operator.followedRunbook()
-                && !end.operator.replaced(partition.topic())
-                && !end.mayBeCompacted(partition.topic())) {
-              checkGaps(end, view, partition);
-            }
           }
         });
+    for (Write.Item item : end.clients.items.values()) {
+      if (item.write().isAcknowledged()
+          && item.write().cluster.equals(view.name())
+          && !view.keeps(item)
+          && view.hasPassed(item)) {
+        require(mayBeInTransit(end, item) || !end.isMissing(item, view), item, "is lost");
+      }
+    }
     TransactionsStayWhole.checkAborted(end, view);
   }
 
-  /// A replica may lag, but then it lacks the later records too.
-  private static void checkGaps(FinalState end, ClusterView view, TopicPartition partition) {
-    long latestNanos =
-        end.items(view, partition)
-            .filter(it -> it.write().cluster.equals(view.name()))
-            .mapToLong(it -> it.write().beganNanos)
-            .max()
-            .orElse(0);
-    for (Write.Item item : end.clients.items.values()) {
-      Write write = item.write();
-      if (item.partition().equals(partition)
-          && write.cluster.equals(view.name())
-          && write.acknowledgedNanos < latestNanos
-          && end.isMissing(item, view)) {
-        require(!end.operator.failoversAffecting(write).isEmpty(), item, "is lost");
-      }
-    }
+  /// Whether a link may be moving the record, or copying its replacement.
+  private static boolean mayBeInTransit(FinalState end, Write.Item item) {
+    return end.operator.mayMirror(item.write().cluster)
+        && (end.mayBeSaved(item) || end.mayBeCompacted(item.write().topic()));
   }
 
+  /// Assigns the fates, and tells the rules for the trash which records they must find.
   static void check(FinalState end) {
+    var rule = new KeptOrReported(end);
+    List<Write.Item> lost = new ArrayList<>();
     for (Write.Item item : end.clients.items.values()) {
       if (item.write().isAcknowledged()) {
-        check(end, item, end.view(item.write().cluster));
+        ClusterView home = end.view(item.write().cluster);
+        if (rule.fate(item, home) instanceof Fate fate) {
+          rule.fates.put(item, fate);
+        } else {
+          lost.add(item);
+          if (home.hasPassed(item)) {
+            end.model.gaps.add(item);
+          }
+        }
       }
+    }
+    lost.forEach(item -> require(false, item, "is lost"));
+    rule.checkUnreadable();
+    end.model.fates = rule.fates;
+    end.model.trash.expect(end, rule.removed);
+    end.model.keys.expect(end);
+  }
+
+  /// @return null if the record is lost
+  private @Nullable Fate fate(Write.Item item, ClusterView home) {
+    boolean saved = end.isSaved(item);
+    if (home.keeps(item)) {
+      require(!saved || mayBeInBoth(item, home), item, "is both kept and reported");
+      return Fate.KEPT;
+    }
+    if (saved) {
+      checkSaved(item, home);
+      return Fate.SAVED;
+    }
+    if (end.isUnlisted(item) && end.unlistedNanos(item) != Write.NEVER) {
+      return Fate.UNLISTED;
+    }
+    if (end.faults.undid(item)) {
+      return Fate.UNDONE;
+    }
+    // A mirror that has stopped can be incomplete. Its source then accounts for the record.
+    boolean stopped =
+        !end.operator.isPrimary(home.name()) && (home.warnsOfLinks() || home.links().isEmpty());
+    if (stopped && home.hasUnstable(item)) {
+      return Fate.UNSTABLE;
+    }
+    List<Removal> removals =
+        Stream.concat(
+                (stopped ? end.views().stream() : Stream.of(home))
+                    .filter(view -> !view.keeps(item))
+                    .flatMap(view -> end.removals(item, view)),
+                end.mayBeSaved(item) ? end.sideRemovals(item) : Stream.empty())
+            .toList();
+    if ((stopped || !removals.isEmpty())
+        && end.views().stream().anyMatch(view -> view.keeps(item) || view.hasUnstable(item))) {
+      return Fate.MIRRORED;
+    }
+    for (Removal removal : removals) {
+      if (removal.isRoutine()) {
+        return removal.cause() instanceof Removal.Compaction ? Fate.REPLACED : Fate.EXPIRED;
+      }
+    }
+    if (!removals.isEmpty()) {
+      removed.put(item, removals);
+      return RemovedRecordsReturn.fate(end, item, removals);
+    }
+    return reportedFate(item, home);
+  }
+
+  /// The losses of tiered records that a restore causes, and that the cluster reports.
+  private @Nullable Fate reportedFate(Write.Item item, ClusterView home) {
+    if (MissingKeysReturn.explains(end, item, home)) {
+      return Fate.KEY_MISSING;
+    }
+    // A cluster that failed over while it copied its log again has left its records to the other.
+    boolean handedOver =
+        end.operator.any(it -> it.isAt(home.name()) && it.warnedOfRecopy(item.partition()));
+    if ((handedOver ? end.views().stream() : Stream.of(home))
+        .anyMatch(view -> end.isUnreadable(item, view))) {
+      return Fate.UNREADABLE;
+    }
+    return end.unlistedNanos(item) != Write.NEVER
+            && end.isTiered(item.write().topic())
+            && item.partition().partition() >= end.topic(item.write().topic()).partitions()
+            && end.model.unlisted.stream()
+                .map(end.clients::item)
+                .noneMatch(it ->
+                    it.partition().equals(item.partition())
+                        && it.write().acknowledgedNanos < item.write().beganNanos)
+        ? Fate.UNLISTED_REMOTE
+        : null;
+  }
+
+  /// A report that gives up some offsets of a tail excuses no more records than that. Records that
+  /// compaction may have replaced with those do not count.
+  private void checkUnreadable() {
+    Map<TopicPartition, Long> counts = new LinkedHashMap<>();
+    fates.forEach((item, fate) -> {
+      TopicPartition partition = item.partition();
+      if (fate == Fate.UNREADABLE
+          && end.views().stream()
+              .noneMatch(view ->
+                  ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, partition))
+          && !(end.mayBeCompacted(partition.topic())
+              && end.clients.successors(item).findAny().isPresent())) {
+        long reported =
+            end.views().stream()
+                .flatMap(view -> view.tails(partition))
+                .distinct()
+                .mapToLong(LinkReport.SavedTail::unreadableOffsets)
+                .sum();
+        require(
+            counts.merge(partition, 1L, Long::sum) <= reported,
+            item,
+            "is lost, beyond the " + reported + " offsets that are reported as unreadable");
+      }
+    });
+  }
+
+  private void checkSaved(Write.Item item, ClusterView home) {
+    // Healing also saves the records that it cannot compare, because the source has removed them.
+    if (!end.isMissing(item, home) || end.mayHaveReturnedToFormerRole()) {
+      return;
+    }
+    require(
+        end.mayBeSaved(item),
+        item,
+        "was moved to a side topic, which no plan or RPO had announced");
+    // The entries of a report last as long as their side topic.
+    if (!home.reports().isEmpty()
+        && home.reports().values().stream().allMatch(LinkReport::complete)
+        && !isSideTopicChanged(item)
+        && !end.operator.any(it -> it.is("links/delete"))) {
+      require(
+          home.tails(item.partition()).anyMatch(tail -> tail.records() > 0),
+          item,
+          "is in a side topic that the complete report omits");
+    }
+    Attempt last = end.operator.all("links/failover").toList().getLast();
+    if (last.isAt(home.name()) && last.acceptedNanos < item.write().beganNanos) {
+      require(!end.operator.isLastDecision(last), item, "left its topic after " + last);
     }
   }
 
@@ -64,8 +206,8 @@ final class KeptOrReported {
       if (item.write().producer.kind() != ClientKind.PLAIN) {
         require(seen.add(item.value()), item, "is stored twice");
         require(
-            item.write().offset < 0
-                || item.write().offset == record.offset()
+            item.offset() < 0
+                || item.offset() == record.offset()
                 || mayBeRetriedElsewhere(end, item.write()),
             item,
             "has changed its offset");
@@ -78,76 +220,32 @@ final class KeptOrReported {
     }
   }
 
-  /// A retry may be acknowledged by a new topic of the same name, before a restore brings back the
-  /// old topic with the first attempt.
+  /// A retry may be acknowledged by a new topic of the same name or by a restored log, while a
+  /// mirror or a backup keeps the first attempt.
   private static boolean mayBeRetriedElsewhere(FinalState end, Write write) {
-    return end.restores.mayHaveDestroyed(write)
-        && end.operator
+    return end.faults
+            .diskRestores(write.cluster)
+            .anyMatch(it ->
+                write.beganNanos < it.restoreNanos() && it.restoreNanos() < write.acknowledgedNanos)
+        || end.operator
             .all("create-topics")
             .anyMatch(it ->
                 it.has("topic", write.topic())
-                    && write.beganNanos < it.acceptedNanos
+                    && write.beganNanos < end.operator.doneNanos(it)
                     && it.sentNanos < write.acknowledgedNanos);
   }
 
-  private static void check(FinalState end, Write.Item item, ClusterView home) {
-    boolean saved = end.isSaved(item);
-    if (home.keeps(item)) {
-      require(!saved || mayBeInBoth(end, item, home), item, "is both kept and reported");
-      return;
-    }
-    if (end.isCleanedUp(item, home) || end.isReportedUnreadable(item)) {
-      return;
-    }
-    boolean failedOver = !end.operator.failoversAffecting(item.write()).isEmpty();
-    if (end.isRemovedByOperator(item, home) || (failedOver && isSideTopicChanged(end, item))) {
-      if (!saved && end.views().stream().noneMatch(view -> view.keeps(item))) {
-        end.removed.add(item);
-      }
-    } else if (end.isAfterBackup(item) && (saved || isUndoneByRestore(end, item))) {
-      return;
-    } else if (saved) {
-      require(failedOver, item, "was moved to a side topic, which no plan or RPO had announced");
-      checkReports(end, item, home);
-      Attempt last = end.operator.all("links/failover").toList().getLast();
-      if (last.isAt(home.name()) && last.acceptedNanos < item.write().beganNanos) {
-        require(!end.operator.isLastDecision(last), item, "left its topic after " + last);
-      }
-    } else if (MissingKeysReturn.explains(end, item, home)) {
-      end.replaced.add(item);
-    } else {
-      // A mirror that has stopped can be incomplete.
-      require(
-          !end.operator.isPrimary(home.name())
-              && (home.warnsOfLinks() || home.links().isEmpty())
-              && (!home.log(item.partition()).stable()
-                  || end.views().stream().anyMatch(view -> !end.isMissing(item, view))),
-          item,
-          "is lost");
-    }
-  }
-
-  /// A restore excuses only the records of the restored cluster, and values that they have
-  /// replaced.
-  private static boolean isUndoneByRestore(FinalState end, Write.Item item) {
-    return end.mayBeUnlisted(item)
-        || end.restores.mayHaveDestroyed(item.write())
-        || end.mayBeCleanedUp(item);
-  }
-
-  private static boolean isSideTopicChanged(FinalState end, Write.Item item) {
+  private boolean isSideTopicChanged(Write.Item item) {
     return end.operator.any(
         it -> it.has("topic", item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX));
   }
 
   /// A retry can store a saved record again, and healing saves the records that it cannot compare.
   /// A former primary keeps its tail while it warns of an unsafe side topic.
-  private static boolean mayBeInBoth(FinalState end, Write.Item item, ClusterView home) {
+  private boolean mayBeInBoth(Write.Item item, ClusterView home) {
     Write write = item.write();
     return !end.operator.followedRunbook()
-        || (isSideTopicChanged(end, item)
-            && !end.operator.isPrimary(home.name())
-            && home.warnsOfLinks())
+        || (isSideTopicChanged(item) && !end.operator.isPrimary(home.name()) && home.warnsOfLinks())
         || end.operator.replaced(write.topic())
         || end.mayBeCompacted(write.topic())
         || home.log(item.partition()).startOffset() > 0
@@ -155,22 +253,6 @@ final class KeptOrReported {
             it.isFailover()
                 && write.beganNanos < it.healedNanos
                 && it.healedNanos < write.acknowledgedNanos);
-  }
-
-  private static void checkReports(FinalState end, Write.Item item, ClusterView home) {
-    if (!home.reports().isEmpty()
-        && home.reports().values().stream().allMatch(LinkReport::complete)
-        && !end.operator.any(it -> it.is("links/delete"))) {
-      require(
-          home.reports().values().stream()
-              .flatMap(report -> report.tails().stream())
-              .anyMatch(tail ->
-                  tail.records() > 0
-                      && new TopicPartition(tail.topic(), tail.partition())
-                          .equals(item.partition())),
-          item,
-          "is in a side topic that the complete report omits");
-    }
   }
 
   private static void require(boolean condition, Write.Item item, String otherwise) {

@@ -15,9 +15,7 @@ final class MirrorsStopAtDivergence {
     for (Topology.Edge link : end.program.topology().links()) {
       ClusterView mirror = end.view(link.mirror());
       for (TopicPartition partition : mirror.logs().keySet()) {
-        // Compaction may have removed the batch that a mirror compares.
-        if (end.program.topicNames().contains(partition.topic())
-            && !end.mayBeCompacted(partition.topic())) {
+        if (end.program.topicNames().contains(partition.topic())) {
           check(partition, mirror, end.view(link.source()));
         }
       }

@@ -19,26 +19,34 @@ public final class MissingKeysReturn {
   /// Whether the record's absence is reported, or the operator may have dismissed the report.
   static boolean explains(FinalState end, Write.Item item, ClusterView view) {
     return (view.lacksKeys(item.partition()) || mayBeDismissed(end, item))
-        && end.mayBeCompacted(item.write().topic())
         && !undoneSuccessors(end, item).isEmpty();
   }
 
   private static boolean mayBeDismissed(FinalState end, Write.Item item) {
-    return end.operator.any(
-        it -> it.is("trash/purge", "trash/restore") && it.has("topic", item.write().topic()));
+    return end.operator
+        .all("trash/purge", "trash/restore")
+        .anyMatch(it -> it.isAt(item.write().cluster) && it.has("topic", item.write().topic()));
   }
 
-  private static List<Write.Item> undoneSuccessors(FinalState end, Write.Item item) {
-    return end.clients.items.values().stream()
-        .filter(other -> other.maySupersede(item) && end.restores.mayHaveDestroyed(other.write()))
+  /// The later records of a tiered, compacted topic that a restore or an election has undone.
+  static List<Write.Item> undoneSuccessors(FinalState end, Write.Item item) {
+    String topic = item.write().topic();
+    if (!end.isTiered(topic) || !end.mayBeCompacted(topic) || !end.operator.replaced(topic)) {
+      return List.of();
+    }
+    return end.clients
+        .successors(item)
+        .filter(later -> end.faults.undid(later) || end.mayBeTruncated(later))
         .toList();
   }
 
   void expect(FinalState end) {
     expected.clear();
-    end.replaced.stream()
-        .filter(item -> !mayBeDismissed(end, item))
-        .forEach(item -> expected.put(item, undoneSuccessors(end, item)));
+    end.model.fates.forEach((item, fate) -> {
+      if (fate == Fate.KEY_MISSING && !mayBeDismissed(end, item)) {
+        expected.put(item, undoneSuccessors(end, item));
+      }
+    });
   }
 
   public boolean isEmpty() {

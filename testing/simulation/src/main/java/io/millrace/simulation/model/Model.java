@@ -2,25 +2,41 @@ package io.millrace.simulation.model;
 
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.record.internal.Record;
 
 /// Collects the responses of a run, and applies the rules to them.
 public final class Model {
   public final ClientHistory clients;
   public final OperatorHistory operator;
+  public final FaultHistory faults = new FaultHistory();
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
   public final MissingKeysReturn keys = new MissingKeysReturn();
-  final RestoresAreReported restores = new RestoresAreReported();
   public final Program program;
   final LongSupplier nanos;
 
+  /// The values in the logs that restored metadata does not list.
+  final Set<String> unlisted = new TreeSet<>();
+
+  /// The records that a read has passed without finding them or a reason for that.
+  final Set<Write.Item> gaps = new HashSet<>();
+
+  /// By the last check that found a fate for every acknowledged record.
+  Map<Write.Item, Fate> fates = new LinkedHashMap<>();
+
+  private final RestoresAreReported restores = new RestoresAreReported();
   private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
   private final SwitchOffsetsNeverRise switchOffsets = new SwitchOffsetsNeverRise();
@@ -29,12 +45,13 @@ public final class Model {
     this.program = program;
     this.nanos = nanos;
     this.clients = new ClientHistory(nanos);
-    this.operator = new OperatorHistory(program.topology(), nanos);
+    this.operator = new OperatorHistory(program.topology(), faults, nanos);
   }
 
   public void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
     operator.onStatus(cluster, askedNanos, links);
-    links.forEach(link -> restores.onStatus(cluster, askedNanos, link));
+    links.forEach(
+        link -> restores.onStatus(cluster, operator.safeBefore(cluster, askedNanos, link), link));
     links.forEach(link -> status.check(cluster, askedNanos, link));
     links.forEach(link -> switchOffsets.check(operator, cluster, link));
   }
@@ -45,21 +62,37 @@ public final class Model {
       hadAcls.add(cluster);
     } else if (hadAcls.contains(cluster)
         && !operator.any(it -> it.is("delete-acls", "delete-topics"))
-        && operator.any(it -> it.is("empty-cluster") && !it.isAt(cluster))) {
+        && program.topology().clusters().stream()
+            .filter(other -> !other.equals(cluster))
+            .flatMap(faults::in)
+            .anyMatch(it -> it.kind() == FaultKind.EMPTY_CLUSTER)) {
       throw new InvariantBroken(Model.class, cluster + " has no ACL left");
     }
   }
 
-  public void onHeartbeats(
-      String cluster,
-      List<RestoreWindow.Heartbeat> acknowledged,
-      Predicate<RestoreWindow.Heartbeat> isKept) {
-    List<Attempt> steps = operator.all("restore-cluster").filter(it -> it.isAt(cluster)).toList();
-    restores.add(cluster, RestoreWindow.find(steps, acknowledged, isKept));
+  /// @param replicas the records on each running replica, when an unclean election is requested
+  public void onElection(Step step, List<List<Record>> replicas) {
+    List<Set<String>> values =
+        replicas.stream()
+            .map(log -> log.stream().map(ClientHistory::valueOf).collect(Collectors.toSet()))
+            .toList();
+    operator.onElection(
+        step,
+        values.stream()
+            .limit(1)
+            .flatMap(Set::stream)
+            .filter(value -> values.stream().allMatch(it -> it.contains(value)))
+            .map(clients::item)
+            // The retry of a plain producer has another offset than its first attempt.
+            .filter(item -> item.write().producer.kind() != ClientKind.PLAIN)
+            .mapToLong(item -> item.offset() + 1)
+            .max()
+            .orElse(0));
   }
 
-  public boolean mayHaveUndoneHealing(String cluster) {
-    return restores.mayHaveUndoneHealing(cluster, operator);
+  /// @param records on the disks of a cluster, in logs that its restored metadata does not list
+  public void onUnlistedLogs(List<Record> records) {
+    records.forEach(record -> unlisted.add(ClientHistory.valueOf(record)));
   }
 
   /// Checks what must hold in every read. Waiting would only let retention remove the evidence.
@@ -67,14 +100,12 @@ public final class Model {
     KeptOrReported.checkLogs(new FinalState(this, Map.of(view.name(), view)), view);
   }
 
-  /// Checks the state after the faults and the producers have stopped. A failed check has no
-  /// effect, so it can be repeated while the clusters converge.
+  /// Checks the state after the faults and the producers have stopped. It can be repeated while the
+  /// clusters converge.
   public void check(Map<String, ClusterView> views) {
     var end = new FinalState(this, views);
     KeptOrReported.check(end);
     restores.check(end);
-    trash.expect(end);
-    keys.expect(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);
     MirrorsStopAtDivergence.check(end);
@@ -85,18 +116,29 @@ public final class Model {
     ReadsNeedAnAcl.check(end);
   }
 
+  /// The number of acknowledged records by their [Fate]. Empty before a check has passed.
+  public Map<String, Long> account() {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    fates.values().stream().sorted().forEach(fate -> counts.merge(fate.name(), 1L, Long::sum));
+    return counts;
+  }
+
   /// The checks that the steps have made inapplicable. A run that passes says nothing about them.
   public List<String> waivedChecks() {
     List<String> waived = new ArrayList<>();
     if (!operator.followedRunbook()) {
       waived.add(
-          "the RPO, the single writer, the copier and the recovery of links, because a step departed from the runbooks");
+          "the single writer and the recovery of links after "
+              + Step.seconds(operator.departureNanos())
+              + " s, when a step departed from the runbooks");
     }
     program.topicNames().stream()
         .filter(topic -> !operator.leftUsable(topic))
         .forEach(topic ->
             waived.add(
-                "the groups and final writes of "
+                (operator.blockedByCommand(topic)
+                        ? "the groups and final writes of "
+                        : "the final writes of ")
                     + topic
                     + ", because a step may have replaced or blocked it"));
     return waived;

@@ -8,19 +8,20 @@ final class OneClusterWrites {
   private OneClusterWrites() {}
 
   static void check(FinalState end) {
-    if (!end.operator.followedRunbook()) {
-      return;
-    }
+    long departureNanos = end.operator.departureNanos();
     List<Attempt> switches = end.operator.switches();
     for (int i = 0; i < switches.size(); i++) {
       Attempt current = switches.get(i);
-      long untilNanos = i + 1 < switches.size() ? switches.get(i + 1).sentNanos : Write.NEVER;
+      long untilNanos =
+          Math.min(
+              departureNanos,
+              i + 1 < switches.size() ? switches.get(i + 1).sentNanos : Write.NEVER);
       List<Write> stored =
           end.clients.writes.stream()
               .filter(write ->
                   write.beganNanos > current.sentNanos
                       && write.storedNanos < untilNanos
-                      && !end.operator.replaced(write.topic()))
+                      && !end.operator.replacedByCommand(write.topic()))
               .toList();
       long takenOverNanos =
           stored.stream()
@@ -31,7 +32,7 @@ final class OneClusterWrites {
       for (Write write : stored) {
         if (!current.isAt(write.cluster)
             && write.beganNanos > takenOverNanos
-            && end.operator.failoversAffecting(write).stream()
+            && end.operator.regularFailoversAffecting(write).stream()
                 .allMatch(Attempt::promisedOneWriter)) {
           throw new InvariantBroken(
               OneClusterWrites.class,

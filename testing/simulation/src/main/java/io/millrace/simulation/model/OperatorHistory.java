@@ -8,15 +8,19 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// The operator's commands, and the link states that the clusters reported. A refused command is
 /// removed, so it excuses nothing.
 public final class OperatorHistory {
+  /// Time for a mirror to learn that a source leader, which still responds, was replaced.
+  private static final long LEADER_CHECK_NANOS = 3_000 * MS;
+
+  private static final Set<FaultKind> CUTS =
+      EnumSet.of(FaultKind.CUT, FaultKind.CUT_ONE_WAY, FaultKind.CUT_PAIR, FaultKind.PERMANENT_CUT);
+
   private final Topology topology;
+  private final FaultHistory faults;
   private final LongSupplier nanos;
   private final List<Attempt> attempts = new ArrayList<>();
   private final Set<String> primaries = new TreeSet<>(Set.of(Topology.ORIGIN));
@@ -32,7 +43,14 @@ public final class OperatorHistory {
   /// By cluster and link.
   private final Map<List<String>, Long> safeBeforeNanos = new LinkedHashMap<>();
 
-  OperatorHistory(Topology topology, LongSupplier nanos) {
+  /// By link, the latest such time from before any departure from the runbooks.
+  private final Map<String, Long> mirroredBeforeNanos = new TreeMap<>();
+
+  /// By the id of a step that elects uncleanly, the end of the records on all running replicas.
+  private final Map<Integer, Long> commonEnds = new TreeMap<>();
+
+  OperatorHistory(Topology topology, FaultHistory faults, LongSupplier nanos) {
+    this.faults = faults;
     this.topology = topology;
     this.nanos = nanos;
   }
@@ -46,15 +64,23 @@ public final class OperatorHistory {
     return attempts.getLast();
   }
 
-  /// A restore or replacement of a whole cluster counts as a command with an unknown result.
-  public void onFault(Step step) {
-    FaultKind kind = step.toFault(0).kind();
-    if (kind.destroysCluster()
-        || kind == FaultKind.LOST_QUORUM
-        || kind == FaultKind.EMPTY_CLUSTER
-        || kind == FaultKind.EMPTY_VOTERS) {
-      sent(step, null);
-    }
+  /// Precedes [#accepted] and [#refused].
+  public void ended(Attempt attempt, boolean responded) {
+    attempt.endedNanos = nanos.getAsLong();
+    attempt.respondedNanos = responded ? attempt.endedNanos : Write.NEVER;
+  }
+
+  /// When the command has taken effect in every broker, if it ever does.
+  long doneNanos(Attempt attempt) {
+    return faults.propagatedNanos(attempt.endedNanos);
+  }
+
+  void onElection(Step step, long commonEnd) {
+    commonEnds.put(step.id(), commonEnd);
+  }
+
+  long commonEnd(Attempt election) {
+    return commonEnds.getOrDefault(election.step.id(), 0L);
   }
 
   public void accepted(Attempt attempt, ApiMessage response) {
@@ -73,29 +99,50 @@ public final class OperatorHistory {
       primaries.add(cluster);
     }
     for (LinkStatus link : links) {
-      safeBeforeNanos.put(List.of(cluster, link.link().name()), safeBefore(askedNanos, link));
+      long safeNanos = safeBefore(cluster, askedNanos, link);
+      safeBeforeNanos.put(List.of(cluster, link.link().name()), safeNanos);
+      if (followedRunbook()) {
+        mirroredBeforeNanos.merge(link.link().name(), safeNanos, Math::max);
+      }
       for (Attempt attempt : attempts) {
         if (attempt.plan != null
+            && attempt.has("link", link.link().name())
             && !attempt.isAt(cluster)
             && link.state() == LinkState.MIRRORING
             && link.epoch() > attempt.plan.epoch()) {
           attempt.healedNanos = Math.min(attempt.healedNanos, nanos.getAsLong());
+          if (safeNanos > attempt.sentNanos) {
+            attempt.verifiedNanos = Math.min(attempt.verifiedNanos, nanos.getAsLong());
+          }
         }
       }
     }
   }
 
-  /// Allows for clocks that drift by a tenth, and for rounding.
-  static long safeBefore(long askedNanos, LinkStatus link) {
-    return (link.state().fetches() || link.state() == LinkState.PAUSED)
-            && link.rpoMs() instanceof Long rpoMs
-        ? Math.max(0, askedNanos - (rpoMs + rpoMs / 8 + 10) * MS)
-        : 0;
+  /// By this status, the mirror has the records that were committed before the returned time. 0 if
+  /// unknown. Allows for rounding, and for the drifts and cuts that overlap the RPO.
+  long safeBefore(String cluster, long askedNanos, LinkStatus link) {
+    if (!(link.state().fetches() || link.state() == LinkState.PAUSED)
+        || !(link.rpoMs() instanceof Long rpoMs)) {
+      return 0;
+    }
+    long claimedNanos = askedNanos - (rpoMs + 10) * MS;
+    Predicate<Injection> overlaps = it -> FaultHistory.recoveredNanos(it) > claimedNanos;
+    boolean drifted =
+        faults.in(cluster).filter(overlaps).anyMatch(it -> it.kind() == FaultKind.CLOCK_DRIFT);
+    boolean cut =
+        faults.in(link.link().remote()).filter(overlaps).anyMatch(it -> CUTS.contains(it.kind()));
+    return Math.max(
+        0, claimedNanos - (drifted ? rpoMs * MS / 8 : 0) - (cut ? LEADER_CHECK_NANOS : 0));
   }
 
   /// Whether the cluster last reported that it accepts writes.
   public boolean isPrimary(String cluster) {
     return primaries.contains(cluster);
+  }
+
+  Stream<Attempt> all() {
+    return attempts.stream();
   }
 
   Stream<Attempt> all(String... actions) {
@@ -117,10 +164,43 @@ public final class OperatorHistory {
         .toList();
   }
 
-  /// Whether the links were used as the runbooks say: only one link switched, each time at a mirror
-  /// whose previous switch had ended, and no link or lease was removed. Otherwise two primaries or
-  /// a stopped link can be the documented result.
+  /// Whether the cluster may have copied the shared topics from another one.
+  boolean mayMirror(String cluster) {
+    return !cluster.equals(Topology.ORIGIN)
+        || (topology != Topology.PREFIXED
+            && any(it -> it.isAt(cluster) ? it.is("links/create") : it.isSwitch()));
+  }
+
   public boolean followedRunbook() {
+    return departureNanos() == Write.NEVER;
+  }
+
+  /// When the use of the links first departed from the runbooks. By those, only one link switches,
+  /// each time at a mirror whose previous switch has ended, and no link, lease or cluster is
+  /// replaced. From then on, two primaries or a stopped link can be the documented result.
+  long departureNanos() {
+    return topology.clusters().stream()
+        .mapToLong(this::replacementNanos)
+        .reduce(irregularSwitchNanos(), Math::min);
+  }
+
+  /// When the cluster, one of its links or its lease was first replaced or removed.
+  long replacementNanos(String cluster) {
+    return LongStream.concat(
+            faults.replacements(cluster).mapToLong(Injection::fromNanos),
+            attempts.stream()
+                .filter(it ->
+                    it.isAt(cluster)
+                        && (it.is("links/delete", "links/drop-lease")
+                            || (it.is("links/create")
+                                && it.plan != null
+                                && it.plan.from() == null)))
+                .mapToLong(it -> it.sentNanos))
+        .min()
+        .orElse(Write.NEVER);
+  }
+
+  private long irregularSwitchNanos() {
     Attempt previous = null;
     boolean confirmed = false;
     for (Attempt next : switches()) {
@@ -136,68 +216,99 @@ public final class OperatorHistory {
           || !next.isAccepted()
           || !(repeated || atMirror)
           || !next.has("link", topology.links().getFirst().name())) {
-        return false;
+        return next.sentNanos;
       }
       confirmed = repeated && (confirmed || next.isFailover());
       previous = next;
     }
-    return !any(attempt ->
-        attempt.step.isFault()
-            || attempt.is("links/delete", "links/drop-lease")
-            || (attempt.is("links/create") && attempt.plan != null && attempt.plan.from() == null));
+    return Write.NEVER;
   }
 
-  /// The failovers that may have moved this write to a side topic.
+  /// The failovers that may have moved this write to a side topic. After a departure from the
+  /// runbooks any of them may, unless every mirror had the write by then.
   List<Attempt> failoversAffecting(Write write) {
-    boolean exact = followedRunbook();
-    // A transaction is acknowledged before its markers are written, so the RPO does not cover it
-    // yet.
-    long committedNanos =
-        write.producer.kind().isTransactional() ? Write.NEVER : write.acknowledgedNanos;
-    return attempts.stream()
+    List<Attempt> failovers = all("links/failover").toList();
+    if (failovers.isEmpty() || followedRunbook()) {
+      return regularFailoversAffecting(write);
+    }
+    boolean wasEverywhere =
+        topology.links().stream()
+                .allMatch(
+                    it -> write.completedNanos < mirroredBeforeNanos.getOrDefault(it.name(), 0L))
+            && !replacedByCommand(write.topic())
+            && failovers.stream().noneMatch(it -> warnedOfRecopy(it, write));
+    return wasEverywhere ? regularFailoversAffecting(write) : failovers;
+  }
+
+  /// Those from before any departure from the runbooks.
+  List<Attempt> regularFailoversAffecting(Write write) {
+    return all("links/failover")
         .filter(it ->
-            it.isFailover()
-                && (!exact
-                    || (!it.isAt(write.cluster)
-                        && (committedNanos >= it.safeBeforeNanos || it.warnedOfRecopy())
-                        && write.beganNanos < it.healedNanos)))
+            !it.isAt(write.cluster)
+                && (write.completedNanos >= it.safeBeforeNanos || warnedOfRecopy(it, write))
+                && write.beganNanos < it.healedNanos
+                && it.sentNanos < departureNanos())
         .toList();
+  }
+
+  private static boolean warnedOfRecopy(Attempt failover, Write write) {
+    return write.items.stream().anyMatch(item -> failover.warnedOfRecopy(item.partition()));
+  }
+
+  /// Healing deletes the remote segments of a diverged tail. A restore to the time before needs
+  /// them again, and also undoes the side topic.
+  public boolean mayHaveUndoneHealing(String cluster) {
+    long departureNanos = departureNanos();
+    return faults
+        .diskRestores(cluster)
+        .anyMatch(restore ->
+            all("links/failover")
+                .anyMatch(it ->
+                    !it.isAt(cluster)
+                        && it.sentNanos < restore.restoreNanos()
+                        && it.verifiedNanos > Math.min(restore.backupNanos(), departureNanos)));
   }
 
   /// The values that commands may have given to a setting of a topic.
   Stream<String> values(String topic, String setting) {
-    return all("incremental-alter-configs", "alter-configs", "change")
-        .filter(it -> it.has("topic", topic))
-        .map(it -> it.step.options().text("set").split("=", 2))
-        .filter(set -> set[0].equals(setting))
-        .map(set -> set[1]);
+    return all()
+        .filter(it -> it.configures(topic) && it.settingKey().equals(setting))
+        .map(Attempt::settingValue);
   }
 
-  /// Whether a command may have replaced the topic's log, so that its offsets were used twice.
+  /// Whether a command or a restore may have replaced the topic's log, so that its offsets were
+  /// used twice.
   boolean replaced(String topic) {
-    return any(Attempt::isRestore)
-        || any(it ->
-            it.has("topic", topic)
-                && (it.is("delete-topics", "create-topics") || it.has("type", "unclean")));
+    return faults.restores().findAny().isPresent() || replacedByCommand(topic);
   }
 
-  /// Whether no command has given the topic a reason to refuse writes or to stop mirroring.
+  boolean replacedByCommand(String topic) {
+    return any(it ->
+        it.has("topic", topic)
+            && (it.is("delete-topics", "create-topics") || it.has("type", "unclean")));
+  }
+
+  /// Whether nothing has given the topic a reason to refuse writes or to stop mirroring.
   public boolean leftUsable(String topic) {
-    return !replaced(topic)
-        && all("create-topics")
-            .noneMatch(it -> it.has("topic", topic + LinkReport.SIDE_TOPIC_SUFFIX))
-        && values(topic, "max.message.bytes").findAny().isEmpty();
+    return !replaced(topic) && !blockedByCommand(topic);
+  }
+
+  boolean blockedByCommand(String topic) {
+    return replacedByCommand(topic)
+        || all("create-topics")
+            .anyMatch(it -> it.has("topic", topic + LinkReport.SIDE_TOPIC_SUFFIX))
+        || values(topic, "max.message.bytes").findAny().isPresent();
   }
 
   /// Whether the failover follows all others of the only link that switched, and no ledger was
   /// lost.
   boolean isLastDecision(Attempt failover) {
     String link = failover.step.options().text("link");
-    return !any(it ->
-        it.step.isFault()
-            || it.is("links/delete")
-            || (it.isSwitch()
-                && !it.equals(failover)
-                && (!it.has("link", link) || it.acceptedNanos > failover.sentNanos)));
+    return !faults.hasReplacedCluster()
+        && !any(it ->
+            it.is("links/delete")
+                || (it.isSwitch()
+                    && !it.equals(failover)
+                    && (!it.has("link", link) || it.acceptedNanos > failover.sentNanos)));
   }
 }

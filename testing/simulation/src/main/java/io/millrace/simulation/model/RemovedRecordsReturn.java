@@ -2,101 +2,186 @@ package io.millrace.simulation.model;
 
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
-import io.millrace.simulation.program.Step;
-import io.millrace.simulation.scenario.FaultKind;
-import java.util.EnumSet;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Scenario;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A record that a command has removed from all clusters returns from the trash, at its offset.
 public final class RemovedRecordsReturn {
-  /// Faults that leave every broker's trash intact.
-  private static final Set<FaultKind> HARMLESS = EnumSet.of(FaultKind.KILL, FaultKind.RESTART);
+  private final Map<Write.Item, List<Removal>> expected = new LinkedHashMap<>();
+  private @Nullable FinalState state;
 
-  private List<Write.Item> expected = List.of();
-
-  /// Selects the records that only the trash can have.
-  void expect(FinalState end) {
-    boolean intact =
-        end.program.steps().stream()
-            .filter(Step::isFault)
-            .map(step -> step.toFault(0).kind())
-            .allMatch(kind ->
-                kind.onlyDelays()
-                    || HARMLESS.contains(kind)
-                    || (kind == FaultKind.DISK_FULL && survivesEviction(end)));
-    expected = end.removed.stream().filter(item -> intact && !isExcused(end, item)).toList();
+  /// [Fate#RESTORED], which [#check] has yet to confirm, unless an event names the trash's copy.
+  static Fate fate(FinalState end, Write.Item item, List<Removal> removals) {
+    if (removals.stream().anyMatch(it -> isPurged(end, item, it))) {
+      return Fate.PURGED;
+    }
+    if (end.views().stream()
+        .map(ClusterView::name)
+        .filter(name ->
+            name.equals(item.write().cluster) || removals.stream().anyMatch(it -> it.isAt(name)))
+        .anyMatch(name -> isDestroyed(end, item, name))) {
+      return Fate.TRASH_DESTROYED;
+    }
+    return removals.stream()
+            .anyMatch(it ->
+                it.cause() instanceof Removal.UncleanElection election
+                    && item.offset() < election.fromOffset())
+        ? Fate.MARKER_LOST
+        : Fate.RESTORED;
   }
 
-  /// A full disk evicts one broker's trash. If no other fault occurs, the other replicas have it
-  /// all.
-  private static boolean survivesEviction(FinalState end) {
-    return end.program.scenario().replicas() >= 3
-        && !end.operator.any(it -> it.is("alter-partition-reassignments"))
-        && end.program.steps().stream()
-                .filter(Step::isFault)
-                .map(step -> step.cluster() + step.action() + step.toFault(0).node())
-                .distinct()
-                .count()
-            == 1;
+  private static boolean isPurged(FinalState end, Write.Item item, Removal removal) {
+    return end.operator
+        .all("trash/purge")
+        .anyMatch(it ->
+            it.has("topic", removal.topic())
+                && (it.isAt(item.write().cluster) || removal.isAt(it.step.cluster()))
+                && Math.max(removal.sentNanos(), item.write().beganNanos)
+                    < end.operator.doneNanos(it));
   }
 
-  private static boolean isExcused(FinalState end, Write.Item item) {
+  /// Each replica has its own trash, which is never copied again, and one replica may have missed
+  /// the record. Remote segments stay only while a replica with their entry leads.
+  private static boolean isDestroyed(FinalState end, Write.Item item, String cluster) {
     Write write = item.write();
-    return end.operator.any(it -> it.is("trash/purge") && it.has("topic", write.topic()))
-        || end.mayBeCleanedUp(item)
-        // Side topics have other offsets, and their own retention.
-        || !end.operator.failoversAffecting(write).isEmpty()
-        // A commit is acknowledged before its markers are written, and a second topic aborts open
-        // transactions.
-        || (write.producer.kind().isTransactional()
-            && end.operator.any(it ->
-                it.has("topic", write.topic())
-                    && (it.is("trash/restore")
-                        || it.has("type", "unclean")
-                        || (it.is("delete-topics") && mayMissCommit(end, write.topic())))
-                    && isLastBefore(end, item, it)));
+    Scenario scenario = end.program.scenario();
+    long nodes =
+        end.faults
+            .in(cluster)
+            .filter(it ->
+                it.kind().destroysFiles(scenario.durability())
+                    && write.beganNanos < it.untilNanos())
+            .map(it -> it.fault().node())
+            .distinct()
+            .count();
+    if (end.isTiered(write.topic())) {
+      return nodes > 0
+          || end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos());
+    }
+    int replicas =
+        end.operator
+            .all("alter-partition-reassignments")
+            .filter(it ->
+                it.isAt(cluster)
+                    && it.has("topic", write.topic())
+                    && it.step.options().integer("partition") == item.partition().partition())
+            .mapToInt(it -> it.step.options().text("replicas").split(",").length)
+            .reduce(scenario.replicas(), Math::min);
+    return nodes >= Math.max(1, replicas - 1);
   }
 
-  /// A deleted topic gets the markers of decided commits, but its earlier entries do not. A
-  /// coordinator that lags in the metadata may send them to the next topic of that name, and
-  /// `transaction.version` 0 does not store whether a transaction predates a deletion.
-  private static boolean mayMissCommit(FinalState end, String topic) {
-    return end.operator.any(it ->
-        it.is("update-features")
-            || (it.has("topic", topic)
-                && (it.is("delete-records", "alter-configs", "incremental-alter-configs", "change")
-                    || (it.is("create-topics") && end.program.scenario().nodes() > 1))));
-  }
-
-  /// The producer's next commit proves that the markers were written.
-  private static boolean isLastBefore(FinalState end, Write.Item item, Attempt attempt) {
-    Write write = item.write();
-    return end.clients.items.values().stream()
-        .map(Write.Item::write)
-        .noneMatch(next ->
-            next.producer.equals(write.producer)
-                && next.cluster.equals(write.cluster)
-                && next.beganNanos >= write.acknowledgedNanos
-                && next.acknowledgedNanos < attempt.sentNanos);
+  void expect(FinalState end, Map<Write.Item, List<Removal>> removed) {
+    state = end;
+    expected.clear();
+    expected.putAll(removed);
+    expected.keySet().removeIf(item -> end.model.fates.get(item) != Fate.RESTORED);
   }
 
   public boolean isEmpty() {
     return expected.isEmpty();
   }
 
+  /// Whether a fault may have left entries that cannot be restored.
+  public boolean mayHaveDamagedEntries() {
+    return state instanceof FinalState end
+        && end.faults
+            .all()
+            .anyMatch(it ->
+                it.kind().destroysCluster()
+                    || it.kind().destroysFiles(end.program.scenario().durability()));
+  }
+
   /// @param restored the partitions of all restored topics
   public void check(List<ClusterView.Contents> restored) {
-    for (Write.Item item : expected) {
-      boolean exact = item.write().offset >= 0 && item.write().producer.kind() != ClientKind.PLAIN;
-      if (restored.stream()
-          .noneMatch(log ->
-              log.offsets().get(item.value()) instanceof Long offset
-                  && (!exact || offset == item.write().offset))) {
-        throw new InvariantBroken(
-                RemovedRecordsReturn.class, item + " does not return from the trash")
-            .at(item.partition());
-      }
+    if (state instanceof FinalState end) {
+      expected.forEach(
+          (item, removals) -> end.model.fates.put(item, confirm(end, item, removals, restored)));
     }
+  }
+
+  private static Fate confirm(
+      FinalState end,
+      Write.Item item,
+      List<Removal> removals,
+      List<ClusterView.Contents> restored) {
+    Program.SharedTopic topic = end.topic(item.write().topic());
+    // Side topics have other offsets.
+    boolean exact =
+        item.offset() >= 0
+            && item.write().producer.kind() != ClientKind.PLAIN
+            && removals.stream().allMatch(it -> it.topic().equals(topic.name()));
+    if (restored.stream()
+        .anyMatch(log ->
+            log.offsets().get(item.value()) instanceof Long offset
+                && (!exact || offset == item.offset()))) {
+      return Fate.RESTORED;
+    }
+    // The trash has the log as routine cleanup had left it.
+    Predicate<Write.Item> returns =
+        later -> restored.stream().anyMatch(log -> log.offsets().containsKey(later.value()));
+    if (topic.isCompacted()
+        && end.isReplaced(item, Write.NEVER, returns, end.view(item.write().cluster))) {
+      return Fate.REPLACED;
+    }
+    if (isAlmostExpired(end, item, removals)) {
+      return Fate.EXPIRED;
+    }
+    if (restored.stream()
+            .anyMatch(log ->
+                log.stored().containsKey(item.value()) && !log.offsets().containsKey(item.value()))
+        && end.operator.any(
+            it -> wasIncomplete(end, item.write(), it) && abortsCopy(end, it, removals))) {
+      return Fate.MARKER_LOST;
+    }
+    throw new InvariantBroken(RemovedRecordsReturn.class, item + " does not return from the trash")
+        .at(item.partition());
+  }
+
+  /// The trash takes a removal for routine within a hundredth of the retention.
+  private static boolean isAlmostExpired(FinalState end, Write.Item item, List<Removal> removals) {
+    var settings = end.topic(item.write().topic()).settings();
+    return settings.has("retention.ms")
+        && settings.number("retention.ms") >= 0
+        && removals.stream()
+            .anyMatch(it ->
+                end.faults.ageMs(
+                        item.write(),
+                        it.cause() instanceof Removal.Deletion
+                            ? Math.min(end.nowNanos, it.untilNanos())
+                            : end.nowNanos)
+                    >= settings.number("retention.ms") * 0.99);
+  }
+
+  /// Whether the transaction may have lacked markers while the command took effect.
+  private static boolean wasIncomplete(FinalState end, Write write, Attempt command) {
+    return write.isTransaction()
+        && command.has("topic", write.topic())
+        && write.beganNanos < end.operator.doneNanos(command)
+        && command.sentNanos < write.completedNanos;
+  }
+
+  /// A second topic aborts its copy of an open transaction. A deleted topic gets the markers of
+  /// decided commits, but its earlier entries do not. A coordinator that lags in the metadata may
+  /// send them to the next topic of that name, and `transaction.version` 0 does not store whether a
+  /// transaction predates a deletion.
+  private static boolean abortsCopy(FinalState end, Attempt command, List<Removal> removals) {
+    if (!command.is("delete-topics")) {
+      return command.is("trash/restore") || command.has("type", "unclean");
+    }
+    long doneNanos = end.operator.doneNanos(command);
+    return removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
+        || end.operator.any(it ->
+            it.isAt(command.step.cluster())
+                && it.sentNanos < doneNanos
+                && ((it.has("feature", "transaction.version")
+                        && it.step.options().integer("level") <= 0)
+                    || (it.is("create-topics")
+                        && it.has("topic", command.step.options().text("topic"))
+                        && end.program.scenario().nodes() > 1)));
   }
 }

@@ -4,13 +4,12 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultLog.Restore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// If a mirror has evidence that its source's disks were restored, its report is incomplete.
 /// Evidence is a record that the source has lost, or lasting contact between the backup and the
@@ -21,31 +20,13 @@ final class RestoresAreReported {
 
   private record Mirror(String cluster, String link, String source) {}
 
-  private final Map<String, List<RestoreWindow>> restores = new TreeMap<>();
   private final Map<Mirror, NavigableSet<Long>> contacts = new LinkedHashMap<>();
 
-  void add(String cluster, List<RestoreWindow> all) {
-    restores.put(cluster, all);
-  }
-
-  void onStatus(String cluster, long askedNanos, LinkStatus link) {
+  void onStatus(String cluster, long safeNanos, LinkStatus link) {
     contacts
         .computeIfAbsent(
             new Mirror(cluster, link.link().name(), link.link().remote()), _ -> new TreeSet<>())
-        .add(OperatorHistory.safeBefore(askedNanos, link));
-  }
-
-  boolean mayHaveDestroyed(Write write) {
-    return of(write.cluster).anyMatch(it -> it.mayUndo(write));
-  }
-
-  /// Healing deletes the remote segments of a diverged tail. A restore to the time before needs
-  /// them again, and also undoes the side topic.
-  boolean mayHaveUndoneHealing(String cluster, OperatorHistory operator) {
-    return of(cluster)
-        .anyMatch(restore ->
-            operator.any(
-                it -> it.isFailover() && !it.isAt(cluster) && it.sentNanos < restore.toNanos()));
+        .add(safeNanos);
   }
 
   void check(FinalState end) {
@@ -55,7 +36,8 @@ final class RestoresAreReported {
     contacts.forEach((mirror, times) -> {
       if (end.view(mirror.cluster).reports().get(mirror.link) instanceof LinkReport report
           && report.complete()
-          && of(mirror.source)
+          && end.faults
+              .diskRestores(mirror.source)
               .anyMatch(it -> hasLostRecord(end, mirror, it) || remembersContact(end, times, it))) {
         throw new InvariantBroken(
             RestoresAreReported.class,
@@ -64,7 +46,7 @@ final class RestoresAreReported {
     });
   }
 
-  private static boolean hasLostRecord(FinalState end, Mirror mirror, RestoreWindow restore) {
+  private static boolean hasLostRecord(FinalState end, Mirror mirror, Restore restore) {
     return end.operator.switches().isEmpty()
         && end.clients.items.values().stream()
             .anyMatch(item ->
@@ -75,14 +57,10 @@ final class RestoresAreReported {
 
   /// Another fault may have erased the mirror's memory, or stopped the source's controller.
   private static boolean remembersContact(
-      FinalState end, NavigableSet<Long> times, RestoreWindow restore) {
+      FinalState end, NavigableSet<Long> times, Restore restore) {
     List<Long> undone = times.stream().filter(restore::undoes).toList();
-    return end.program.steps().stream().filter(Step::isFault).count() == 1
+    return end.faults.all().count() == 1
         && !undone.isEmpty()
         && undone.getLast() - undone.getFirst() > CONTACT_NANOS;
-  }
-
-  Stream<RestoreWindow> of(String cluster) {
-    return restores.getOrDefault(cluster, List.of()).stream();
   }
 }

@@ -18,14 +18,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.record.internal.Record;
 
-/// A mirror has the records that its RPO covers. If `health` has no warning at the end, a mirror
-/// equals its source, and only one cluster is the primary.
+/// A mirror has the records that its RPO covers. At the end, a partition equals its source unless
+/// its own status says otherwise. Without a warning, only one cluster is the primary.
 final class StatusIsTrue {
   /// Time for a response in flight to arrive.
   private static final long GRACE_NANOS = 2 * SECOND;
-
-  /// Time for a mirror to learn that a source leader, which still responds, was replaced.
-  private static final long LEADER_CHECK_NANOS = 3 * SECOND;
 
   private final Model model;
 
@@ -37,39 +34,31 @@ final class StatusIsTrue {
   }
 
   void check(String cluster, long askedNanos, LinkStatus link) {
-    long safeNanos = OperatorHistory.safeBefore(askedNanos, link);
-    if (safeNanos == 0 || !model.operator.followedRunbook()) {
+    long safeNanos = model.operator.safeBefore(cluster, askedNanos, link);
+    if (safeNanos == 0) {
       return;
     }
     Map<TopicPartition, Long> ends = new LinkedHashMap<>();
     link.topics().stream()
-        .filter(topic -> !model.operator.replaced(Topology.sharedName(topic.topic())))
+        .filter(topic -> !model.operator.replacedByCommand(Topology.sharedName(topic.topic())))
         .flatMap(topic -> topic.partitions().stream())
         .forEach(log ->
             ends.put(
                 new TopicPartition(Topology.sharedName(log.topic()), log.partition()),
                 sourceEnd(log)));
-    for (Write write : model.clients.writes) {
-      if (write.offset >= 0
-          && write.cluster.equals(link.link().remote())
-          && write.offset >= ends.getOrDefault(write.items.getFirst().partition(), Long.MAX_VALUE)
+    for (Write.Item item : model.clients.items.values()) {
+      Write write = item.write();
+      if (write.cluster.equals(link.link().remote())
+          && item.offset() >= ends.getOrDefault(item.partition(), Long.MAX_VALUE)
           && model.operator.failoversAffecting(write).isEmpty()
           && !mayBeTruncatedAtSource(write)) {
-        if (write.acknowledgedNanos
-            < safeNanos - (mayFollowFormerLeader() ? LEADER_CHECK_NANOS : 0)) {
-          throw broken(
-              cluster
-                  + " lacks "
-                  + write.items
-                  + " at offset "
-                  + write.offset
-                  + ", but reports "
-                  + link);
+        if (write.completedNanos < safeNanos) {
+          throw broken(cluster + " lacks " + item + ", but reports " + link);
         }
         if (link.state() == LinkState.PAUSED
             && Objects.equals(link.lag(), 0L)
-            && write.acknowledgedNanos < askedNanos - GRACE_NANOS) {
-          throw broken(cluster + " reports no lag, but lacks " + write.items);
+            && write.completedNanos < askedNanos - GRACE_NANOS) {
+          throw broken(cluster + " reports no lag, but lacks " + item);
         }
       }
     }
@@ -83,20 +72,21 @@ final class StatusIsTrue {
         .forEach(trim -> gaps.putIfAbsent(cluster, trim));
   }
 
-  /// A former primary truncates the records that its successor has deleted, because it cannot
-  /// compare them. Its other mirrors then match its shorter log.
+  /// A restore shortens the source's log, or leaves it to be compared again. A former primary
+  /// truncates the records that its successor has deleted, because it cannot compare them. Its
+  /// other mirrors then match its shorter log.
   private boolean mayBeTruncatedAtSource(Write write) {
     OperatorHistory operator = model.operator;
-    return !operator.isPrimary(write.cluster)
-        && (operator.all("delete-records").anyMatch(it -> it.has("topic", write.topic()))
-            || Stream.of("retention.ms", "retention.bytes")
-                .anyMatch(key -> operator.values(write.topic(), key).findAny().isPresent()));
-  }
-
-  private boolean mayFollowFormerLeader() {
-    return model.program.scenario().nodes() > 1
-        && model.program.steps().stream()
-            .anyMatch(it -> it.isFault() && it.action().contains("cut"));
+    boolean switched = !operator.switches().isEmpty();
+    return (switched ? model.faults.restores() : model.faults.restores(write.cluster))
+            .anyMatch(it ->
+                write.acknowledgedNanos > it.backupNanos()
+                    && (switched || write.beganNanos < it.restoreNanos()))
+        || (!operator.isPrimary(write.cluster)
+            && (!operator.followedRunbook()
+                || operator.all("delete-records").anyMatch(it -> it.has("topic", write.topic()))
+                || Stream.of("retention.ms", "retention.bytes")
+                    .anyMatch(key -> operator.values(write.topic(), key).findAny().isPresent())));
   }
 
   /// At the last contact. The RPO also covers records above the mirror's high watermark.
@@ -121,14 +111,10 @@ final class StatusIsTrue {
   void check(FinalState end) {
     for (ClusterView view : end.views()) {
       for (LinkStatus link : view.links()) {
+        if (link.state() == LinkState.MIRRORING) {
+          compare(end, view, link);
+        }
         if (link.state() == LinkState.MIRRORING && !view.warnsOfLinks()) {
-          ClusterView source = end.view(link.link().remote());
-          link.topics()
-              .forEach(topic -> {
-                String name = Topology.sharedName(topic.topic());
-                requireSubset(end, name, source, view);
-                requireSubset(end, name, view, source);
-              });
           if (gaps.get(view.name()) instanceof Attempt trim
               && link.gaps().isEmpty()
               && end.operator.followedRunbook()
@@ -148,38 +134,82 @@ final class StatusIsTrue {
     }
   }
 
+  /// A warning spares only the partitions that do not claim to be current.
+  private static void compare(FinalState end, ClusterView mirror, LinkStatus link) {
+    ClusterView source = end.view(link.link().remote());
+    boolean warned = mirror.warnsOfLinks();
+    for (LinkStatus.LinkedTopicStatus topic : link.topics()) {
+      String name = Topology.sharedName(topic.topic());
+      if (!end.program.topicNames().contains(name)) {
+        continue;
+      }
+      Stream<TopicPartition> partitions =
+          warned
+              ? topic.partitions().stream()
+                  .filter(it ->
+                      topic.failure() == null
+                          && it.error() == null
+                          && it.verified()
+                          && Objects.equals(it.lag(), 0L))
+                  .map(it -> new TopicPartition(name, it.partition()))
+              : Stream.of(source, mirror)
+                  .flatMap(it -> it.logs().keySet().stream())
+                  .filter(it -> it.topic().equals(name))
+                  .distinct();
+      partitions.forEach(partition -> {
+        requireSubset(end, partition, source, mirror, warned);
+        requireSubset(end, partition, mirror, source, warned);
+      });
+    }
+  }
+
   /// The two clusters compact independently, and were not read at the same time.
+  ///
+  /// @param warned whether another partition may hold back the mirror's stable offset, and the
+  ///   warning may be of a restore
   private static void requireSubset(
-      FinalState end, String topic, ClusterView one, ClusterView other) {
-    one.logs()
-        .forEach((partition, log) -> {
-          if (partition.topic().equals(topic) && end.program.topicNames().contains(topic)) {
-            Map<Object, Record> expected = new LinkedHashMap<>();
-            boolean compacted = end.mayBeCompacted(topic);
-            log.records()
-                .forEach(
-                    record -> expected.put(compacted ? record.key() : record.offset(), record));
-            ClusterView.Contents copy = other.log(partition);
-            Set<List<Object>> actual =
-                copy.records().stream().map(StatusIsTrue::content).collect(Collectors.toSet());
-            for (Record record : expected.values()) {
-              if (record.offset() >= copy.startOffset()
-                  && !actual.contains(content(record))
-                  && !(compacted && end.isExpiredTombstone(end.clients.item(record), other))) {
-                throw broken(
-                        "no warning, although "
-                            + other.name()
-                            + " lacks offset "
-                            + record.offset()
-                            + " of "
-                            + partition
-                            + " in "
-                            + one.name())
-                    .at(partition);
-              }
-            }
-          }
-        });
+      FinalState end,
+      TopicPartition partition,
+      ClusterView one,
+      ClusterView other,
+      boolean warned) {
+    boolean compacted = end.mayBeCompacted(partition.topic());
+    Map<Object, Record> expected = new LinkedHashMap<>();
+    one.log(partition)
+        .records()
+        .forEach(record -> expected.put(compacted ? record.key() : record.offset(), record));
+    ClusterView.Contents copy = other.log(partition);
+    Set<List<Object>> actual =
+        copy.records().stream().map(StatusIsTrue::content).collect(Collectors.toSet());
+    for (Record record : expected.values()) {
+      Write.Item item = end.clients.item(record);
+      if (record.offset() >= copy.startOffset()
+          && !actual.contains(content(record))
+          && !(compacted && end.isExpiredTombstone(item, other))
+          && !(warned && mayDifferWithWarning(end, item, one, other))) {
+        throw broken(
+                "no warning, although %s lacks offset %s of %s in %s"
+                    .formatted(other.name(), record.offset(), partition, one.name()))
+            .at(partition);
+      }
+    }
+  }
+
+  /// The record, or one that has replaced it, is not stable yet or was affected by a restore.
+  private static boolean mayDifferWithWarning(
+      FinalState end, Write.Item item, ClusterView one, ClusterView other) {
+    return end.isUnreadable(item, other)
+        || end.unlistedNanos(item) != Write.NEVER
+        || Stream.concat(
+                Stream.of(item),
+                end.mayBeCompacted(item.write().topic())
+                    ? end.clients.successors(item)
+                    : Stream.empty())
+            .anyMatch(it ->
+                one.hasUnstable(it)
+                    || other.hasUnstable(it)
+                    || end.faults.undid(it)
+                    || end.reusesOffset(it, other));
   }
 
   /// Compaction encodes a tombstone again, which may change its size.

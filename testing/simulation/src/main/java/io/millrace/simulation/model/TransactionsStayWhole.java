@@ -35,7 +35,7 @@ final class TransactionsStayWhole {
     long deadlineNanos =
         aborted.storedNanos
             + MILLISECONDS.toNanos(TransactionalProducer.TRANSACTION_TIMEOUT_MS)
-            + end.program.clockErrorNanos();
+            + end.faults.clockErrorNanos();
     // The abort was acknowledged before the producer's next transaction began.
     return end.clients.writes.stream()
         .filter(next ->
@@ -44,11 +44,12 @@ final class TransactionsStayWhole {
                 && next.beganNanos > aborted.beganNanos)
         .limit(1)
         .anyMatch(next ->
-            end.restores
-                .of(aborted.cluster)
+            end.faults
+                .diskRestores(aborted.cluster)
                 .anyMatch(restore ->
-                    restore.mayHaveBackupBetween(aborted.beganNanos, next.beganNanos)
-                        && restore.mayEndBefore(deadlineNanos)));
+                    aborted.beganNanos < restore.backupNanos()
+                        && restore.backupNanos() < next.beganNanos
+                        && restore.restoreNanos() < deadlineNanos));
   }
 
   static void check(FinalState end) {
@@ -72,7 +73,12 @@ final class TransactionsStayWhole {
       Map<String, Write> undone) {
     List<Write.Item> visible = write.items.stream().filter(primary::keeps).toList();
     List<Write.Item> missing =
-        write.items.stream().filter(item -> end.isMissing(item, primary)).toList();
+        write.items.stream()
+            // A mirror may not have noticed that its source was restored.
+            .filter(
+                item -> primary.name().equals(write.cluster) || !end.reusesOffset(item, primary))
+            .filter(item -> end.isMissing(item, primary))
+            .toList();
     if (!visible.isEmpty() && !missing.isEmpty()) {
       throw broken(primary.name() + " has " + visible + " without " + missing);
     }

@@ -5,12 +5,24 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction, or one batch outside of transactions.
 public final class Write {
   static final long NEVER = Long.MAX_VALUE;
+
+  /// Where a partition acknowledged a record.
+  ///
+  /// @param topicId zero if the producer's protocol version names topics
+  /// @param offset -1 if unknown
+  /// @param sentNanos of the request that was acknowledged
+  record Placement(Uuid topicId, long offset, long sentNanos) {
+    static final Placement UNKNOWN = new Placement(Uuid.ZERO_UUID, -1, 0);
+  }
 
   /// A record of this write.
   ///
@@ -18,6 +30,24 @@ public final class Write {
   /// @param input the value that this record is a copy of
   record Item(
       Write write, TopicPartition partition, String key, String value, @Nullable String input) {
+    Placement placement() {
+      return write.placements.getOrDefault(value, Placement.UNKNOWN);
+    }
+
+    long offset() {
+      return placement().offset;
+    }
+
+    /// True also if either id is unknown.
+    boolean mayBeIn(Uuid topicId) {
+      Uuid own = placement().topicId;
+      return own.equals(topicId) || own.equals(Uuid.ZERO_UUID) || topicId.equals(Uuid.ZERO_UUID);
+    }
+
+    boolean isTombstone() {
+      return value.endsWith(ClientHistory.TOMBSTONE);
+    }
+
     /// A delayed retry of a plain producer can follow its later records.
     boolean maySupersede(Item other) {
       return key.equals(other.key)
@@ -27,9 +57,26 @@ public final class Write {
               || write.producer.kind() == ClientKind.PLAIN);
     }
 
+    /// Identity hashes are constant in a simulation, so that of the write would not do.
+    @Override
+    public int hashCode() {
+      return value.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Item item && value.equals(item.value);
+    }
+
     @Override
     public String toString() {
-      return value + " of " + partition + " (" + write + ")";
+      return value
+          + " of "
+          + partition
+          + " ("
+          + write
+          + (offset() >= 0 ? ", offset " + offset() : "")
+          + ")";
     }
   }
 
@@ -37,11 +84,13 @@ public final class Write {
   final String cluster;
   final long beganNanos;
   final List<Item> items = new ArrayList<>();
+  final Map<String, Placement> placements = new TreeMap<>();
   long storedNanos = NEVER;
   long acknowledgedNanos = NEVER;
 
-  /// -1 if unknown, as in all transactions.
-  long offset = -1;
+  /// When all records were known to be committed in their logs. A transaction is acknowledged
+  /// before its markers are written; its producer's next record proves that they were.
+  long completedNanos = NEVER;
 
   boolean aborted;
 
@@ -55,6 +104,10 @@ public final class Write {
     return acknowledgedNanos != NEVER;
   }
 
+  boolean isTransaction() {
+    return producer.kind().isTransactional();
+  }
+
   String topic() {
     return producer.topic();
   }
@@ -66,7 +119,6 @@ public final class Write {
         + " at "
         + Step.seconds(beganNanos)
         + " s"
-        + (isAcknowledged() ? ", acknowledged at " + Step.seconds(acknowledgedNanos) + " s" : "")
-        + (offset >= 0 ? ", offset " + offset : "");
+        + (isAcknowledged() ? ", acknowledged at " + Step.seconds(acknowledgedNanos) + " s" : "");
   }
 }

@@ -182,7 +182,7 @@ public final class Call {
                     + " to "
                     + linkPlan.to()
                     + " "
-                    + linkPlan.steps());
+                    + (linkPlan.assessment() == null ? linkPlan.steps() : linkPlan.assessment()));
           }
           broker.send(
               ApiKeys.INCREMENTAL_ALTER_CONFIGS,
@@ -195,6 +195,7 @@ public final class Call {
     Attempt attempt = history.sent(step, plan);
     return response -> {
       Errors error = error(response);
+      history.ended(attempt, response != null);
       if (response != null && error == Errors.NONE) {
         history.accepted(attempt, response);
       } else if (DEFINITE.contains(error)

@@ -2,6 +2,7 @@ package io.millrace.simulation.operator;
 
 import static io.millrace.simulation.program.Step.SECOND;
 import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -104,9 +107,10 @@ public final class ClusterAccess implements BlockingClient {
   ClusterView.Contents fetchFrom(
       long timestamp, MetadataResponseTopic topic, MetadataResponsePartition state, int replica) {
     var partition = new TopicPartition(topic.name(), state.partitionIndex());
+    var id = new TopicIdPartition(topic.topicId(), partition);
     int leader = state.leaderId();
     List<Integer> followers =
-        state.isrNodes().stream().filter(id -> id != leader).sorted().toList();
+        state.isrNodes().stream().filter(node -> node != leader).sorted().toList();
     int source = replica == 0 || replica > followers.size() ? leader : followers.get(replica - 1);
     long start = listOffset(leader, partition, timestamp);
     if (source != leader) {
@@ -115,27 +119,47 @@ public final class ClusterAccess implements BlockingClient {
     }
     long deadline = nanos.getAsLong() + 20 * SECOND;
     List<Record> records = new ArrayList<>();
+    List<Record> stored = new ArrayList<>();
     long offset = start;
     int waitMs = 0;
     while (nanos.getAsLong() < deadline) {
-      var request = Requests.fetch(client, partition, offset, 8 << 20, waitMs, READ_COMMITTED);
-      request.topics().getFirst().setTopicId(topic.topicId());
-      var response = (FetchResponseData) send(source, request);
-      var poll =
-          new Poll(partition, offset, response.responses().getFirst().partitions().getFirst());
-      Errors.forCode(poll.data().errorCode()).maybeThrow();
+      Poll poll = fetch(source, id, offset, waitMs, READ_COMMITTED);
       records.addAll(poll.committedRecords());
+      addAll(poll, stored);
       // Compaction may have removed the batches before an open transaction or a mirror's cut.
       long stable = poll.data().lastStableOffset();
       boolean inGap = waitMs > 0 && poll.next() == offset && stable < poll.data().highWatermark();
       if (poll.next() >= stable || inGap) {
-        return ClusterView.Contents.of(start, poll.isAtEnd(), records);
+        long end = poll.next();
+        for (long next = end; next < poll.data().highWatermark(); ) {
+          Poll unstable = fetch(source, id, next, 1_000, READ_UNCOMMITTED);
+          addAll(unstable, stored);
+          next = unstable.next() > next ? unstable.next() : Long.MAX_VALUE;
+        }
+        return ClusterView.Contents.of(
+            topic.topicId(), start, end, poll.isAtEnd(), records, stored);
       }
       waitMs = poll.next() == offset ? 100 : 0;
       offset = poll.next();
     }
     throw Errors.REQUEST_TIMED_OUT.exception(
         name + " returns nothing at offset " + offset + " of " + partition);
+  }
+
+  private Poll fetch(
+      int broker, TopicIdPartition id, long offset, int waitMs, IsolationLevel isolation) {
+    var request = Requests.fetch(client, id.topicPartition(), offset, 8 << 20, waitMs, isolation);
+    request.topics().getFirst().setTopicId(id.topicId());
+    var response = (FetchResponseData) send(broker, request);
+    var data = response.responses().getFirst().partitions().getFirst();
+    Errors.forCode(data.errorCode()).maybeThrow();
+    return new Poll(id.topicPartition(), offset, data);
+  }
+
+  private static void addAll(Poll poll, List<Record> records) {
+    poll.all().stream()
+        .filter(batch -> !batch.isControlBatch())
+        .forEach(batch -> batch.forEach(records::add));
   }
 
   private long listOffset(int broker, TopicPartition partition, long timestamp) {

@@ -89,14 +89,17 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
   }
 
   /// Restores the wanted entries of the trash, and reads all restored topics.
-  public List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
+  ///
+  /// @param skipsFailures whether an entry may be damaged. The model decides if it was needed
+  public List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted, boolean skipsFailures) {
     TrashCommands.restoreAll(
         program,
         site,
         topics(MetadataRequest.Builder.allTopics()).stream()
             .map(MetadataResponseTopic::name)
             .toList(),
-        wanted);
+        wanted,
+        skipsFailures);
     return topics(MetadataRequest.Builder.allTopics()).stream()
         .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
         .flatMap(topic ->

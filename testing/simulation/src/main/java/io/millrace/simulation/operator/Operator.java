@@ -133,7 +133,7 @@ public final class Operator {
       return List.of("millrace link resume " + link);
     }
     if (!link.equals(problem.remedy())
-        && model.mayHaveUndoneHealing(cluster)
+        && model.operator.mayHaveUndoneHealing(cluster)
         && pauseForConsent(site(cluster), link) instanceof String risk) {
       return List.of("millrace link resume " + link + " --accept " + risk + " --execute");
     }

@@ -9,6 +9,7 @@ import io.millrace.simulation.program.Program;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.ApiException;
 
 /// The changes of the trash. Topics are restored beside the originals, and keep all their records.
 final class TrashCommands {
@@ -55,7 +56,8 @@ final class TrashCommands {
       Program program,
       ClusterAccess site,
       Collection<String> existing,
-      Predicate<TrashEntry> wanted) {
+      Predicate<TrashEntry> wanted,
+      boolean skipsFailures) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
       String target = entry.name() + RESTORED + entry.id();
@@ -63,10 +65,17 @@ final class TrashCommands {
           && wanted.test(entry)
           && !existing.contains(target)
           && program.topicNames().stream().anyMatch(entry.name()::contains)) {
-        site.apply(
-            TrashOperations.RESTORE,
-            "restore-" + site.nanos.getAsLong(),
-            restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
+        try {
+          site.apply(
+              TrashOperations.RESTORE,
+              "restore-" + site.nanos.getAsLong(),
+              restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
+        } catch (ApiException e) {
+          if (!skipsFailures) {
+            throw e;
+          }
+          site.timeline.tell("operator", "cannot restore " + entry + ": " + e.getMessage());
+        }
       }
     }
   }

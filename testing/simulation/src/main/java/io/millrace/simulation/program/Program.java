@@ -1,7 +1,5 @@
 package io.millrace.simulation.program;
 
-import io.millrace.simulation.scenario.Fault;
-import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
@@ -80,19 +78,6 @@ public record Program(
 
   public boolean has(String action) {
     return steps.stream().anyMatch(step -> step.action().equals(action));
-  }
-
-  /// The most that the jumps and drifts of the steps can move two wall clocks apart.
-  public long clockErrorNanos() {
-    long nanos = 0;
-    for (Fault fault : steps.stream().filter(Step::isFault).map(it -> it.toFault(0)).toList()) {
-      if (fault.kind() == FaultKind.CLOCK_JUMP) {
-        nanos += Math.abs(fault.clockJumpMs()) * Step.MS;
-      } else if (fault.kind() == FaultKind.CLOCK_DRIFT) {
-        nanos += fault.lastsNanos() / 1_000_000 * Math.abs(fault.clockDriftPpm());
-      }
-    }
-    return nanos;
   }
 
   /// Applies `without`, so that an omitted step cannot excuse anything.

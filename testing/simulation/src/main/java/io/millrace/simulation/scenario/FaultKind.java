@@ -196,6 +196,17 @@ public enum FaultKind {
     return this == RESTORE_METADATA || this == RESTORE_CLUSTER;
   }
 
+  /// Whether it can destroy files of its node, and so that node's copy of the trash.
+  public boolean destroysFiles(Durability durability) {
+    return switch (this) {
+      case POWER, REMOUNT -> durability == Durability.PAGE_CACHE;
+      case DISK_LOSS, DISK_ERROR, DISK_FULL, PERMANENT_FULL_DISK, MEMBERSHIP -> true;
+      case DEAD_DIRECTORY, ABSENT_DIRECTORY, CORRUPT_JOURNAL, BIT_FLIP, INDEX_FLIP -> true;
+      case RESTORE_DIRECTORY, RESTORE_NODE, MISSING_FILE, SHORT_FILE -> true;
+      default -> false;
+    };
+  }
+
   /// Caused from outside the node's process. Drawn from a separate stream, and not among the usual.
   public boolean isExternal() {
     return switch (this) {

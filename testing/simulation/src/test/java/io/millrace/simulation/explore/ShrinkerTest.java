@@ -37,7 +37,7 @@ class ShrinkerTest {
   private static RunResult result(long seed, String scenario, String failure) {
     return new RunResult(
         seed, scenario, failure, "", 0, 0, 0, 0, Map.of(), FAULTS, Map.of(), List.of(), List.of(),
-        List.of());
+        List.of(), Map.of());
   }
 
   @Test

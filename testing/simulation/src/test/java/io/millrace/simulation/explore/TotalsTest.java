@@ -29,7 +29,8 @@ class TotalsTest {
             Map.of(),
             List.of("log-is-compacted"),
             List.of(),
-            List.of()));
+            List.of(),
+            Map.of("KEPT", 9L, "EXPIRED", 1L)));
   }
 
   @Test
@@ -54,6 +55,9 @@ class TotalsTest {
     assertThat(totals.coverage().getLast())
         .startsWith("Never reached: follower-truncates, ")
         .doesNotContain("log-is-compacted");
+    assertThat(totals.account())
+        .isEqualTo(
+            "account: 30 acknowledged, 27 checked (kept 27), 3 excused (expired 3), which is 10.0 %");
   }
 
   @Test

@@ -1,130 +1,274 @@
 package io.millrace.simulation.model;
 
+import static io.millrace.simulation.model.History.EVENTS;
+import static io.millrace.simulation.model.History.log;
+import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.admin.health.HealthReport;
-import io.millrace.simulation.generator.Programs;
-import io.millrace.simulation.program.Program;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.model.History.View;
+import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.record.internal.Record;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/// Each test shows a loss that an event excuses, and a similar one that it does not.
 class ModelTest {
-  private static final TopicPartition EVENTS = new TopicPartition("events", 1);
-
-  private final Program program =
-      Programs.parse(
-          """
-          scenario faults=restore-cluster topology=pair
-          topic events partitions=4 retention.ms=15000
-          client idempotent events
-          step 0 at 2 east restore-cluster node=1 other=1 for=1 detail=0
-          """);
-  private long nanos;
-  private final Model model = new Model(program, () -> nanos);
+  private static final String COMPACTED = "cleanup.policy=compact";
+  private static final View EMPTY_WEST = new View("west", List.of());
 
   @Test
   void aReadMayLagButNotSkipOrRepeatARecord() {
-    SimpleRecord first = write();
-    SimpleRecord second = write();
-    model.checkSafety(view("east", first));
-    assertThatThrownBy(() -> model.checkSafety(view("east", second)))
-        .hasMessageEndingWith("is lost");
-    assertThatThrownBy(() -> model.checkSafety(view("east", first, second, second)))
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(2);
+
+    history.model.checkSafety(east(records, 0).build());
+    assertLost(() -> history.model.checkSafety(east(records, 1).build()));
+    assertThatThrownBy(() -> history.model.checkSafety(east(records, 0, 1, 1).build()))
         .hasMessageEndingWith("is stored twice");
   }
 
   @Test
   void aLinkThatHasDisappearedIsAFailure() {
-    assertThatThrownBy(() -> model.check(Map.of("east", view("east"), "west", view("west"))))
+    var history = new History("pair", "", "idempotent");
+
+    assertThatThrownBy(() ->
+            history.model.check(
+                Map.of("east", east(List.of()).build(), "west", EMPTY_WEST.build())))
         .hasMessageContaining("no link east-west");
   }
 
   @Test
-  void aRestoreExcusesOnlyTheWritesAfterItsStepAndBetweenRemainingHeartbeats() {
-    List<RestoreWindow.Heartbeat> heartbeats = new ArrayList<>();
-    for (int second = 1; second <= 9; second++) {
-      write();
-      heartbeats.add(new RestoreWindow.Heartbeat(nanos, nanos));
-      if (second == 2) {
-        model.operator.onFault(program.steps().getFirst());
-      }
-    }
-    assertThat(model.waivedChecks())
-        .anyMatch(it -> it.startsWith("the groups and final writes of events"));
-    model.onHeartbeats("east", heartbeats, _ -> true);
-    assertThat(excusedSeconds()).isEmpty();
-    model.onHeartbeats("east", heartbeats, it -> !heartbeats.subList(4, 7).contains(it));
-    assertThat(excusedSeconds()).containsExactly(5L, 6L, 7L);
-    model.onHeartbeats("east", heartbeats, it -> it.sentNanos() >= 6 * SECOND);
-    assertThat(excusedSeconds()).containsExactly(3L, 4L, 5L);
+  void onlyALaterRecordReplacesAValue() {
+    var history = new History("single", COMPACTED, "idempotent");
+    history.backUp();
+    history.restore();
+    List<Record> records = history.write(4);
+
+    assertThat(history.judge(east(records, 1, 2, 3))).isEqualTo(Map.of("KEPT", 3L, "REPLACED", 1L));
+    assertLost(() -> history.judge(east(records, 0, 1, 2)));
   }
 
   @Test
-  void compactionExplainsOnlyASkipAfterTheKeyWasWrittenAgain() {
-    checkSkipOfFirstRecord(4);
-    assertThatThrownBy(() -> checkSkipOfFirstRecord(3)).hasMessageContaining("skipped");
+  void aRestoreUndoesOnlyTheWritesSinceItsBackup() {
+    var history = new History("single", "", "idempotent");
+    Record before = history.write();
+    history.backUp();
+    history.write();
+    history.restore();
+    List<Record> kept = List.of(before, history.write());
+
+    assertThat(history.judge(east(kept, 0, 1))).isEqualTo(Map.of("KEPT", 2L, "UNDONE", 1L));
+    assertLost(() -> history.judge(east(kept, 0)));
+    assertLost(() -> history.judge(east(kept, 1)));
   }
 
-  /// The fourth record has the key of the first.
-  private void checkSkipOfFirstRecord(int writesBeforeSkip) {
-    Program compacted =
-        Programs.parse(
-            """
-            scenario faults=none topology=single
-            topic events partitions=4 cleanup.policy=compact
-            client idempotent events
-            client consumer events
-            """);
-    var run = new Model(compacted, () -> nanos++);
-    List<SimpleRecord> records = new ArrayList<>();
-    while (records.size() < 4) {
-      Write write = run.clients.begin(compacted.clients().getFirst(), "east");
-      records.add(run.clients.add(write, EVENTS.partition(), 0, null));
-      run.clients.acknowledged(write);
-      if (records.size() >= writesBeforeSkip) {
-        run.clients.items.keySet().stream()
-            .skip(1)
-            .forEach(value -> run.clients.delivered(compacted.clients().getLast(), "east", value));
-      }
+  @Test
+  void anUncleanElectionKeepsTheRecordsThatAllRunningReplicasHad() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(3);
+    history.electUncleanly(List.of(pick(records, 0, 1), records));
+
+    assertThat(history.judge(east(records, 0, 1))).isEqualTo(Map.of("KEPT", 2L, "RESTORED", 1L));
+    assertLost(() -> history.judge(east(records, 0)));
+  }
+
+  @Test
+  void aTailExcusesAsManyRecordsAsItReportsUnreadable() {
+    var history = new History("pair", "", "transactional");
+    List<Record> records = history.write(3);
+    history.failOver();
+    history.backUp();
+    history.restore();
+
+    assertThat(history.judge(east(records).saved(pick(records, 2)).tail(3, 2), EMPTY_WEST))
+        .containsEntry("UNREADABLE", 2L);
+    assertThatThrownBy(() -> history.judge(east(records).tail(3, 2), EMPTY_WEST))
+        .hasMessageContaining("beyond the 2 offsets");
+    assertLost(() -> history.judge(east(records).tail(2, 3), EMPTY_WEST));
+  }
+
+  @Test
+  void aRestoreCannotUndoAHealingThatPrecededItsBackup() {
+    var history = new History("pair", "", "idempotent");
+    history.write();
+    history.failOver();
+    history.mirrors("east", 0);
+    history.backUp();
+    history.restore();
+
+    assertLost(() -> history.judge(east(List.of()).tail(1, 1), EMPTY_WEST));
+  }
+
+  @Test
+  void anOpenTransactionHidesOnlyRecordsThatAreStored() {
+    var history = new History("pair", "", "idempotent");
+    List<Record> records = history.write(2);
+    history.failOver();
+    history.mirrors("east", 0);
+
+    assertThat(history.judge(new View("east", log(List.of(), records)), EMPTY_WEST))
+        .isEqualTo(Map.of("UNSTABLE", 2L));
+    assertLost(() -> history.judge(new View("east", log(List.of(), pick(records, 0))), EMPTY_WEST));
+  }
+
+  @Test
+  void retentionRemovesOnlyAPrefixOfATail() {
+    var history = new History("pair", "retention.ms=1", "idempotent");
+    List<Record> records = history.write(3);
+    history.failOver();
+
+    assertThat(history.judge(east(records).saved(pick(records, 1, 2)), EMPTY_WEST))
+        .isEqualTo(Map.of("SAVED", 2L, "EXPIRED", 1L));
+    assertLost(() -> history.judge(east(records).saved(pick(records, 0, 2)), EMPTY_WEST));
+  }
+
+  @Test
+  void theTrashSurvivesTheLossOfOneDiskOfThree() {
+    var history = new History("single", "", "idempotent");
+    history.write();
+    history.command("delete-topics", "topic=events");
+    history.fault(FaultKind.DISK_LOSS, 0);
+
+    history.judge(east(List.of()));
+    assertDoesNotReturn(() -> history.model.trash.check(List.of()));
+    history.fault(FaultKind.DISK_FULL, 1);
+    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+  }
+
+  @Test
+  void aPurgeExcusesOnlyEarlierRemovals() {
+    var history = new History("single", "", "idempotent");
+    history.write();
+    history.command("trash/purge", "topic=events");
+    history.write(2);
+    history.command("delete-topics", "topic=events");
+
+    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("RESTORED", 3L));
+    history.command("trash/purge", "topic=events");
+    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("PURGED", 3L));
+  }
+
+  @Test
+  void aDeletedTopicKeepsItsLastCommitUnlessItWasCreatedAgain() {
+    var history = new History("single", "", "transactional");
+    List<Record> records = history.write(2);
+    history.command("incremental-alter-configs", "topic=events set=flush.messages=1");
+    history.command("delete-topics", "topic=events");
+    var lastAborted = List.of(log(pick(records, 0), records));
+
+    history.judge(east(records));
+    assertDoesNotReturn(() -> history.model.trash.check(lastAborted));
+    history.command("create-topics", "topic=events partitions=4");
+    history.judge(east(records));
+    assertDoesNotReturn(() -> history.model.trash.check(List.of(log(List.of(), records))));
+    history.model.trash.check(lastAborted);
+    assertThat(history.model.account()).isEqualTo(Map.of("RESTORED", 1L, "MARKER_LOST", 1L));
+  }
+
+  @Test
+  void aNewCopyVoidsTheRpoOfItsPartitionOnly() {
+    assertThat(judgeSavedRecordAfterRecopy(EVENTS)).containsKey("SAVED");
+    assertThatThrownBy(() -> judgeSavedRecordAfterRecopy(new TopicPartition("events", 2)))
+        .hasMessageEndingWith("which no plan or RPO had announced");
+  }
+
+  private static Map<String, Long> judgeSavedRecordAfterRecopy(TopicPartition recopying) {
+    var history = new History("pair", "", "idempotent");
+    List<Record> records = history.write(1);
+    history.mirrors("west", 0);
+    history.failOver(recopying);
+    return history.judge(east(records).saved(records), EMPTY_WEST);
+  }
+
+  @Test
+  void theRpoCoversCompleteTransactionsAlsoAfterADepartureFromTheRunbooks() {
+    var history = new History("pair", "", "transactional");
+    List<Record> records = history.write(2);
+    history.mirrors("west", 0);
+    history.fault(FaultKind.LOST_QUORUM, 0);
+    history.failOver();
+
+    assertThat(history.judge(east(records, 0).saved(pick(records, 1)), EMPTY_WEST))
+        .containsKey("SAVED");
+    assertThatThrownBy(() -> history.judge(east(records).saved(records), EMPTY_WEST))
+        .hasMessageEndingWith("which no plan or RPO had announced");
+  }
+
+  @Test
+  void theRpoHasAMarginOnlyAroundACutAtTheSource() {
+    var history = new History("pair", "", "idempotent");
+    LinkStatus status = history.mirrors("west", 8_000);
+    history.fault(FaultKind.CUT, 0);
+
+    assertThat(history.model.operator.safeBefore("west", 15 * SECOND, status))
+        .isEqualTo(3_990 * MS);
+    assertThat(history.model.operator.safeBefore("west", 30 * SECOND, status))
+        .isEqualTo(21_990 * MS);
+  }
+
+  @Test
+  void aCompactedMirrorJoinsNoTwoHistories() {
+    var history = new History("pair", COMPACTED, "idempotent");
+    history.backUp();
+    Record undone = history.write();
+    history.restore();
+    List<Record> source = history.write(2);
+
+    MirrorsStopAtDivergence.check(
+        history.state(east(source, 0, 1), new View("west", List.of(undone))));
+    assertThatThrownBy(() ->
+            MirrorsStopAtDivergence.check(
+                history.state(
+                    east(source, 0, 1), new View("west", List.of(undone, source.get(1))))))
+        .hasMessageContaining("both have the later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"consumer", "share-consumer"})
+  void compactionExplainsOnlyASkipAfterTheKeyWasWrittenAgain(String group) {
+    checkSkipOfFirstRecord(group, true);
+    assertThatThrownBy(() -> checkSkipOfFirstRecord(group, false)).hasMessageContaining("skipped");
+  }
+
+  private static void checkSkipOfFirstRecord(String group, boolean replacedBeforeSkip) {
+    var history = new History("pair", COMPACTED, "idempotent", group);
+    history.partition =
+        new TopicPartition("events", history.program.clients().getLast().kind().input());
+    List<Record> records = new ArrayList<>(history.write(3));
+    if (!replacedBeforeSkip) {
+      history.deliver(pick(records, 1));
+      IntStream.range(0, 5).forEach(_ -> history.tick());
+      history.deliver(pick(records, 2));
     }
-    GroupsSkipNothing.check(
-        new FinalState(run, Map.of("east", view("east", records.toArray(SimpleRecord[]::new)))));
+    records.add(history.write());
+    history.deliver(pick(records, 1, 2, 3));
+    history.failOver();
+    GroupsSkipNothing.check(history.state(new View("east", records).as(history.partition)));
   }
 
-  private Stream<Long> excusedSeconds() {
-    return model.clients.writes.stream()
-        .filter(model.restores::mayHaveDestroyed)
-        .map(it -> it.beganNanos / SECOND);
+  private static List<Record> pick(List<Record> records, int... indexes) {
+    return IntStream.of(indexes).mapToObj(records::get).toList();
   }
 
-  private SimpleRecord write() {
-    nanos += SECOND;
-    Write write = model.clients.begin(program.clients().getFirst(), "east");
-    model.clients.acknowledged(write);
-    return model.clients.add(write, EVENTS.partition(), 0, null);
+  private static View east(List<Record> records, int... indexes) {
+    return new View("east", pick(records, indexes));
   }
 
-  private static ClusterView view(String name, SimpleRecord... records) {
-    var log = Utils.toList(MemoryRecords.withRecords(Compression.NONE, records).records());
-    var health = new HealthReport(true, true, true, true, 0, 0, List.of(), List.of(), List.of());
-    return new ClusterView(
-        name,
-        health,
-        List.of(),
-        Map.of(),
-        Map.of(EVENTS, ClusterView.Contents.of(0, true, log)),
-        Set.of(),
-        Set.of());
+  private static void assertLost(ThrowingCallable check) {
+    assertThatThrownBy(check).hasMessageEndingWith("is lost");
+  }
+
+  private static void assertDoesNotReturn(ThrowingCallable check) {
+    assertThatThrownBy(check).hasMessageEndingWith("does not return from the trash");
   }
 }

@@ -247,7 +247,9 @@ sealed interface Bug {
       case INT, SHORT, BYTE, CHAR ->
           code.loadConstant(value == null ? 0 : ((Number) value).intValue());
       case REFERENCE -> {
-        if (value instanceof String constant) {
+        if (value instanceof String text && type.equals(ConstantDescs.CD_String)) {
+          code.loadConstant(text);
+        } else if (value instanceof String constant) {
           code.getstatic(type, constant, type);
         } else {
           code.aconst_null();

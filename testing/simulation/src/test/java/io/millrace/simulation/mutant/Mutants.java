@@ -32,6 +32,7 @@ final class Mutants {
                 JournalMutants.all(),
                 ControlMutants.all(),
                 IncidentMutants.all(),
+                ExcuseMutants.all(),
                 LateMutants.all(),
                 QueueMutants.all(),
                 SceneMutants.all(),

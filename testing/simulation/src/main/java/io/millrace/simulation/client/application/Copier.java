@@ -35,9 +35,9 @@ final class Copier extends GroupReader {
     producer.begin();
     Write write = history.begin(client, context.cluster());
     int output = Program.SharedTopic.OUTPUT;
-    producer.send(
-        output,
-        values.stream().map(value -> newRecord(write, output, value)).toArray(SimpleRecord[]::new));
+    SimpleRecord[] copies =
+        values.stream().map(value -> newRecord(write, output, value)).toArray(SimpleRecord[]::new);
+    producer.send(output, history.receipt(copies), copies);
     Runnable committed =
         () -> {
           history.acknowledged(write);

@@ -45,7 +45,7 @@ final class RecordWriter extends Application {
     Optional<Key> created = addRecord(writer, write);
     writer.write(written -> {
       if (written) {
-        history.stored(write, writer.lastOffset());
+        history.stored(write);
         history.acknowledged(write);
         created.ifPresent(deletable::add);
         pause(() -> write(writer));
@@ -59,12 +59,13 @@ final class RecordWriter extends Application {
   private Optional<Key> addRecord(BatchWriter writer, Write write) {
     if (!deletable.isEmpty() && cluster.random().nextInt(5) == 0) {
       Key key = deletable.remove(cluster.random().nextInt(deletable.size()));
-      writer.add(key.partition, history.delete(write, process.clock().wallMs(), key.name));
+      SimpleRecord tombstone = history.delete(write, process.clock().wallMs(), key.name);
+      writer.add(key.partition, history.receipt(tombstone), tombstone);
       return Optional.empty();
     }
     int partition = anyPartition();
     SimpleRecord record = newRecord(write, partition, null);
-    writer.add(partition, record);
+    writer.add(partition, history.receipt(record), record);
     // Share consumers identify records by their values alone.
     return kind() == ClientKind.DELETER
             && record.key().equals(record.value())

@@ -25,11 +25,12 @@ final class TransactionWriter extends Application {
     Write write = history.begin(client, context.cluster());
     for (int i = cluster.random().nextInt(2, 4); i > 0; i--) {
       int partition = anyPartition();
-      producer.send(partition, newRecord(write, partition, null));
+      var record = newRecord(write, partition, null);
+      producer.send(partition, history.receipt(record), record);
     }
     producer.flush(written -> {
       if (written) {
-        history.stored(write, -1);
+        history.stored(write);
         pause(() -> end(producer, write));
       } else {
         restart();

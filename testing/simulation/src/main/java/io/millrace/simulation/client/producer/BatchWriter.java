@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -36,7 +37,19 @@ public final class BatchWriter {
   /// @param transactionalId null outside of transactions
   public record Identity(@Nullable String transactionalId, long producerId, short epoch) {}
 
-  private record Batch(TopicPartition partition, int sequence, Supplier<SimpleRecord[]> records) {}
+  /// Is told of each request for one batch, and of its acknowledgement.
+  public interface Receipt {
+    Receipt NONE = new Receipt() {};
+
+    default void onSent() {}
+
+    /// @param topicId zero in protocol versions that name topics
+    /// @param baseOffset -1 if the response has none
+    default void onStored(Uuid topicId, long baseOffset) {}
+  }
+
+  private record Batch(
+      TopicPartition partition, int sequence, Receipt receipt, Supplier<SimpleRecord[]> records) {}
 
   private final ClusterClient cluster;
   private final Clock clock;
@@ -55,7 +68,6 @@ public final class BatchWriter {
   private FencedWritesNothing.@Nullable Answer heard;
 
   private long requests;
-  private long lastOffset = -1;
   private String last = "nothing";
 
   /// @param onSent called for each request; what it returns hears the answer
@@ -91,11 +103,12 @@ public final class BatchWriter {
     add(
         partition,
         records.size(),
+        Receipt.NONE,
         () -> records.stream().map(this::stamp).toArray(SimpleRecord[]::new));
   }
 
-  public void add(int partition, SimpleRecord... records) {
-    add(partition, records.length, () -> records);
+  public void add(int partition, Receipt receipt, SimpleRecord... records) {
+    add(partition, records.length, receipt, () -> records);
   }
 
   private SimpleRecord stamp(Transferred record) {
@@ -103,15 +116,10 @@ public final class BatchWriter {
         clock.wallMs(), null, record.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  private void add(int partition, int count, Supplier<SimpleRecord[]> records) {
+  private void add(int partition, int count, Receipt receipt, Supplier<SimpleRecord[]> records) {
     int sequence = sequences.getOrDefault(partition, 0);
     sequences.put(partition, sequence + count);
-    batches.add(new Batch(new TopicPartition(topic, partition), sequence, records));
-  }
-
-  /// The base offset in the last response, or -1.
-  public long lastOffset() {
-    return lastOffset;
+    batches.add(new Batch(new TopicPartition(topic, partition), sequence, receipt, records));
   }
 
   long requests() {
@@ -138,6 +146,7 @@ public final class BatchWriter {
       return;
     }
     requests++;
+    batch.receipt().onSent();
     FencedWritesNothing.Answer asked = onSent.get();
     FencedWritesNothing.Answer first = heard == null ? asked : heard;
     heard = first;
@@ -174,17 +183,21 @@ public final class BatchWriter {
       @Nullable Object answer, FencedWritesNothing.Answer asked, Consumer<Boolean> then) {
     TopicPartition partition = batches.element().partition();
     Errors error = Errors.NETWORK_EXCEPTION;
+    Uuid topicId = Uuid.ZERO_UUID;
+    long baseOffset = -1;
     if (answer instanceof ProduceResponseData data) {
-      var result = data.responses().iterator().next().partitionResponses().getFirst();
+      var response = data.responses().iterator().next();
+      var result = response.partitionResponses().getFirst();
+      topicId = response.topicId();
       error = Errors.forCode(result.errorCode());
       last = "produce " + error + " " + result.errorMessage();
-      lastOffset = result.baseOffset();
+      baseOffset = result.baseOffset();
       asked.is(error);
     }
     switch (error) {
       case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
-        offsets.merge(partition.partition(), lastOffset, Math::max);
-        batches.remove();
+        offsets.merge(partition.partition(), baseOffset, Math::max);
+        batches.remove().receipt().onStored(topicId, baseOffset);
         heard = null;
         write(then);
       }

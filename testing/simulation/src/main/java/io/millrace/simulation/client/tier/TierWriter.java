@@ -101,7 +101,7 @@ public final class TierWriter implements SimulatedClient {
 
   private void write(BatchWriter.Identity identity, BatchWriter out) {
     requests++;
-    out.add(0, record(), record());
+    out.add(0, BatchWriter.Receipt.NONE, record(), record());
     out.write(written ->
         cluster
             .loop()

@@ -223,9 +223,9 @@ public final class TransactionalProducer {
   }
 
   /// The same for records that the caller keeps track of.
-  public void send(int partition, SimpleRecord... records) {
+  public void send(int partition, BatchWriter.Receipt receipt, SimpleRecord... records) {
     unflushed.add(partition);
-    writer.add(partition, records);
+    writer.add(partition, receipt, records);
   }
 
   /// Writes what was sent.

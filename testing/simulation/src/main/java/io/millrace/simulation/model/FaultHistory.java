@@ -1,0 +1,126 @@
+package io.millrace.simulation.model;
+
+import static io.millrace.simulation.program.Step.MS;
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.simulation.scenario.Fault;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
+import io.millrace.simulation.scenario.FaultLog.Injection;
+import io.millrace.simulation.scenario.FaultLog.Restore;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The faults that took effect in all clusters.
+public final class FaultHistory {
+  /// The time for a committed change to reach all brokers of a healthy cluster.
+  private static final long PROPAGATION_NANOS = 2 * SECOND;
+
+  /// The same after a fault, with elections and reconnections.
+  private static final long RECOVERY_NANOS = 10 * SECOND;
+
+  /// These change the identity or the history of a whole cluster, which stops its links.
+  private static final Set<FaultKind> REPLACEMENTS =
+      EnumSet.of(
+          FaultKind.RESTORE_CLUSTER,
+          FaultKind.RESTORE_METADATA,
+          FaultKind.LOST_QUORUM,
+          FaultKind.EMPTY_CLUSTER,
+          FaultKind.EMPTY_VOTERS);
+
+  private final Map<String, FaultLog> logs = new TreeMap<>();
+
+  public void add(String cluster, FaultLog log) {
+    logs.put(cluster, log);
+  }
+
+  Stream<Injection> all() {
+    return logs.values().stream().flatMap(log -> log.injections().stream());
+  }
+
+  Stream<Injection> in(String cluster) {
+    return logs.get(cluster) instanceof FaultLog log ? log.injections().stream() : Stream.empty();
+  }
+
+  Stream<Injection> replacements(String cluster) {
+    return in(cluster).filter(it -> REPLACEMENTS.contains(it.kind()));
+  }
+
+  boolean hasReplacedCluster() {
+    return all().anyMatch(it -> REPLACEMENTS.contains(it.kind()));
+  }
+
+  Stream<Restore> restores() {
+    return logs.values().stream().flatMap(log -> log.restores().stream());
+  }
+
+  Stream<Restore> restores(String cluster) {
+    return logs.get(cluster) instanceof FaultLog log ? log.restores().stream() : Stream.empty();
+  }
+
+  Stream<Restore> diskRestores(String cluster) {
+    return restores(cluster).filter(Restore::wholeDisks);
+  }
+
+  /// Whether the record's cluster committed it after a backup of all disks, and then returned to
+  /// that backup.
+  boolean undid(Write.Item item) {
+    Write write = item.write();
+    long sentNanos =
+        write.isTransaction()
+            ? write.beganNanos
+            : Math.max(write.beganNanos, item.placement().sentNanos());
+    return diskRestores(write.cluster)
+        .anyMatch(
+            it -> write.acknowledgedNanos > it.backupNanos() && sentNanos < it.restoreNanos());
+  }
+
+  /// When a change that was committed at this time has reached every broker.
+  long propagatedNanos(long committedNanos) {
+    long nanos = plus(committedNanos, PROPAGATION_NANOS);
+    for (Injection it : all().sorted(Comparator.comparingLong(Injection::fromNanos)).toList()) {
+      if (it.fromNanos() < nanos && recoveredNanos(it) > committedNanos) {
+        nanos = Math.max(nanos, recoveredNanos(it));
+      }
+    }
+    return nanos;
+  }
+
+  static long recoveredNanos(Injection injection) {
+    return plus(injection.untilNanos(), RECOVERY_NANOS);
+  }
+
+  /// Keeps [Write#NEVER].
+  static long plus(long nanos, long durationNanos) {
+    return Math.min(nanos, Write.NEVER - durationNanos) + durationNanos;
+  }
+
+  /// The most that jumps and drifts have moved two wall clocks apart.
+  public long clockErrorNanos() {
+    return all().map(Injection::fault).mapToLong(FaultHistory::clockErrorNanos).sum();
+  }
+
+  private static long clockErrorNanos(Fault fault) {
+    return switch (fault.kind()) {
+      case CLOCK_JUMP -> Math.abs(fault.clockJumpMs()) * MS;
+      case CLOCK_DRIFT -> fault.lastsNanos() / 1_000_000 * Math.abs(fault.clockDriftPpm());
+      default -> 0;
+    };
+  }
+
+  /// The highest age that a wall clock can have measured for the write by this time.
+  long ageMs(Write write, long nanos) {
+    boolean suspended =
+        all()
+            .anyMatch(it ->
+                it.kind() == FaultKind.SUSPEND
+                    && it.fromNanos() < nanos
+                    && write.beganNanos < it.untilNanos());
+    return (nanos - write.beganNanos + clockErrorNanos()) / MS
+        + (suspended ? FaultKind.SHORT_SUSPEND.toMillis() : 0);
+  }
+}

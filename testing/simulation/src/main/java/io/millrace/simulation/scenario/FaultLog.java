@@ -1,0 +1,55 @@
+package io.millrace.simulation.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The faults that took effect in one cluster, recorded as they happen. A step that was refused or
+/// never injected leaves no entry.
+public final class FaultLog {
+  /// The end of a fault that has not ended.
+  public static final long OPEN = Long.MAX_VALUE;
+
+  public record Injection(Fault fault, long fromNanos, long untilNanos) {
+    public FaultKind kind() {
+      return fault.kind();
+    }
+  }
+
+  /// All nodes have returned to a backup.
+  ///
+  /// @param wholeDisks false if only the metadata logs have
+  /// @param endOffsets of the logs just before the restore, by folder name
+  public record Restore(
+      boolean wholeDisks, long backupNanos, long restoreNanos, Map<String, Long> endOffsets) {
+    public boolean undoes(long nanos) {
+      return backupNanos < nanos && nanos < restoreNanos;
+    }
+  }
+
+  private final List<Injection> injections = new ArrayList<>();
+  private final List<Restore> restores = new ArrayList<>();
+
+  public void onInjected(Fault fault, long nanos) {
+    boolean isOpen = fault.kind().isIncident() || fault.kind().isLong();
+    injections.add(new Injection(fault, nanos, isOpen ? OPEN : nanos + fault.lastsNanos()));
+  }
+
+  /// The cluster has recovered from an incident.
+  public void onEnded(Fault fault, long nanos) {
+    injections.replaceAll(
+        it -> it.fault.equals(fault) ? new Injection(fault, it.fromNanos, nanos) : it);
+  }
+
+  public void onRestored(Restore restore) {
+    restores.add(restore);
+  }
+
+  public List<Injection> injections() {
+    return injections;
+  }
+
+  public List<Restore> restores() {
+    return restores;
+  }
+}

@@ -1,0 +1,248 @@
+package io.millrace.simulation.model;
+
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.link.LinkPlan;
+import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.simulation.generator.Programs;
+import io.millrace.simulation.operator.ManagementCommands;
+import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.Fault;
+import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/// Feeds a model without a cluster. The first client writes to partition 1 of `events` in `east`.
+/// Each event takes a second.
+final class History {
+  static final TopicPartition EVENTS = new TopicPartition("events", 1);
+  private static final Uuid TOPIC_ID = new Uuid(1, 1);
+
+  final Program program;
+  final Model model;
+  TopicPartition partition = EVENTS;
+  private final FaultLog east = new FaultLog();
+  private long nanos;
+  private long backupNanos;
+  private long endOffset;
+  private long backupEnd;
+  private int epoch;
+
+  History(String topology, String settings, String... clients) {
+    program =
+        Programs.parse(
+            "scenario nodes=3 faults=none topology=%s\ntopic events partitions=4 %s\n"
+                    .formatted(topology, settings)
+                + String.join(
+                    "", Stream.of(clients).map(it -> "client " + it + " events\n").toList()));
+    model = new Model(program, () -> nanos);
+    model.faults.add("east", east);
+  }
+
+  long tick() {
+    nanos += SECOND;
+    return nanos;
+  }
+
+  /// The first record and every third one after it have the same key.
+  Record write() {
+    tick();
+    Write write = model.clients.begin(program.clients().getFirst(), "east");
+    SimpleRecord record = model.clients.add(write, partition.partition(), 0, null);
+    var receipt = model.clients.receipt(record);
+    receipt.onSent();
+    receipt.onStored(TOPIC_ID, endOffset);
+    model.clients.stored(write);
+    model.clients.acknowledged(write);
+    return MemoryRecords.withRecords(endOffset++, Compression.NONE, record)
+        .records()
+        .iterator()
+        .next();
+  }
+
+  List<Record> write(int count) {
+    return Stream.generate(this::write).limit(count).toList();
+  }
+
+  /// To the last client.
+  void deliver(List<Record> records) {
+    tick();
+    records.forEach(
+        it -> model.clients.delivered(program.clients().getLast(), "east", Utils.utf8(it.value())));
+  }
+
+  void fault(FaultKind kind, int node) {
+    east.onInjected(new Fault(0, 0, kind, node, 0, SECOND, 0), tick());
+  }
+
+  void backUp() {
+    fault(FaultKind.RESTORE_CLUSTER, 0);
+    backupNanos = tick();
+    backupEnd = endOffset;
+  }
+
+  void restore() {
+    east.onRestored(
+        new FaultLog.Restore(true, backupNanos, tick(), Map.of(EVENTS.toString(), endOffset)));
+    endOffset = backupEnd;
+  }
+
+  /// Accepted in `east`.
+  void command(String action, String options) {
+    accept(step("east", action, options), null);
+  }
+
+  void electUncleanly(List<List<Record>> replicas) {
+    Step step = step("east", "elect-leaders", "topic=events partition=1 type=unclean");
+    model.onElection(step, replicas);
+    accept(step, null);
+  }
+
+  /// In `west`.
+  void failOver(TopicPartition... recopying) {
+    var ranges = Stream.of(recopying).map(it -> new Risk.Range(it, 0, 9)).toList();
+    var assessment = new LinkPlan.Assessment(false, null, 0, null, "", List.of(), ranges, null);
+    accept(
+        step("west", "links/failover", "link=east-west"),
+        new LinkPlan(
+            spec("west"),
+            "",
+            true,
+            LinkState.MIRRORING,
+            LinkState.FAILING_OVER,
+            epoch++,
+            List.of(),
+            List.of(),
+            List.of(),
+            Review.SAFE,
+            null,
+            assessment));
+  }
+
+  private Step step(String cluster, String action, String options) {
+    return new Step(0, tick(), cluster, action, Options.parse(options));
+  }
+
+  private void accept(Step step, LinkPlan plan) {
+    Attempt attempt = model.operator.sent(step, plan);
+    model.operator.ended(attempt, true);
+    model.operator.accepted(attempt, new ApiVersionsResponseData());
+  }
+
+  /// The cluster reports that it mirrors with this RPO.
+  LinkStatus mirrors(String cluster, long rpoMs) {
+    var status =
+        new LinkStatus(
+            spec(cluster),
+            "",
+            LinkState.MIRRORING,
+            epoch,
+            0,
+            false,
+            0L,
+            rpoMs,
+            "",
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of());
+    model.onStatus(cluster, tick(), List.of(status));
+    return status;
+  }
+
+  private LinkSpec spec(String cluster) {
+    return ManagementCommands.spec(program, program.topology().links().getFirst(), cluster);
+  }
+
+  /// Applies [KeptOrReported], and returns the account.
+  Map<String, Long> judge(View... views) {
+    KeptOrReported.check(state(views));
+    return model.account();
+  }
+
+  FinalState state(View... views) {
+    Map<String, ClusterView> byName = new LinkedHashMap<>();
+    Stream.of(views).forEach(view -> byName.put(view.name, view.build()));
+    return new FinalState(model, byName);
+  }
+
+  static ClusterView.Contents log(List<Record> committed, List<Record> stored) {
+    long end = committed.isEmpty() ? 0 : committed.getLast().offset() + 1;
+    return ClusterView.Contents.of(TOPIC_ID, 0, end, committed.equals(stored), committed, stored);
+  }
+
+  /// Builds a [ClusterView].
+  static final class View {
+    private final String name;
+    private final Map<TopicPartition, ClusterView.Contents> logs = new LinkedHashMap<>();
+    private final List<LinkReport.SavedTail> tails = new ArrayList<>();
+
+    View(String name, ClusterView.Contents log) {
+      this.name = name;
+      logs.put(EVENTS, log);
+    }
+
+    View(String name, List<Record> records) {
+      this(name, log(records, records));
+    }
+
+    View as(TopicPartition other) {
+      logs.put(other, logs.remove(EVENTS));
+      return this;
+    }
+
+    View saved(List<Record> records) {
+      logs.put(new TopicPartition("events.diverged", EVENTS.partition()), log(records, records));
+      return this;
+    }
+
+    View tail(long toOffset, long unreadableOffsets) {
+      tails.add(
+          new LinkReport.SavedTail(
+              "",
+              "events",
+              EVENTS.partition(),
+              0,
+              toOffset,
+              1,
+              0,
+              Map.of(),
+              0,
+              List.of(),
+              "",
+              0,
+              unreadableOffsets));
+      return this;
+    }
+
+    ClusterView build() {
+      var health = new HealthReport(true, true, true, true, 0, 0, List.of(), List.of(), List.of());
+      var report = LinkReport.of("east-west", List.of("pending"), tails, List.of(), List.of());
+      return new ClusterView(
+          name, health, List.of(), Map.of("east-west", report), logs, Set.of(), Set.of());
+    }
+  }
+}

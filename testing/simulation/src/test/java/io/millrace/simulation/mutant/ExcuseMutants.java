@@ -1,0 +1,223 @@
+package io.millrace.simulation.mutant;
+
+import static io.millrace.simulation.mutant.Edit.in;
+import static io.millrace.simulation.mutant.Edit.inKafka;
+
+import java.util.List;
+import java.util.Set;
+
+/// Bugs that strike next to an event which excuses other records. Each program has that event, so
+/// the model finds the bug only if it excuses no more than the event names.
+final class ExcuseMutants {
+  static final String PREFIX = "despite ";
+
+  private static final Edit DROPS_LATEST_VALUE =
+      in("log.compact.KeyOffsets", "put").calls("addExact", "max");
+  private static final Edit TRIMS_EVERYTHING =
+      in("server.api.data.RecordDeletion", "delete").takes("offset", -1L);
+  private static final Edit DROPS_TAIL = in("linking.tail.TailSaver", "copy").takes("records", 0L);
+  private static final Edit IGNORES_LEASE =
+      in("linking.partition.LinkLimits", "lacksLease").returns(false);
+
+  private static final String COMPACTED =
+      "cleanup.policy=compact,delete min.cleanable.dirty.ratio=0 segment.ms=500";
+  private static final String FAILOVER =
+      """
+      client idempotent events
+      step 0 at 0.5 east wan-cut for=2
+      step 1 at 1.5 west links/failover link=east-west
+      """;
+  private static final String LEASE =
+      """
+      client idempotent events
+      step 0 at 0.5 east wan-cut for=6
+      step 1 at 1 west links/failover link=east-west
+      """;
+
+  private ExcuseMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        of(
+            "a restore, compaction drops the latest value",
+            "KeptOrReported",
+            "seconds=7 faults=restore-cluster",
+            COMPACTED,
+            """
+            client idempotent events
+            step 0 at 0 east restore-cluster node=1 other=2 for=0.1 detail=0
+            """,
+            DROPS_LATEST_VALUE),
+        of(
+            "a restore elsewhere, a failover splits transactions",
+            "TransactionsStayWhole",
+            "seconds=5 topology=lease faults=restore-cluster",
+            "",
+            """
+            client transactional events
+            client copier events
+            step 0 at 2 east wan-cut for=2
+            step 1 at 2.5 west links/failover link=east-west
+            step 2 at 4.9 north restore-cluster node=1 other=2 for=0.1 detail=0
+            """,
+            in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true)),
+        of(
+            "an earlier deletion, a trim passes its offset",
+            "KeptOrReported",
+            "nodes=3 seconds=4",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.1 east delete-topics topic=events
+            step 1 at 0.3 east create-topics topic=events partitions=4
+            step 2 at 3.9 east delete-records topic=events partition=1 offset=1
+            """,
+            TRIMS_EVERYTHING),
+        of(
+            "a new side topic, a former primary drops its tail",
+            "KeptOrReported",
+            "seconds=4 topology=pair",
+            "",
+            FAILOVER + "step 2 at 3 west create-topics topic=events.diverged partitions=4\n",
+            DROPS_TAIL),
+        of(
+            "an unclean election, a trim passes its offset",
+            "KeptOrReported",
+            "nodes=3 seconds=14 faults=kill",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.1 east alter-partition-reassignments topic=events partition=1 replicas=1,2
+            step 1 at 0.2 east incremental-alter-configs topic=events set=min.insync.replicas=1
+            step 2 at 2 east delete-records topic=events partition=1 offset=1
+            step 3 at 3 east kill node=1 other=2 for=5 detail=0
+            step 4 at 7.9 east kill node=2 other=1 for=6 detail=0
+            step 5 at 13.5 east elect-leaders topic=events partition=1 type=unclean
+            """,
+            TRIMS_EVERYTHING),
+        of(
+            "a clock jump, a deleted topic bypasses the trash",
+            "RemovedRecordsReturn",
+            "seconds=2 faults=clock-jump",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.5 east clock-jump node=1 other=2 for=0.1 detail=60100
+            step 1 at 1.5 east delete-topics topic=events
+            """,
+            in("log.trash.LogTrash", "keepDeleted").returns(false)),
+        of(
+            "earlier values, the trash lacks the latest one",
+            "RemovedRecordsReturn",
+            "seconds=5",
+            COMPACTED,
+            """
+            client idempotent events
+            step 0 at 3 east stop-client group=events-idempotent for=2
+            step 1 at 4.9 east delete-topics topic=events
+            """,
+            DROPS_LATEST_VALUE),
+        of(
+            "retention, a former primary drops its tail",
+            "KeptOrReported",
+            "seconds=4 topology=pair",
+            "retention.ms=15000",
+            FAILOVER,
+            DROPS_TAIL),
+        of(
+            "a reverted retention, a trim passes its offset",
+            "KeptOrReported",
+            "seconds=6",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.1 east incremental-alter-configs topic=events set=retention.ms=7
+            step 1 at 0.2 east incremental-alter-configs topic=events set=retention.ms=-1
+            step 2 at 5.5 east delete-records topic=events partition=1 offset=1
+            """,
+            TRIMS_EVERYTHING),
+        of(
+            "later retention, compaction drops the latest value",
+            "KeptOrReported",
+            "seconds=8",
+            COMPACTED + " retention.ms=15000",
+            "client idempotent events\n",
+            DROPS_LATEST_VALUE),
+        of(
+            "restored metadata, an unlisted log is deleted",
+            "KeptOrReported",
+            "seconds=12 faults=restore-metadata,kill",
+            "",
+            """
+            client idempotent events
+            step 0 at 0 east restore-metadata node=1 other=2 for=2 detail=0
+            step 1 at 1.6 east create-partitions topic=events partitions=7
+            step 2 at 1.7 east stop-client group=events-idempotent for=0.1
+            step 3 at 11 east kill node=1 other=2 for=0.1 detail=0
+            """,
+            in("log.directory.FolderRemoval", "markStray").passes("-delete", "rename")),
+        of(
+            "a later restore, a primary ignores its lease",
+            "OneClusterWrites",
+            "seconds=8 topology=lease faults=restore-cluster",
+            "",
+            LEASE + "step 2 at 7.9 north restore-cluster node=1 other=2 for=0.1 detail=0\n",
+            IGNORES_LEASE),
+        of(
+            "a restored mirror, a group skips records",
+            "GroupsSkipNothing",
+            "seconds=6 topology=pair faults=restore-cluster",
+            "",
+            """
+            client idempotent events
+            client consumer events
+            step 0 at 0 west restore-cluster node=1 other=2 for=0.1 detail=0
+            step 1 at 2 east stop-client group=events-consumer for=3
+            """,
+            inKafka("coordinator.group.OffsetMetadataManager", "fetchOffsets")
+                .misreads("committedOffset", 15L)),
+        of(
+            "a plan without warnings, a primary ignores its lease",
+            "OneClusterWrites",
+            "seconds=8 topology=lease",
+            "",
+            LEASE,
+            IGNORES_LEASE,
+            in("linking.operation.Draft", "warn").isEmpty()),
+        of(
+            "a warning of another topic, a mirror keeps deleted keys",
+            "StatusIsTrue",
+            "seconds=10 topology=pair",
+            COMPACTED + " delete.retention.ms=2000",
+            """
+            topic payments partitions=4
+            client deleter events
+            step 0 at 1 east delete-topics topic=payments
+            step 1 at 3 east wan-cut for=6
+            """,
+            in("linking.mirror.MissedTombstones", "overdueMs").returns(0L)),
+        of(
+            "transactions, the RPO stays at zero",
+            "StatusIsTrue",
+            "seconds=4 topology=pair",
+            "",
+            """
+            client transactional events
+            step 0 at 1 east wan-cut for=2.5
+            """,
+            in("linking.state.BrokerOperations$LinkProgress", "rpoMs").returns(0L)));
+  }
+
+  private static Mutant of(
+      String name,
+      String invariant,
+      String scenario,
+      String settings,
+      String lines,
+      Edit... edits) {
+    String program =
+        "run seed=1 loops=1 round-trip-ms=2\nscenario %s%s workloads=none\ntopic events partitions=4 %s\n%s"
+            .formatted(scenario.contains("nodes=") ? "" : "nodes=1 ", scenario, settings, lines);
+    return Mutant.of(PREFIX + name, program, edits).caught(1, Set.of(invariant));
+  }
+}
