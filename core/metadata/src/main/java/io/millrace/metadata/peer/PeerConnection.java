@@ -4,11 +4,13 @@ import io.millrace.metadata.peer.PeerFailure.Kind;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,6 @@ import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -77,7 +78,7 @@ public final class PeerConnection {
 
   /// A request from [#send] to its end. The greeting is one, too.
   private final class Exchange {
-    private final PeerRequest request;
+    private final OutgoingRequest request;
     private final ResponseHandler handler;
     private final Patience patience;
     private Timer timer;
@@ -86,7 +87,7 @@ public final class PeerConnection {
     private long writtenNanos;
     private boolean over;
 
-    Exchange(PeerRequest request, Patience patience, ResponseHandler handler) {
+    Exchange(OutgoingRequest request, Patience patience, ResponseHandler handler) {
       this.request = request;
       this.handler = handler;
       this.patience = patience;
@@ -127,7 +128,7 @@ public final class PeerConnection {
   private final EventLoop loop;
   private final String host;
   private final int port;
-  private final String clientId;
+  private final byte[] clientId;
   private final int connectTimeoutMs;
   private final int firstGreetingMs;
   private int greetingTimeoutMs;
@@ -178,7 +179,7 @@ public final class PeerConnection {
     this.loop = loop;
     this.host = host;
     this.port = port;
-    this.clientId = clientId;
+    this.clientId = clientId.getBytes(StandardCharsets.UTF_8);
     this.connectTimeoutMs = connectTimeoutMs;
     this.firstGreetingMs = greetingTimeoutMs;
     this.greetingTimeoutMs = greetingTimeoutMs;
@@ -242,7 +243,7 @@ public final class PeerConnection {
   }
 
   /// The same with a patience that may follow the link.
-  public void send(PeerRequest request, Patience patience, ResponseHandler handler) {
+  public void send(OutgoingRequest request, Patience patience, ResponseHandler handler) {
     Exchange exchange = new Exchange(request, patience, handler);
     if (state == State.CLOSED) {
       exchange.fail(new PeerFailure(Kind.CLOSED, "closed here"));
@@ -274,20 +275,38 @@ public final class PeerConnection {
       if (next == null) {
         return;
       }
-      PeerRequest request = next.request;
-      ApiMessage body;
+      ApiMessage body = null;
       try {
-        next.version =
-            known()
-                .latestUsableVersion(
-                    request.api(), request.oldestVersion(), request.latestVersion());
-        body = request.body().at(next.version);
+        next.version = usableVersion(next.request);
+        if (next.request instanceof PeerRequest request) {
+          body = request.body().at(next.version);
+        }
       } catch (UnsupportedVersionException e) {
         next.fail(new PeerFailure(Kind.UNSUPPORTED, String.valueOf(e.getMessage())));
         continue;
       }
-      write(next, body);
+      if (body != null) {
+        write(next, body);
+      } else {
+        write(next, (EncodedRequest) next.request);
+      }
     }
+  }
+
+  /// An [EncodedRequest] is sent again and again, and Kafka's lookup allocates.
+  private short usableVersion(OutgoingRequest request) {
+    Session current = connected();
+    if (request == current.lastEncoded) {
+      return current.lastEncodedVersion;
+    }
+    short version =
+        known()
+            .latestUsableVersion(request.api(), request.oldestVersion(), request.latestVersion());
+    if (request instanceof EncodedRequest encoded) {
+      current.lastEncoded = encoded;
+      current.lastEncodedVersion = version;
+    }
+    return version;
   }
 
   private NodeApiVersions known() {
@@ -298,30 +317,39 @@ public final class PeerConnection {
     return known;
   }
 
+  private Session connected() {
+    return Invariant.present(session, "connection to a peer");
+  }
+
   private void write(Exchange exchange, ApiMessage body) {
-    Session current = session;
-    if (current == null || current.connection == null) {
-      throw new IllegalStateException("not connected");
-    }
+    var sizes = new ObjectSerializationCache();
+    ByteBuffer out = writeHeader(exchange, body.size(sizes, exchange.version));
+    body.write(new ByteBufferAccessor(out), sizes, exchange.version);
+    flush(exchange);
+  }
+
+  private void write(Exchange exchange, EncodedRequest request) {
+    request.writeBody(writeHeader(exchange, request.bodyBytes()));
+    flush(exchange);
+  }
+
+  /// @return the room for the body
+  private ByteBuffer writeHeader(Exchange exchange, int bodyBytes) {
     ApiKeys api = exchange.request.api();
-    short version = exchange.version;
-    exchange.correlationId = current.nextCorrelationId++;
-    RequestHeaderData header =
-        new RequestHeaderData()
-            .setRequestApiKey(api.id)
-            .setRequestApiVersion(version)
-            .setCorrelationId(exchange.correlationId)
-            .setClientId(clientId);
-    short headerVersion = api.requestHeaderVersion(version);
-    ObjectSerializationCache sizes = new ObjectSerializationCache();
-    int size = header.size(sizes, headerVersion) + body.size(sizes, version);
-    ByteBuffer out = current.connection.reserve(4 + size);
-    ByteBufferAccessor writable = new ByteBufferAccessor(out.putInt(size));
-    header.write(writable, sizes, headerVersion);
-    body.write(writable, sizes, version);
-    current.connection.commit();
-    current.connection.flush();
+    exchange.correlationId = connected().nextCorrelationId++;
+    boolean flexible = api.requestHeaderVersion(exchange.version) >= 2;
+    int size = 3 * Short.BYTES + Integer.BYTES + clientId.length + (flexible ? 1 : 0) + bodyBytes;
     traffic.onRequest(4 + size);
+    ByteBuffer out = connected().socket().reserve(4 + size).putInt(size);
+    out.putShort(api.id).putShort(exchange.version).putInt(exchange.correlationId);
+    out.putShort((short) clientId.length).put(clientId);
+    return flexible ? out.put((byte) 0) : out;
+  }
+
+  private void flush(Exchange exchange) {
+    Connection socket = connected().socket();
+    socket.commit();
+    socket.flush();
     exchange.onWritten();
     inFlight.add(exchange);
   }
@@ -513,6 +541,8 @@ public final class PeerConnection {
     private @Nullable Connection connection;
     private int nextCorrelationId;
     private long heardNanos;
+    private @Nullable EncodedRequest lastEncoded;
+    private short lastEncodedVersion;
 
     Session(boolean fastTls) {
       this.fastTls = fastTls;
@@ -521,6 +551,10 @@ public final class PeerConnection {
     @Override
     public boolean triesFastTls() {
       return fastTls;
+    }
+
+    private Connection socket() {
+      return Invariant.present(connection, "socket to a peer");
     }
 
     private boolean isCurrent() {

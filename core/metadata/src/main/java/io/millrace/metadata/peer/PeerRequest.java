@@ -9,7 +9,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 ///
 /// @param oldestVersion lowest version that is meant
 /// @param latestVersion highest version that is meant
-public record PeerRequest(ApiKeys api, short oldestVersion, short latestVersion, Body body) {
+public record PeerRequest(ApiKeys api, short oldestVersion, short latestVersion, Body body)
+    implements OutgoingRequest {
 
   /// Makes the body once the version is known.
   @FunctionalInterface

@@ -8,6 +8,9 @@ public final class WireTags {
   /// Fetch requests and responses.
   public static final int PIPELINING = 10_000;
 
+  /// Fetch requests and responses between a follower and its leader.
+  public static final int FRAMES = 10_006;
+
   /// Requests that may be relayed between regions.
   public static final int ROUTE = 10_000;
 
