@@ -10,6 +10,7 @@
 /// | `follower` | what a following partition and its fetcher tell each other |
 /// | `hosted` | the table of partitions that requests look up |
 /// | `fetcher` | followers fetch from their leaders |
+/// | `frame` | the protocol by which in-sync followers get many partitions at once |
 /// | `session` | incremental fetch sessions of readers |
 /// | `report` | requests to the controller: ISR changes, log directories |
 /// | `limits` | `replica.*` settings, and quotas for throttled replicas |

@@ -11,7 +11,7 @@ import java.util.function.ObjLongConsumer;
 /// thousandth of the disk.
 final class DiskWaits {
 
-  private static final long SHORTEST_NANOS = 1_000_000L;
+  static final long SHORTEST_NANOS = 1_000_000L;
   private static final long LONGEST_NANOS = 1_000_000_000L;
 
   private final ObjLongConsumer<List<FollowedPartition>> hold;

@@ -19,10 +19,9 @@ import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.FetchMetadata;
 
-/// What a follower's fetcher has told the leader about the partitions it wants, so that the next
-/// request names only what is new (KIP-227). Belongs to one [ReplicaFetcher].
+/// The follower's side of an incremental fetch session (KIP-227). Belongs to one [ReplicaFetcher].
 ///
-/// Several requests may be under way: each takes the next epoch when it is made.
+/// Several requests may be in flight: each takes the next epoch when it is built.
 final class FetcherSession {
 
   private static final RawTaggedField PIPELINING = new RawTaggedField(Pipelining.TAG, new byte[0]);
@@ -46,7 +45,7 @@ final class FetcherSession {
   }
 
   /// Whether the leader keeps no session yet, so that a request names all.
-  boolean isFull() {
+  private boolean isFull() {
     return epoch == FetchMetadata.INITIAL_EPOCH;
   }
 
@@ -59,8 +58,8 @@ final class FetcherSession {
     return members.isEmpty();
   }
 
-  /// Whether the next request would say anything new.
-  boolean hasNews() {
+  /// Whether the next request would add, update or remove a partition.
+  boolean hasChanges() {
     return !named.isEmpty() || !forgotten.isEmpty();
   }
 
@@ -77,7 +76,7 @@ final class FetcherSession {
   /// The next request asks for it from this position on.
   ///
   /// @param continues whether the position is only an acknowledgement
-  void name(FollowedPartition followed, FollowerPosition position, boolean continues) {
+  void add(FollowedPartition followed, FollowerPosition position, boolean continues) {
     FollowedPartition.Key key = followed.key;
     ForgottenTopic dropped = forgotten.get(key.topicId());
     if (dropped != null) {
@@ -113,8 +112,8 @@ final class FetcherSession {
     }
   }
 
-  /// Whether a request may be made while an earlier one is not answered.
-  boolean mayFollowOn() {
+  /// Whether the leader has created the session. Until then only one request may be in flight.
+  boolean hasId() {
     return id != FetchMetadata.INVALID_SESSION_ID;
   }
 
@@ -150,14 +149,12 @@ final class FetcherSession {
     return new ArrayList<>(topics.values());
   }
 
-  /// The leader has answered.
-  ///
-  /// @param answeredId 0 when the leader keeps no session
-  /// @return whether the next request has to name all
-  boolean onAnswer(int answeredId, boolean pipelining) {
+  /// @param responseId 0 if the leader has refused to create a session, or has ended an empty one
+  /// @return whether the session exists
+  boolean onResponse(int responseId, boolean pipelining) {
+    sessionless = responseId == FetchMetadata.INVALID_SESSION_ID && !hasId();
     pipelined = pipelining;
-    id = answeredId;
-    sessionless = answeredId == FetchMetadata.INVALID_SESSION_ID;
-    return sessionless;
+    id = responseId;
+    return hasId();
   }
 }

@@ -3,18 +3,22 @@ package io.millrace.replication.fetcher;
 import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.partition.Partition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
-/// One partition that a [ReplicaFetcher] fetches, in one leader epoch. Belongs to the fetcher's
-/// loop.
+/// The fetch state of one partition in one leader epoch. Belongs to its [ReplicaFetcher]'s loop.
 ///
 /// ```
-///  DIRTY    --named in a request-->                               FETCHED
-///  FETCHED  --records, a new position-->                          DIRTY
-///  FETCHED  --an error, a log to be cut, an offset out of range-->  HELD   (the session forgets it)
-///  FETCHED  --more records than the disk takes-->                 HELD
-///  HELD     --time, cut, offsets known-->                         DIRTY
+///  pending    --its position is added to the session-->                   fetching
+///  fetching   --records, or a new log start offset-->                     pending
+///  fetching   --an error, a truncation, a throttle or a slow disk-->      delayed
+///  delayed    --the delay or the work has ended-->                        pending
+///  fetching   --a response shows that the logs match-->                   in frames
+///  in frames  --any Fallback-->                                           pending
 /// ```
 final class FollowedPartition {
+
+  private static final long MIN_JOIN_BACKOFF_NANOS = 50_000_000L;
+  private static final long MAX_JOIN_BACKOFF_NANOS = 10_000_000_000L;
 
   /// How responses name it.
   record Key(Uuid topicId, int index) {}
@@ -23,41 +27,45 @@ final class FollowedPartition {
   final Key key;
   final int leaderEpoch;
 
-  /// Whether the leader's session has it, with [#sentOffset].
   boolean inSession;
+  boolean delayed;
 
-  boolean held;
+  /// Whether the fetcher watches the partition for the end of a sync.
+  boolean awaitsSync;
 
-  /// Where the leader's session has it from.
-  long sentOffset;
+  // The position in the leader's session.
+  long fetchOffset;
+  long logStartOffset;
+  int lastFetchedEpoch;
 
-  long sentLogStart;
+  /// The number of the request that last restarted reading. Earlier responses are ignored.
+  long restartedIn;
 
-  int sentLastEpoch;
-
-  /// The request that last restarted reading: what earlier ones bring is not for this position.
-  long sentIn;
-
-  /// Whether the leader has continued past the position that reading restarted at.
+  /// Whether a pipelining leader has read past the position at which reading restarted.
   boolean continued;
 
-  /// Whether it had all that the leader had committed, when it last heard from it.
+  /// Whether the log had reached the high watermark of the last response.
   boolean caughtUp;
 
-  /// Whether the metadata had it in the ISR, when it was last named.
+  /// Whether the metadata had it in the ISR at its last position.
   boolean inSync;
 
-  /// The quotas that its records count against.
   ReplicationThrottle throttle = ReplicationThrottle.NONE;
 
-  /// Attempts in a row that came to nothing.
+  /// Consecutive failed attempts.
   int failures;
 
-  /// Answers in a row that the leader and this broker do not agree who leads.
-  int disagreements;
+  /// Consecutive responses from a leader that may not have the metadata yet.
+  int earlyFetches;
 
-  /// Its position waits for a sync, and the fetcher watches for that.
-  boolean watched;
+  /// Whether the last response was appended, and left no backlog.
+  boolean mayJoinFrames;
+
+  /// Null unless it is in frames.
+  @Nullable FramedPartition framed;
+
+  private long joinBackoffNanos;
+  private long nextJoinNanos = Long.MIN_VALUE;
 
   FollowedPartition(Partition partition, int leaderEpoch) {
     this.partition = partition;
@@ -67,5 +75,19 @@ final class FollowedPartition {
 
   boolean isCatchingUp() {
     return !inSync && !caughtUp;
+  }
+
+  boolean isJoinDue(long nowNanos) {
+    return mayJoinFrames && nowNanos >= nextJoinNanos;
+  }
+
+  /// A join was refused, or the partition has left frames. Each attempt costs a round trip, so the
+  /// backoff doubles until one lasts.
+  void backOffJoin(long nowNanos) {
+    boolean lasted = nowNanos - MAX_JOIN_BACKOFF_NANOS >= nextJoinNanos;
+    joinBackoffNanos =
+        Math.clamp(
+            lasted ? 0 : 2 * joinBackoffNanos, MIN_JOIN_BACKOFF_NANOS, MAX_JOIN_BACKOFF_NANOS);
+    nextJoinNanos = nowNanos + joinBackoffNanos;
   }
 }

@@ -37,7 +37,7 @@ record LeaderOffsets(
 
   /// @param error that the fetch was refused with
   void findCut(Errors error) {
-    long end = of.sentOffset;
+    long end = of.fetchOffset;
     if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
       ask(ListOffsetsRequest.EARLIEST_TIMESTAMP, start -> askRemoteOffsets(end, start.offset()));
     } else {

@@ -99,7 +99,7 @@ public final class ReplicaFetchers {
 
   /// Lets the fetchers begin with what has gathered since the last time, together.
   public void begin() {
-    gathered.forEach((fetcher, more) -> fetcher.loop().execute(() -> fetcher.follow(more)));
+    gathered.forEach((fetcher, more) -> fetcher.loop().execute(() -> fetcher.addPartitions(more)));
     gathered.clear();
     prepared.forEach(fetcher -> fetcher.loop().execute(fetcher::connect));
     prepared.clear();
@@ -139,7 +139,7 @@ public final class ReplicaFetchers {
   private void leave(FollowedPartition.Key key, Assignment before) {
     ReplicaFetcher fetcher = fetchers.get(before.lane);
     if (fetcher != null) {
-      fetcher.loop().execute(() -> fetcher.unfollow(key, before.leaderEpoch));
+      fetcher.loop().execute(() -> fetcher.removePartition(key, before.leaderEpoch));
     }
   }
 
@@ -157,8 +157,8 @@ public final class ReplicaFetchers {
             .filter(other -> other.synced == lane.synced && other.catchingUp == lane.catchingUp)
             .count();
     EventLoop loop = loops.get(Math.floorMod(sameKind + (lane.catchingUp ? 2 : 1), loops.size()));
-    return new ReplicaFetcher(
-        host, lane.broker, loop, metrics.computeIfAbsent(lane.broker, _ -> new FetchMetrics()));
+    FetchMetrics measured = metrics.computeIfAbsent(lane.broker, _ -> new FetchMetrics());
+    return new ReplicaFetcher(host, lane.broker, loop, measured, !lane.catchingUp);
   }
 
   /// How many fetches a broker has answered since this process started. Any thread.

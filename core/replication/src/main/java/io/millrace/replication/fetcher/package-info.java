@@ -1,5 +1,4 @@
-/// Followers fetch from their leaders: connections, requests, responses, and the pauses after
-/// errors.
+/// Followers replicate from their leaders, with ordinary Fetch and in frames.
 ///
 /// A fetcher hands what it receives to the [io.millrace.replication.partition.Partition], which
 /// decides what to do with it.

@@ -33,6 +33,15 @@ public final class FetchedPartition {
 
   public int recordsLength;
 
+  // Set by the partition when it has taken the response.
+  public long logEndOffset;
+
+  /// The offset that the replica may acknowledge.
+  public long acknowledgedOffset;
+
+  /// How long the partition's next fetch should wait, because the disk is behind.
+  public long appendWaitNanos;
+
   /// The thread that appends the records, if the disk is too slow for a loop.
   public @Nullable Thread worker;
 

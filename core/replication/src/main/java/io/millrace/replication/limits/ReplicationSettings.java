@@ -17,7 +17,8 @@ package io.millrace.replication.limits;
 /// @param directoryQuotaWindowSeconds the same of `alter.log.dirs.replication.quota.window`
 /// @param metadataIdleMs `metadata.max.idle.interval.ms`: the active controller writes at least
 ///   this often into the metadata log; 0 where it does so for changes only
-/// @param pipelining `replica.fetch.pipelining.enable`: whether followers ask for it
+/// @param pipelining `replica.fetch.pipelining.enable`: whether followers ask for it, and for
+///   frames
 public record ReplicationSettings(
     long lagTimeMaxMs,
     int fetchers,
@@ -50,6 +51,16 @@ public record ReplicationSettings(
   /// follower keeps up.
   public long sessionRefreshNanos() {
     return Math.min(MAX_SESSION_REFRESH_NANOS, lagTimeMaxNanos() / 4);
+  }
+
+  /// A frame leaves with its first batch, so frames cannot honor `replica.fetch.min.bytes`.
+  public boolean usesFrames() {
+    return pipelining && fetchMinBytes <= 1;
+  }
+
+  /// The delay after so many consecutive failed fetches: it doubles from 10 ms.
+  public long backoffNanos(int failures) {
+    return Math.min(fetchBackoffMs, 10L << Math.min(10, failures - 1)) * 1_000_000L;
   }
 
   public int fetchersPerPeer(int peers) {

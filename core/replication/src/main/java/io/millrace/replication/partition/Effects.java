@@ -5,6 +5,7 @@ import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.waiting.AckList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class Effects {
 
   /// Whether the step's only progress is an append above the high watermark.
   private boolean uncommitted;
+
+  /// Of the streams of frames that have something to send.
+  private final ArrayList<Runnable> wakeups = new ArrayList<>(0);
 
   /// Whether the step asked for anything below. Most appends do not.
   private boolean asked;
@@ -69,6 +73,8 @@ final class Effects {
 
   /// The step is over.
   void end(Replica replica) {
+    replica.leaderFrames().onStepEnd();
+    replica.followerFrames().onStepEnd();
     replica.signalNewLogStart();
     wakesReaders = replica.progress() != progressBefore;
     uncommitted &= replica.progress() == progressBefore + 1;
@@ -91,6 +97,10 @@ final class Effects {
   void onAppend(Replica replica) {
     replica.markProgress();
     uncommitted = true;
+  }
+
+  void wake(Runnable wakeup) {
+    wakeups.add(wakeup);
   }
 
   /// The replica has another role now.
@@ -153,6 +163,10 @@ final class Effects {
     if (roleChange != null) {
       replica.host().onRoleChange(roleChange);
     }
+    for (int i = 0; i < wakeups.size(); i++) {
+      wakeups.get(i).run();
+    }
+    wakeups.clear();
     if (wakesReaders) {
       replica.watchers().signal(uncommitted);
     }

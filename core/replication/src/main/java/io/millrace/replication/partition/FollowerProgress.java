@@ -1,5 +1,8 @@
 package io.millrace.replication.partition;
 
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 /// How far one follower has come, as its leader knows from the follower's fetches: a fetch offset
 /// acknowledges everything below it. Belongs to the leader's [LeaderReplica].
 ///
@@ -42,6 +45,9 @@ final class FollowerProgress {
   private long sentFrom = -1;
 
   private int sent;
+
+  /// While it has the whole log and is in frames: the time of its stream's latest request.
+  private @Nullable LongSupplier idleFetchNanos;
 
   private boolean inIsr;
   private boolean silentSinceRemoval;
@@ -121,6 +127,25 @@ final class FollowerProgress {
     lastFetchNanos = nowNanos;
   }
 
+  /// It has the whole log. Until [#endIdle], each request of its stream of frames counts as a fetch
+  /// at the log end, without a visit to this partition.
+  void beginIdle(LongSupplier lastRequestNanos) {
+    idleFetchNanos = lastRequestNanos;
+  }
+
+  /// The log has grown, or the follower has left frames.
+  void endIdle() {
+    countIdleFetches();
+    idleFetchNanos = null;
+  }
+
+  private void countIdleFetches() {
+    if (idleFetchNanos != null) {
+      lastFetchNanos = Math.max(lastFetchNanos, idleFetchNanos.getAsLong());
+      caughtUpNanos = Math.max(caughtUpNanos, lastFetchNanos);
+    }
+  }
+
   private void confirm(long fetchOffset) {
     if (awaitedOffset >= 0 && fetchOffset >= awaitedOffset) {
       caughtUpNanos = Math.max(caughtUpNanos, awaitedNanos);
@@ -144,6 +169,7 @@ final class FollowerProgress {
 
   /// A large number when it never was.
   long nanosSinceCaughtUp(long nowNanos) {
-    return caughtUpNanos == NEVER ? Long.MAX_VALUE : nowNanos - caughtUpNanos;
+    countIdleFetches();
+    return caughtUpNanos == NEVER ? Long.MAX_VALUE : Math.max(0, nowNanos - caughtUpNanos);
   }
 }

@@ -95,6 +95,9 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
           partition.comparison().confirm();
         }
       }
+      fetched.logEndOffset = replica.log().logEndOffset();
+      fetched.acknowledgedOffset = replica.acknowledgedEnd();
+      fetched.appendWaitNanos = replica.log().pace().waitNanos();
       effects.end(replica);
     }
     effects.run(partition, replica);

@@ -171,6 +171,7 @@ final class LeaderReplica implements ReplicaRole {
 
   /// A follower has everything below `fetchOffset`, which lies in this log.
   void onFetch(FollowerProgress follower, ReadRequest fetch) {
+    replica.leaderFrames().evict(follower);
     if (fetch.followerLogStart > follower.logStartOffset()) {
       // A deletion may wait for this.
       replica.markProgress();

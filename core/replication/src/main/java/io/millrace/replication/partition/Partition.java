@@ -493,6 +493,14 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return following.onFetched(leaderEpoch, fetchOffset, fetched, bytes);
   }
 
+  public LeaderFrames leaderFrames() {
+    return replica.leaderFrames();
+  }
+
+  public FollowerFrames followerFrames() {
+    return replica.followerFrames();
+  }
+
   /// Asks for the sync that [FollowerPosition.Readiness#SYNCING] waits for.
   public void requestSync() {
     deletions.requestStore();

@@ -52,6 +52,9 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
       if (request.isProgress && result.diverging == null) {
         noteProgress(request, effects);
       }
+      if (request.replicaId < 0) {
+        replica.followerFrames().applyHighWatermark();
+      }
       result.progress = replica.progress();
       result.highWatermark = replica.highWatermark();
       result.lastStableOffset = replica.stableOffset();

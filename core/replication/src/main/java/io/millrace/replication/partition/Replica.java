@@ -39,6 +39,8 @@ final class Replica {
   private final ReplicaHost host;
   private final GuardedReplica view;
   private final MinInSyncRacks racks;
+  private final LeaderFrames leaderFrames;
+  private final FollowerFrames followerFrames;
   private final AckQueue acks = new AckQueue();
   private final Watchers watchers = new Watchers();
   private final Traffic traffic = new Traffic();
@@ -100,6 +102,8 @@ final class Replica {
     this.host = host;
     this.view = new GuardedView(partition, this);
     this.racks = new MinInSyncRacks(host);
+    this.leaderFrames = new LeaderFrames(partition, this);
+    this.followerFrames = new FollowerFrames(partition, this);
     this.settings = new TopicSettings(log.config(), 1);
     this.durableLogStart = log.logStartOffset();
     this.signalledLogStart = log.logStartOffset();
@@ -128,6 +132,14 @@ final class Replica {
 
   MinInSyncRacks racks() {
     return racks;
+  }
+
+  LeaderFrames leaderFrames() {
+    return leaderFrames;
+  }
+
+  FollowerFrames followerFrames() {
+    return followerFrames;
   }
 
   AckQueue acks() {
@@ -378,6 +390,7 @@ final class Replica {
     if (next == role) {
       return;
     }
+    followerFrames.applyHighWatermark();
     if (next != ReplicaRole.None.NONE) {
       ReplicaInvariants.beforeRole(this, next, roleEpoch);
       roleEpoch = next.leaderEpoch();

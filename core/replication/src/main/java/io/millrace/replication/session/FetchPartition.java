@@ -181,6 +181,13 @@ public final class FetchPartition {
         || reportedLogStartOffset != result.logStartOffset();
   }
 
+  /// Whether a follower should get a response although there may be no records. A deletion waits
+  /// for its log start offset, and consumers may wait for its high watermark.
+  public boolean hasOffsetsForFollower() {
+    return reportedLogStartOffset != result.logStartOffset()
+        || (reportedHighWatermark != result.highWatermark() && result.atEnd());
+  }
+
   /// The result is about to be encoded.
   void onResponse(int replicaId) {
     Invariant.check(releasedBytes == 0, "a response omits records that a delayed fetch has found");

@@ -44,7 +44,8 @@ class ReplicaFetcherTest {
   ReplicaFetcherTest() throws IOException {
     broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
     fetcher =
-        new ReplicaFetcher(new Host(), LEADER, broker.node.loops().getFirst(), new FetchMetrics());
+        new ReplicaFetcher(
+            new Host(), LEADER, broker.node.loops().getFirst(), new FetchMetrics(), true);
   }
 
   @Test
@@ -52,10 +53,10 @@ class ReplicaFetcherTest {
     FollowedPartition unfinished = followed(withAnUnfinishedDeletion());
     FollowedPartition other = followed(broker.leadAnother(1));
 
-    run(() -> fetcher.follow(List.of(unfinished, other)));
+    run(() -> fetcher.addPartitions(List.of(unfinished, other)));
     assertThat(asked).isZero();
 
-    run(() -> fetcher.unfollow(unfinished.key, EPOCH));
+    run(() -> fetcher.removePartition(unfinished.key, EPOCH));
     assertThat(asked).isPositive();
   }
 

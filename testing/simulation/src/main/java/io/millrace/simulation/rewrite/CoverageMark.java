@@ -12,6 +12,12 @@ public enum CoverageMark {
   /// The metadata name another leader while a follower's log is being cut.
   LEADER_CHANGES_DURING_TRUNCATION(
       "io.millrace.replication.partition.LogRewrites", "rewrite", "apply"),
+  /// A follower acknowledges a row of a frame.
+  FRAME_IS_ACKNOWLEDGED("io.millrace.replication.frame.SentFrames", "acknowledge", "acknowledge"),
+  /// A follower in frames is so far behind that its next row is read from the log.
+  FRAME_ROW_IS_READ_FROM_LOG("io.millrace.replication.partition.FrameFeed", "refill"),
+  /// A follower cannot append a row, or its leader ends the slot.
+  FRAME_ROW_FALLS_BACK("io.millrace.replication.fetcher.FrameFetcher", "processRow", "fallBack"),
   /// The controller does not take a change of the in-sync replicas.
   ISR_CHANGE_IS_REFUSED("io.millrace.replication.report.IsrReports", "takeResult", "onRejected"),
   /// A replica throws everything away and begins at its leader's log start.

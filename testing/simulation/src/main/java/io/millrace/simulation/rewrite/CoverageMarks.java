@@ -24,6 +24,7 @@ public final class CoverageMarks {
   private static final MethodTypeDesc REACH =
       MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_int);
 
+  private static final CoverageMark[] MARKS = CoverageMark.values();
   private static final EnumSet<CoverageMark> REACHED = EnumSet.noneOf(CoverageMark.class);
 
   private CoverageMarks() {}
@@ -39,7 +40,7 @@ public final class CoverageMarks {
 
   /// For rewritten classes.
   public static void reach(int ordinal) {
-    REACHED.add(CoverageMark.values()[ordinal]);
+    REACHED.add(MARKS[ordinal]);
   }
 
   public static Set<CoverageMark> reached() {

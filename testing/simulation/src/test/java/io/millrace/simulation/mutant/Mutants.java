@@ -26,6 +26,7 @@ final class Mutants {
     List<Mutant> bugs =
         Stream.of(
                 ReplicationMutants.all(),
+                FrameMutants.all(),
                 RegionMutants.all(),
                 LinkMutants.all(),
                 LogMutants.all(),

@@ -33,7 +33,7 @@ final class RegionMutants {
         Mutant.of(
                 "pipelining: a diverged follower restarts without truncating",
                 LONG_LINKS + "kill,cut,pause",
-                in("replication.fetcher.ReplicaFetcher", "onFetched").misreads("continued", true))
+                in("replication.fetcher.PartitionResponses", "process").misreads("continued", true))
             .caught(1, Mutant.APART),
         SceneMutants.of(
             "pipelining: the read position moves the high watermark",

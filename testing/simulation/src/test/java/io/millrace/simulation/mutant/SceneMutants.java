@@ -25,7 +25,9 @@ final class SceneMutants {
             "a replica of a failed directory rejoins the ISR",
             "DiskScenes.anIdleReplicaOfAFailedDirectoryStaysOutOfTheIsr",
             in("replication.BrokerServices", "isDirectoryOffline").takes("hasOnlineDir", true),
-            in("replication.fetcher.ReplicaFetchers", "unfollow").isEmpty()),
+            in("replication.fetcher.ReplicaFetchers", "unfollow").isEmpty(),
+            // In frames, an offline replica gives up its slot without the fetchers.
+            in("replication.limits.ReplicationSettings", "usesFrames").returns(false)),
         of(
             "a missing log is created empty",
             "DiskScenes.theOnlyCopyReturnsWithItsDisk",

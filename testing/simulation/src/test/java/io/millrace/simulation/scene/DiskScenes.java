@@ -13,6 +13,9 @@ import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.NothingLeaks;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +94,25 @@ public final class DiskScenes {
       }
       node.machine().disk().faults().syncNanos(SECOND / 1_000);
     }
+  }
+
+  /// The follower's next request acknowledges the frame, long before the controller hears of the
+  /// failure.
+  public static void aRowThatCannotBeWrittenIsNotAcknowledged() {
+    var clusters =
+        new LinkedClusters(1, 3, Map.of("log.dirs", "/data," + SECOND_DISK), "east").start();
+    Site site = clusters.site("east");
+    site.createTopic(TOPIC, 2, Map.of());
+    Partition leader = site.leaderReplica(VICTIM);
+    clusters.await("both followers get frames", () -> leader.leaderFrames().followers() == 2);
+    SimulatedNode follower = site.cluster.nodes().get(site.leader(VICTIM).id() % 3);
+
+    follower.machine().disk().faults().die(SECOND_DISK);
+    ByteBuffer batch = Stage.direct(LogScenes.batch(leader.nowMs(), "k", "v"));
+    site.leader(VICTIM).machine().loops().getFirst().execute(() -> Stage.produce(leader, batch));
+    clusters.world.runUntil(() -> leader.highWatermark() == 1, 10 * SECOND);
+
+    check(leader.status().inSync() == 2, "committed while a replica in the ISR lacks the record");
   }
 
   /// The failed directory holds leaders and followers.

@@ -43,13 +43,15 @@ public final class ReplicaScenes {
   }
 
   static void fetches(Partition partition, int follower, long offset) {
-    fetches(partition, follower, offset, -1);
+    fetches(partition, follower, -1, offset, -1);
   }
 
-  private static void fetches(Partition partition, int follower, long offset, long sentOffset) {
+  static void fetches(
+      Partition partition, int follower, long brokerEpoch, long offset, long sentOffset) {
     ReadRequest request = new ReadRequest();
     request.sentOffset = sentOffset;
     request.replicaId = follower;
+    request.replicaEpoch = brokerEpoch;
     request.fetchOffset = offset;
     request.followerLogStart = 0;
     request.isolation = ReadRequest.Isolation.LOG_END;
@@ -159,7 +161,7 @@ public final class ReplicaScenes {
     Partition partition = stage.partition(0);
     partition.apply(led(HERE, 2, 1, HERE, OTHER), settings(2));
 
-    fetches(partition, OTHER, 4, 10);
+    fetches(partition, OTHER, -1, 4, 10);
 
     check(partition.highWatermark() == 4, "commits up to " + partition.highWatermark());
   }

@@ -12,7 +12,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScenesTest {
 
   static List<Method> scenes() {
-    return Stream.of(LogScenes.class, ReplicaScenes.class, RackScenes.class, NodeScenes.class)
+    return Stream.of(
+            LogScenes.class,
+            ReplicaScenes.class,
+            FrameScenes.class,
+            RackScenes.class,
+            NodeScenes.class)
         .flatMap(scenes -> Arrays.stream(scenes.getDeclaredMethods()))
         .filter(method -> Modifier.isPublic(method.getModifiers()))
         .sorted(Comparator.comparing(Method::getName))

@@ -20,6 +20,7 @@ import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReplicaHost;
 import io.millrace.replication.report.ControllerReports;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
@@ -195,6 +197,10 @@ final class Stage {
     directories = open();
   }
 
+  long nanos() {
+    return node().clock().nanos();
+  }
+
   long nowMs() {
     return world.clock().wallMs();
   }
@@ -220,6 +226,14 @@ final class Stage {
   static ByteBuffer direct(MemoryRecords records) {
     ByteBuffer source = records.buffer();
     return ByteBuffer.allocateDirect(source.remaining()).put(source.duplicate()).flip();
+  }
+
+  /// Appends the batch as a client with `acks=1` does. On the leader's loop.
+  static void produce(Partition leader, ByteBuffer batch) {
+    short version = ApiKeys.PRODUCE.latestVersion();
+    var result = new AppendResult();
+    leader.append(batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, version, -1, result);
+    check(result.error() == Errors.NONE, "is not appended: " + result.error());
   }
 
   /// Appends so many records, a batch each, in that leader epoch.

@@ -19,6 +19,9 @@ final class ConnectionData {
   /// Created for the first Fetch request.
   @Nullable DelayedFetch fetch;
 
+  /// Null unless a follower requests frames on this connection.
+  @Nullable FrameAnswer frames;
+
   AllowedTopics readable() {
     return readable;
   }

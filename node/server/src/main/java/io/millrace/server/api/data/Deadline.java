@@ -36,13 +36,6 @@ final class Deadline {
     }
   }
 
-  /// Moves the deadline to `atNanos` if that is earlier.
-  void limit(long atNanos) {
-    if (atNanos - deadlineNanos < 0) {
-      set(atNanos);
-    }
-  }
-
   void clear() {
     set = false;
   }

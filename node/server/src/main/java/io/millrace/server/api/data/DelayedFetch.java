@@ -30,10 +30,6 @@ final class DelayedFetch extends Answer {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
-  /// How long a follower may go without a new high watermark, which most often comes with the next
-  /// records.
-  private static final long WATERMARK_LINGER_NANOS = 20 * NANOS_PER_MS;
-
   private final WireConnection connection;
   private final Clock clock;
   private final FetchRequest request = new FetchRequest();
@@ -88,7 +84,7 @@ final class DelayedFetch extends Answer {
     }
     delayed = true;
     deadline.set(receivedNanos + waitMs * NANOS_PER_MS);
-    keepWaiting();
+    reader.releaseRecords();
     context.await(watcher);
   }
 
@@ -98,24 +94,13 @@ final class DelayedFetch extends Answer {
     }
     reader.readChanged();
     if (!reader.isSatisfied()) {
-      keepWaiting();
+      reader.releaseRecords();
       return;
     }
     if (reader.hasReleasedRecords()) {
       reader.readAll();
     }
     complete();
-  }
-
-  private void keepWaiting() {
-    reader.releaseRecords();
-    lingerIfOffsetsChanged();
-  }
-
-  private void lingerIfOffsetsChanged() {
-    if (request.fromFollower() && context.isIncremental() && reader.hasNewOffsets()) {
-      deadline.limit(clock.nanos() + WATERMARK_LINGER_NANOS);
-    }
   }
 
   /// A follower sends its next request early when it has something to acknowledge. Consumers wait

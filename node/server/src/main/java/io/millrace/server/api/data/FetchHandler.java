@@ -40,9 +40,13 @@ public final class FetchHandler implements WireHandler {
       header.markFollowerFetch();
       if (topics.regionLinks().isActive()
           && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
-        boolean heartbeat = request.sessionId() == 0 && !request.hasPartitions();
+        boolean heartbeat = request.sessionId() == 0 && !request.hasPartitions() && request.framesPosition < 0;
         topics.regionLinks().onFetch(request.replicaId(), heartbeat);
         connection.markReplica();
+      }
+      if (request.framesPosition >= 0) {
+        frames(connection, request).onRequest(header, request, in.bytes());
+        return;
       }
     } else {
       // What is more than a quota's whole window would be withheld again and again.
@@ -60,5 +64,13 @@ public final class FetchHandler implements WireHandler {
       data.fetch = new DelayedFetch(connection, sessions, topics, authorization);
     }
     return data.fetch;
+  }
+
+  private FrameAnswer frames(WireConnection connection, FetchRequest request) {
+    ConnectionData data = ConnectionData.of(connection);
+    if (data.frames == null) {
+      data.frames = new FrameAnswer(connection, request, topics, authorization, sessions.clock());
+    }
+    return data.frames;
   }
 }

@@ -44,7 +44,6 @@ final class FetchReader {
   private int loadingPartitions;
   private int remoteWaitMs;
   private boolean urgent;
-  private boolean newOffsets;
   private boolean releasedRecords;
 
   FetchReader(
@@ -83,7 +82,6 @@ final class FetchReader {
     loadingPartitions = 0;
     remoteWaitMs = 0;
     urgent = false;
-    newOffsets = false;
     releasedRecords = false;
     readEach(context.partitions());
   }
@@ -128,11 +126,6 @@ final class FetchReader {
     return bytes > 0 ? 0 : remoteWaitMs;
   }
 
-  /// Whether a response would tell the reader anything new.
-  boolean hasNewOffsets() {
-    return newOffsets;
-  }
-
   long bytes() {
     return bytes;
   }
@@ -163,12 +156,12 @@ final class FetchReader {
       loadingPartitions++;
       remoteWaitMs = Math.max(remoteWaitMs, result.remoteWaitMs());
     }
-    newOffsets = newOffsets || fetched.mustRespond();
     urgent |=
         result.error() != Errors.NONE
             || result.more()
             || result.diverging() != null
-            || result.preferredReplica() >= 0;
+            || result.preferredReplica() >= 0
+            || (follower && context.isIncremental() && fetched.hasOffsetsForFollower());
   }
 
   private void read(FetchPartition fetched, @Nullable HostedTopic topic, Caller client) {

@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.partition.ReadRequest.Isolation;
@@ -28,6 +29,11 @@ final class FetchRequest implements FetchParams {
   int maxWaitMs;
   int minBytes;
   int maxBytes;
+
+  /// Where the tagged field of a frame request lies in the connection's buffer; -1 without one.
+  int framesPosition;
+
+  int framesLength;
 
   /// The consumer's rack; empty for none.
   String rackId = "";
@@ -115,6 +121,7 @@ final class FetchRequest implements FetchParams {
     version = requestVersion;
     replicaEpoch = -1;
     pipelining = false;
+    framesPosition = -1;
     hasPartitions = false;
     replicaId = version < 15 ? in.int32() : CONSUMER;
     maxWaitMs = in.int32();
@@ -221,6 +228,10 @@ final class FetchRequest implements FetchParams {
         in.skip(size - (before - in.remaining()));
       } else {
         pipelining |= tag == Pipelining.TAG;
+        if (tag == WireTags.FRAMES && version >= 15) {
+          framesPosition = in.position();
+          framesLength = size;
+        }
         in.skip(size);
       }
     }

@@ -2,6 +2,7 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -49,6 +51,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -180,6 +183,35 @@ class RecordRightsTest {
     Errors refused = Errors.TOPIC_AUTHORIZATION_FAILED;
     check(ApiKeys.FETCH, 6, fetch(-1), refused, unknown, "READ TOPIC salaries");
     check(ApiKeys.FETCH, 6, fetch(2), refused, unknown, "CLUSTER_ACTION CLUSTER kafka-cluster");
+  }
+
+  @Test
+  void framesNeedTheRightOfBrokersUntilTheyAreSent() {
+    allowed = true;
+    assertThat(errors(ApiKeys.FETCH, 15, frameRequest(0, 0))).containsOnlyKeys(Errors.NONE);
+    assertThat(asked).containsOnly("CLUSTER_ACTION CLUSTER kafka-cluster");
+
+    client.send(WireStage.frame(ApiKeys.FETCH, 15, 1, frameRequest(1, 500)));
+    int authorized = asked.size();
+    stage.until(() -> asked.size() > authorized);
+    allowed = false;
+    stage.until(() -> client.frames.size() == 2);
+    ByteBuffer parked = client.frames.getLast().duplicate();
+    ResponseHeader.parse(parked, (short) 1);
+
+    assertThat(new FetchResponseData(new ByteBufferAccessor(parked), (short) 15))
+        .isEqualTo(
+            new FetchResponseData().setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
+    assertThat(errors(ApiKeys.FETCH, 15, frameRequest(2, 0)))
+        .containsOnlyKeys(Errors.CLUSTER_AUTHORIZATION_FAILED);
+  }
+
+  private static FetchRequestData frameRequest(long number, int maxWaitMs) {
+    FetchRequestData request = new FetchRequestData().setMaxWaitMs(maxWaitMs);
+    request.replicaState().setReplicaId(2).setReplicaEpoch(1);
+    byte[] field = ByteBuffer.allocate(20).putLong(number).putLong(number).array();
+    request.unknownTaggedFields().add(new RawTaggedField(WireTags.FRAMES, field));
+    return request;
   }
 
   @Test

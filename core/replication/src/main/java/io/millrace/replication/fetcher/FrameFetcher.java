@@ -1,0 +1,300 @@
+package io.millrace.replication.fetcher;
+
+import io.millrace.metadata.peer.MalformedResponseException;
+import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.frame.Fallback;
+import io.millrace.replication.frame.FrameReader;
+import io.millrace.replication.frame.FrameRequest;
+import io.millrace.replication.frame.Row;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.Mailbox;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The follower's side of a stream of frames, which [io.millrace.replication.frame] specifies. It
+/// has its own connection, and shares the loop of its [ReplicaFetcher].
+///
+/// ```
+///  CLOSED   --a partition wants to join-->             OPENING
+///  OPENING  --the first response has a frame-->        OPEN
+///  OPENING  --it has none-->                           UNSUPPORTED
+///  any      --a failure, or the leader restarts-->     CLOSED
+/// ```
+///
+/// An open stream always has a request in flight. On a short link that is the only one, so the
+/// leader's next frame grows until the previous one is acknowledged.
+final class FrameFetcher implements LeaderConnection.Owner {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FrameFetcher.class);
+
+  /// While batches keep coming, a deferred high watermark waits so long for the next batches of its
+  /// partition, with which it needs no visit of its own.
+  private static final long MAX_DEFERRAL_NANOS = 200_000_000L;
+
+  private enum State {
+    CLOSED,
+    OPENING,
+    OPEN,
+    UNSUPPORTED
+  }
+
+  /// A slot that becomes free with the response to that request (F7).
+  private record LeftSlot(int number, long requestNumber) {}
+
+  private final FetcherHost host;
+  private final ReplicaFetcher fetcher;
+  private final LeaderConnection connection;
+  private final Mailbox mailbox;
+  private final FrameReader reader = new FrameReader();
+  private final Row row = new Row();
+  private final FetchedPartition fetched = new FetchedPartition();
+
+  /// By slot number; null where a partition has left.
+  private final ArrayList<@Nullable FramedPartition> slots = new ArrayList<>();
+
+  private final ArrayDeque<LeftSlot> leftSlots = new ArrayDeque<>();
+  private final ArrayList<FramedPartition> deferred = new ArrayList<>();
+
+  private State state = State.CLOSED;
+  private FrameRequest request;
+  private long lastFrameNumber;
+  private long lastAppliedNanos;
+  private boolean owesAcknowledgement;
+  private boolean hasFallbacks;
+
+  FrameFetcher(
+      FetcherHost host, int leader, EventLoop loop, FetchMetrics metrics, ReplicaFetcher fetcher) {
+    this.host = host;
+    this.fetcher = fetcher;
+    this.connection = new LeaderConnection(host, leader, loop, metrics, "receiving frames", this);
+    this.mailbox = new Mailbox(loop, this::flush);
+    this.request = new FrameRequest(host.brokerId(), -1, host.settings());
+  }
+
+  boolean isOpen() {
+    return state == State.OPEN;
+  }
+
+  boolean isUnsupported() {
+    return state == State.UNSUPPORTED;
+  }
+
+  /// Moves the partition into frames with the next request, or opens the stream for later.
+  ///
+  /// @return whether it has joined
+  boolean join(FollowedPartition followed, long nowNanos) {
+    if (state != State.OPEN) {
+      maybeOpen();
+      return false;
+    }
+    LeftSlot free = leftSlots.peek();
+    boolean reuses = free != null && free.requestNumber <= lastFrameNumber;
+    int number = free != null && reuses ? free.number : slots.size();
+    var framed = new FramedPartition(followed, number, mailbox, this::onSlotChange);
+    if (number == FrameRequest.MAX_SLOTS || !framed.join(request)) {
+      followed.backOffJoin(nowNanos);
+      return false;
+    }
+    if (reuses) {
+      leftSlots.remove();
+      Invariant.check(slots.set(number, framed) == null, "F7: a slot is used twice");
+    } else {
+      slots.add(framed);
+    }
+    followed.framed = framed;
+    return true;
+  }
+
+  private void maybeOpen() {
+    long brokerEpoch = host.brokerEpoch();
+    if (state == State.CLOSED && !connection.isBackingOff() && brokerEpoch >= 0) {
+      state = State.OPENING;
+      request = new FrameRequest(host.brokerId(), brokerEpoch, host.settings());
+      connection.send(request);
+    }
+  }
+
+  /// Takes the partition out of frames with the next request.
+  void leave(FramedPartition framed, Fallback reason) {
+    LOG.debug("{} leaves frames: {}", framed.followed.partition, reason);
+    slots.set(framed.number, null);
+    leftSlots.add(new LeftSlot(framed.number, connection.nextRequestNumber()));
+    request.leave(framed.number, reason);
+    framed.followed.framed = null;
+    framed.followed.partition.followerFrames().leave(framed.slot);
+  }
+
+  private void fallBack(FramedPartition framed, Fallback reason) {
+    leave(framed, reason);
+    hasFallbacks = true;
+    fetcher.onFallback(framed.followed);
+  }
+
+  /// The leader may run another release after a restart.
+  void onLeaderDisconnect() {
+    if (state == State.UNSUPPORTED) {
+      state = State.CLOSED;
+    }
+  }
+
+  void disconnectIfLeaderRestarted() {
+    connection.disconnectIfLeaderRestarted();
+  }
+
+  void close() {
+    connection.disconnect();
+  }
+
+  @Override
+  public void maybeSend() {
+    int inFlight = connection.inFlight();
+    if (state != State.OPEN || inFlight >= connection.window().maxInFlight()) {
+      return;
+    }
+    if (host.brokerEpoch() != request.brokerEpoch()) {
+      // The leader names this epoch when it proposes an ISR.
+      close();
+      return;
+    }
+    if (inFlight == 0
+        || owesAcknowledgement
+        || request.hasCommands()
+        || connection.isPacedRequestDue()) {
+      owesAcknowledgement = false;
+      request.limitBytes(inFlight == 0 ? Integer.MAX_VALUE : connection.window().requestBytes());
+      connection.send(request);
+    }
+    connection.schedulePacedRequest();
+  }
+
+  @Override
+  public void onResponse(long requestNumber, ByteBuffer body) {
+    boolean hasFrame = reader.open(body, requestNumber);
+    if (reader.error() != Errors.NONE) {
+      connection.fail(reader.error().name());
+    } else if (hasFrame) {
+      connection.onSuccess(reader.heldNanos());
+      processFrame(body);
+      lastFrameNumber = requestNumber;
+      if (state == State.OPENING) {
+        state = State.OPEN;
+        fetcher.joinFrames();
+      }
+      flush();
+    } else if (state == State.OPENING) {
+      close();
+      state = State.UNSUPPORTED;
+    } else {
+      throw new MalformedResponseException("a response without a frame", null);
+    }
+  }
+
+  private void processFrame(ByteBuffer body) {
+    boolean hasRecords = false;
+    while (reader.next(body, row)) {
+      if (row.slot < 0 || row.slot >= slots.size()) {
+        throw new MalformedResponseException("a row for the unused slot " + row.slot, null);
+      }
+      FramedPartition framed = slots.get(row.slot);
+      if (framed != null) {
+        processRow(framed, body);
+      }
+      hasRecords |= row.length > 0;
+    }
+    request.onFrameProcessed();
+    long nowNanos = connection.receivedNanos();
+    if (hasRecords) {
+      connection.window().onRecords(nowNanos);
+    }
+    if (!hasRecords || nowNanos - lastAppliedNanos >= MAX_DEFERRAL_NANOS) {
+      lastAppliedNanos = nowNanos;
+      applyDeferred();
+    }
+  }
+
+  private void processRow(FramedPartition framed, ByteBuffer body) {
+    if (row.fallback != Fallback.NONE) {
+      fallBack(framed, row.fallback);
+    } else if (framed.canDefer(row)) {
+      framed.slot.defer(row.highWatermark);
+      if (!framed.listed) {
+        framed.listed = true;
+        deferred.add(framed);
+      }
+    } else {
+      Fallback fallback = framed.append(row, fetched, body);
+      if (fallback != Fallback.NONE) {
+        fallBack(framed, fallback);
+      } else if (row.length > 0 && fetched.appendWaitNanos >= DiskWaits.SHORTEST_NANOS) {
+        fallBack(framed, Fallback.STORAGE);
+        fetcher.delay(framed.followed, fetched.appendWaitNanos);
+      } else {
+        owesAcknowledgement |= row.length > 0 && !framed.syncs();
+      }
+    }
+  }
+
+  private void applyDeferred() {
+    for (int i = 0; i < deferred.size(); i++) {
+      deferred.get(i).listed = false;
+      applyHighWatermark(deferred.get(i));
+    }
+    deferred.clear();
+  }
+
+  private void applyHighWatermark(FramedPartition framed) {
+    Fallback fallback = isCurrent(framed) ? framed.applyHighWatermark(fetched) : Fallback.NONE;
+    if (fallback != Fallback.NONE) {
+      fallBack(framed, fallback);
+    }
+  }
+
+  private boolean isCurrent(FramedPartition framed) {
+    return framed.followed.framed == framed;
+  }
+
+  private void onSlotChange(FramedPartition framed) {
+    if (!isCurrent(framed)) {
+      return;
+    }
+    Fallback fallback = framed.slot.fallback();
+    if (fallback != Fallback.NONE) {
+      fallBack(framed, fallback);
+      return;
+    }
+    framed.reportStatus(request);
+    if (framed.slot.hasConsumers()) {
+      applyHighWatermark(framed);
+    }
+  }
+
+  /// Sends what has gathered on both connections.
+  private void flush() {
+    maybeSend();
+    if (hasFallbacks) {
+      hasFallbacks = false;
+      fetcher.maybeFetch(true);
+    }
+  }
+
+  @Override
+  public void onDisconnect() {
+    state = State.CLOSED;
+    for (int i = 0; i < slots.size(); i++) {
+      if (slots.get(i) instanceof FramedPartition framed) {
+        fallBack(framed, Fallback.DISCONNECTED);
+      }
+    }
+    slots.clear();
+    leftSlots.clear();
+    deferred.clear();
+    owesAcknowledgement = false;
+    flush();
+  }
+}

@@ -1,0 +1,229 @@
+package io.millrace.replication.fetcher;
+
+import io.millrace.metadata.peer.OutgoingRequest;
+import io.millrace.metadata.peer.Patience;
+import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.runtime.EventLoop;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A fetcher's connection to a leader: numbers the requests, paces them on long links, and backs
+/// off after a failure. Any failure closes the connection and discards the requests in flight.
+/// Belongs to the fetcher's loop.
+final class LeaderConnection {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderConnection.class);
+
+  /// The user of the connection.
+  interface Owner {
+    /// A backoff has ended, or a paced request is due.
+    void maybeSend();
+
+    /// @param requestNumber counts from 0 on each connection
+    void onResponse(long requestNumber, ByteBuffer body);
+
+    void onDisconnect();
+  }
+
+  private final FetcherHost host;
+  private final int leader;
+  private final EventLoop loop;
+  private final FetchMetrics metrics;
+  private final String purpose;
+  private final Owner owner;
+  private final Patience timeout;
+  private final FetchWindow window = new FetchWindow();
+  private final ArrayDeque<FetchWindow.Sent> inFlight = new ArrayDeque<>();
+  private final Runnable sendPaced = this::sendPaced;
+
+  private @Nullable Handler current;
+  private long nextRequestNumber;
+  private int failures;
+  private boolean backingOff;
+  private boolean pacing;
+
+  // Of the response that is being handled.
+  private FetchWindow.Sent sent = new FetchWindow.Sent(0, 0);
+  private long receivedNanos;
+  private int receivedBytes;
+
+  /// @param purpose for the log
+  LeaderConnection(
+      FetcherHost host,
+      int leader,
+      EventLoop loop,
+      FetchMetrics metrics,
+      String purpose,
+      Owner owner) {
+    this.host = host;
+    this.leader = leader;
+    this.loop = loop;
+    this.metrics = metrics;
+    this.purpose = purpose;
+    this.owner = owner;
+    this.timeout = Patience.inAll(host.settings().socketTimeoutMs());
+  }
+
+  /// For other requests; null while there is no connection.
+  @Nullable PeerConnection peer() {
+    return current == null ? null : current.peer;
+  }
+
+  FetchWindow window() {
+    return window;
+  }
+
+  int inFlight() {
+    return inFlight.size();
+  }
+
+  long nextRequestNumber() {
+    return nextRequestNumber;
+  }
+
+  /// When the latest response arrived.
+  long receivedNanos() {
+    return receivedNanos;
+  }
+
+  boolean isBackingOff() {
+    return backingOff;
+  }
+
+  /// Connects ahead of a request, if the leader's address is known.
+  void connect() {
+    Handler handler = open();
+    if (handler != null) {
+      handler.peer.connect();
+    }
+  }
+
+  private @Nullable Handler open() {
+    if (current == null) {
+      FetcherHost.Address address = host.addressOf(leader);
+      PeerConnection peer =
+          host.connectionTo(leader, loop, "replica-fetcher-", FetchWindow.MAX_IN_FLIGHT + 1);
+      if (peer != null) {
+        peer.preferFastTls();
+        current = new Handler(peer, address);
+      }
+    }
+    return current;
+  }
+
+  /// A connection to a broker that lost power shows no error until a request times out.
+  void disconnectIfLeaderRestarted() {
+    if (current != null && !Objects.equals(current.address, host.addressOf(leader))) {
+      disconnect();
+    }
+  }
+
+  void send(OutgoingRequest request) {
+    Handler handler = open();
+    if (handler == null) {
+      fail("its address is not known");
+      return;
+    }
+    nextRequestNumber++;
+    inFlight.add(window.onRequest(nanos()));
+    handler.peer.send(request, timeout, handler);
+  }
+
+  /// The response that is being handled has no top-level error.
+  ///
+  /// @param heldNanos how long the leader held the request; -1 if it does not say
+  void onSuccess(long heldNanos) {
+    failures = 0;
+    if (heldNanos >= 0) {
+      window.onResponse(sent, heldNanos, receivedBytes, receivedNanos);
+      metrics.roundTripNanos = window.roundTripNanos();
+    }
+  }
+
+  boolean isPacedRequestDue() {
+    return window.delayNanos(inFlight.size(), nanos()) == 0;
+  }
+
+  void schedulePacedRequest() {
+    long delayNanos = pacing ? -1 : window.delayNanos(inFlight.size(), nanos());
+    if (delayNanos >= 0) {
+      pacing = true;
+      loop.schedule(delayNanos, sendPaced);
+    }
+  }
+
+  private void sendPaced() {
+    pacing = false;
+    owner.maybeSend();
+  }
+
+  /// Disconnects, and backs off.
+  void fail(String reason) {
+    if (failures++ == 0) {
+      LOG.info("{} from broker {} fails: {}", purpose, leader, reason);
+    }
+    backOff(host.settings().backoffNanos(failures));
+    disconnect();
+  }
+
+  void backOff(long nanos) {
+    backingOff = true;
+    loop.schedule(
+        nanos,
+        () -> {
+          backingOff = false;
+          owner.maybeSend();
+        });
+  }
+
+  void disconnect() {
+    Handler closed = current;
+    current = null;
+    inFlight.clear();
+    nextRequestNumber = 0;
+    if (closed != null) {
+      closed.peer.close();
+    }
+    owner.onDisconnect();
+  }
+
+  private long nanos() {
+    return host.world().clock().nanos();
+  }
+
+  /// Receives the responses of one connection, which come in the order of the requests.
+  private final class Handler implements ResponseHandler {
+    final PeerConnection peer;
+    final FetcherHost.@Nullable Address address;
+
+    Handler(PeerConnection peer, FetcherHost.@Nullable Address address) {
+      this.peer = peer;
+      this.address = address;
+    }
+
+    @Override
+    public void onResponse(short version, ByteBuffer body) {
+      if (current == this) {
+        long requestNumber = nextRequestNumber - inFlight.size();
+        sent = inFlight.remove();
+        receivedNanos = nanos();
+        receivedBytes = body.remaining();
+        metrics.responses.increment();
+        owner.onResponse(requestNumber, body);
+      }
+    }
+
+    @Override
+    public void onFailure(PeerFailure failure) {
+      if (current == this) {
+        fail(failure.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.millrace.replication.frame;
+
+import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The slots of one stream that have something to send, in the order of their arrival. A monitor
+/// that also guards their rows.
+final class FrameQueue implements LongSupplier {
+
+  /// Bounds one step of the follower's loop, and the leader's record of a frame.
+  static final int MAX_ROWS = 8192;
+
+  /// The changes that end the wait of a parked request.
+  private enum WakeOn {
+    NOTHING,
+    URGENT,
+    ANY
+  }
+
+  final Runnable wakeup;
+  volatile int maxRowBytes;
+  volatile long lastRequestNanos;
+
+  private final ArrayDeque<LeaderSlot> ready = new ArrayDeque<>();
+  private final ArrayDeque<LeaderSlot> behind = new ArrayDeque<>();
+  private volatile int behindCount;
+  private boolean urgent;
+  private WakeOn wakeOn = WakeOn.NOTHING;
+
+  FrameQueue(Runnable wakeup) {
+    this.wakeup = wakeup;
+  }
+
+  @Override
+  public long getAsLong() {
+    return lastRequestNanos;
+  }
+
+  /// The slot's row has changed. Under this monitor.
+  ///
+  /// @return whether the stream's loop must be woken
+  boolean add(LeaderSlot slot, boolean isUrgent) {
+    if (slot.closed) {
+      return false;
+    }
+    if (!slot.ready) {
+      slot.ready = true;
+      ready.add(slot);
+    }
+    noteIfBehind(slot);
+    urgent |= isUrgent;
+    if (wakeOn == WakeOn.ANY || (wakeOn == WakeOn.URGENT && urgent)) {
+      wakeOn = WakeOn.NOTHING;
+      return true;
+    }
+    return false;
+  }
+
+  private void noteIfBehind(LeaderSlot slot) {
+    if (!slot.behind && slot.needsRefill()) {
+      slot.behind = true;
+      behind.add(slot);
+      behindCount = behind.size();
+    }
+  }
+
+  /// Whether a frame is due. If not, the change that makes it due asks for a wakeup.
+  synchronized boolean isDue(boolean forHighWatermarks) {
+    boolean due = urgent || !behind.isEmpty() || (forHighWatermarks && !ready.isEmpty());
+    wakeOn = due ? WakeOn.NOTHING : forHighWatermarks ? WakeOn.ANY : WakeOn.URGENT;
+    return due;
+  }
+
+  int behindCount() {
+    return behindCount;
+  }
+
+  /// Null if the slot needs no refill any more.
+  synchronized @Nullable LeaderSlot takeBehind() {
+    LeaderSlot slot = behind.remove();
+    behindCount = behind.size();
+    slot.behind = false;
+    return !slot.closed && slot.needsRefill() ? slot : null;
+  }
+
+  /// Moves rows into the frame. The first one with batches goes in whatever its size.
+  synchronized void drainTo(FrameWriter frame, int maxBytes) {
+    long bytes = 0;
+    for (LeaderSlot slot = ready.peek(); slot != null; slot = ready.peek()) {
+      if (frame.count() == MAX_ROWS || (bytes > 0 && bytes + slot.next.length > maxBytes)) {
+        break;
+      }
+      ready.remove();
+      slot.ready = false;
+      if (!slot.closed) {
+        bytes += slot.next.length;
+        slot.next.moveTo(frame.addRow());
+        noteIfBehind(slot);
+      }
+    }
+    urgent = !ready.isEmpty();
+    wakeOn = WakeOn.NOTHING;
+  }
+}

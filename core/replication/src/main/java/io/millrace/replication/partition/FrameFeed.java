@@ -1,0 +1,231 @@
+package io.millrace.replication.partition;
+
+import io.millrace.log.LogRead;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.TailRead;
+import io.millrace.replication.frame.Fallback;
+import io.millrace.replication.frame.FrameSource;
+import io.millrace.replication.frame.Join;
+import io.millrace.replication.frame.LeaderSlot;
+import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.FileSlice;
+import io.millrace.runtime.Invariant;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Connects a leader to the slot of one in-sync follower, in one leader epoch: fills the slot with
+/// appends and offsets, and applies its acknowledgements. Under the partition's guard.
+///
+/// It handles no error. It evicts the slot, and the follower's ordinary fetch meets the same error.
+final class FrameFeed implements FrameSource {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FrameFeed.class);
+
+  private final Partition partition;
+  private final Replica replica;
+  private final LeaderReplica leader;
+  private final FollowerProgress follower;
+  private final PartitionLog log;
+  private final LeaderSlot slot;
+  private final TailRead tail = new TailRead();
+  private boolean ended;
+
+  // As last given to the slot.
+  private long logEndOffset;
+  private long highWatermark = -1;
+  private long logStartOffset = -1;
+
+  FrameFeed(
+      Partition partition,
+      Replica replica,
+      LeaderReplica leader,
+      FollowerProgress follower,
+      LeaderSlot slot) {
+    this.partition = partition;
+    this.replica = replica;
+    this.leader = leader;
+    this.follower = follower;
+    this.log = replica.log();
+    this.slot = slot;
+    this.logEndOffset = slot.endOffset();
+  }
+
+  FollowerProgress follower() {
+    return follower;
+  }
+
+  /// A join counts as a fetch.
+  void onJoin(Join join) {
+    if (stays()) {
+      follower.impaired = false;
+      follower.paused = false;
+      noteProgress(join.acknowledgedOffset(), join.logEndOffset(), join.logStartOffset());
+    }
+  }
+
+  /// Evicts the slot if the partition needs ordinary Fetch.
+  private boolean stays() {
+    Fallback reason = ended ? Fallback.NONE : obstacle();
+    if (reason != Fallback.NONE) {
+      evict(reason);
+    }
+    return !ended;
+  }
+
+  private Fallback obstacle() {
+    if (replica.role() != leader || leader.follower(follower.brokerId()) != follower) {
+      return Fallback.ROLE_CHANGED;
+    }
+    if (!replica.state().isInSync(follower.brokerId())) {
+      return Fallback.NOT_IN_SYNC;
+    }
+    if (replica.leader() == null
+        || replica.log() != log
+        || !log.damage().isEmpty()
+        || !replica.effects().isDiskSound()) {
+      return Fallback.STORAGE;
+    }
+    if (log.logEndOffset() < logEndOffset || log.logStartOffset() > follower.logEndOffset()) {
+      return Fallback.LOG_MISMATCH;
+    }
+    return replica.leaderThrottle(follower.brokerId()).applies()
+        ? Fallback.THROTTLED
+        : Fallback.NONE;
+  }
+
+  /// Gives the slot whatever the step has changed.
+  void publish() {
+    if (!stays()) {
+      return;
+    }
+    long end = log.logEndOffset();
+    if (end > logEndOffset) {
+      follower.endIdle();
+      if (slot.endOffset() == logEndOffset && offerTail()) {
+        logEndOffset = slot.endOffset();
+      }
+    }
+    if (end != logEndOffset || replica.highWatermark() != highWatermark || log.logStartOffset() != logStartOffset) {
+      logEndOffset = end;
+      highWatermark = replica.highWatermark();
+      logStartOffset = log.logStartOffset();
+      wakeIf(slot.update(end, highWatermark, logStartOffset));
+    }
+  }
+
+  /// @return false unless the batches at the slot's end are recent, and fit one row
+  private boolean offerTail() {
+    long start = slot.endOffset();
+    if (!log.readTail(start, slot.maxRowBytes(), log.logEndOffset(), tail)) {
+      return false;
+    }
+    wakeIf(slot.offer(start, tail.nextOffset(), tail.file(), tail.position(), tail.length(), true));
+    return true;
+  }
+
+  /// @return false if the batches at the slot's end cannot be read without waiting
+  private boolean offerFromLog() {
+    DiskMonitor disk = partition.disk();
+    long start = slot.endOffset();
+    long end = log.logEndOffset();
+    if (disk.isBlocked()) {
+      return false;
+    }
+    disk.requireCachedReads(true);
+    try {
+      return log.read(start, slot.maxRowBytes(), end, true) instanceof LogRead.Data data
+          && offer(start, data.slice(), data.more());
+    } finally {
+      disk.requireCachedReads(false);
+    }
+  }
+
+  private boolean offer(long start, FileSlice slice, boolean more) {
+    long end;
+    try {
+      // Only a hint, which the follower compares with its log end (F3).
+      end = more ? log.offsetAfter(start, slice) : log.logEndOffset();
+    } catch (IOException _) {
+      end = -1;
+    }
+    if (end <= start || end > log.logEndOffset()) {
+      slice.release();
+      return false;
+    }
+    wakeIf(slot.offer(start, end, slice.file(), slice.position(), slice.length(), slice.recent()));
+    return true;
+  }
+
+  @Override
+  public void acknowledge(long offset, long sentOffset, long followerLogStart, long sentBytes) {
+    Effects effects;
+    synchronized (replica) {
+      effects = replica.begin();
+      replica.traffic().fetchRequests++;
+      replica.traffic().onRead(follower.brokerId(), sentBytes);
+      if (stays()) {
+        Invariant.check(offset >= follower.logEndOffset(), "F6: a follower's progress goes back");
+        noteProgress(offset, sentOffset, followerLogStart);
+      }
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+  }
+
+  private void noteProgress(long offset, long sentOffset, long followerLogStart) {
+    long end = log.logEndOffset();
+    Invariant.check(sentOffset <= end, "F5: batches were sent beyond the log end");
+    if (followerLogStart > follower.logStartOffset()) {
+      // A deletion may wait for this.
+      replica.markProgress();
+    }
+    long nowNanos = slot.lastRequestNanos().getAsLong();
+    follower.onFetch(offset, followerLogStart, follower.brokerEpoch(), end, nowNanos, sentOffset);
+    if (offset == end) {
+      follower.beginIdle(slot.lastRequestNanos());
+    }
+    replica.advance(replica.effects());
+  }
+
+  @Override
+  public void refill() {
+    Effects effects;
+    synchronized (replica) {
+      effects = replica.begin();
+      if (stays() && !offerFromLog()) {
+        evict(Fallback.STORAGE);
+      }
+      effects.end(replica);
+    }
+    effects.run(partition, replica);
+  }
+
+  @Override
+  public void detach(Fallback reason) {
+    synchronized (replica) {
+      end(reason);
+    }
+  }
+
+  /// Within a step.
+  void evict(Fallback reason) {
+    end(reason);
+    wakeIf(slot.evict(reason));
+  }
+
+  private void end(Fallback reason) {
+    if (!ended) {
+      LOG.debug("{}: broker {} leaves frames: {}", replica, follower.brokerId(), reason);
+      ended = true;
+      follower.endIdle();
+      replica.leaderFrames().remove(this);
+    }
+  }
+
+  private void wakeIf(boolean wakes) {
+    if (wakes) {
+      replica.effects().wake(slot.wakeup());
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.millrace.server.api.data;
+
+import io.millrace.network.request.connection.Answer;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.network.request.wire.MalformedRequestException;
+import io.millrace.replication.frame.Fallback;
+import io.millrace.replication.frame.FrameProtocolException;
+import io.millrace.replication.frame.FrameStream;
+import io.millrace.replication.frame.FrameWriter;
+import io.millrace.replication.frame.Join;
+import io.millrace.replication.frame.LeaderSlot;
+import io.millrace.replication.hosted.HostedTopic;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.Invariant;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Responds to the frame requests of one connection, which come one at a time. A request is parked
+/// until a frame is due, its wait ends, or the next request arrives. Belongs to the connection's
+/// loop.
+final class FrameAnswer extends Answer {
+
+  /// High watermarks that no consumer waits for get a frame of their own after so long without one.
+  private static final long IDLE_NANOS = 20_000_000L;
+
+  private final WireConnection connection;
+  private final ClusterTopics topics;
+  private final Authorization authorization;
+  private final Clock clock;
+  private final int followerId;
+  private final long followerEpoch;
+  private final FrameStream stream;
+  private final Runnable poll = this::poll;
+  private final Deadline deadline;
+
+  /// Set for good by the first request that is not authorized.
+  private boolean refused;
+
+  private @Nullable Caller caller;
+  private int correlationId;
+  private long receivedNanos;
+  private long maxWaitNanos;
+  private boolean parked;
+
+  /// @param first the stream's first request
+  FrameAnswer(
+      WireConnection connection,
+      FetchRequest first,
+      ClusterTopics topics,
+      Authorization authorization,
+      Clock clock) {
+    this.connection = connection;
+    this.topics = topics;
+    this.authorization = authorization;
+    this.clock = clock;
+    this.followerId = first.replicaId();
+    this.followerEpoch = first.replicaEpoch;
+    this.stream = new FrameStream(this::join, () -> connection.context().mailbox().post(poll));
+    this.deadline = new Deadline(connection.context(), clock, poll);
+    connection.whenClosed(this, this::close);
+  }
+
+  /// @param bytes hold the request
+  void onRequest(WireHeader header, FetchRequest request, ByteBuffer bytes) {
+    if (request.replicaId() != followerId || request.replicaEpoch != followerEpoch) {
+      throw new MalformedRequestException("frame requests of two brokers on one connection");
+    }
+    caller = header.caller();
+    correlationId = header.correlationId();
+    receivedNanos = clock.nanos();
+    maxWaitNanos = request.maxWaitMs * 1_000_000L;
+    try {
+      if (authorize()) {
+        stream.onRequest(
+            bytes, request.framesPosition, request.framesLength, request.maxBytes, receivedNanos);
+      }
+    } catch (FrameProtocolException e) {
+      throw new MalformedRequestException(String.valueOf(e.getMessage()));
+    }
+    reset();
+    connection.responses().add(this);
+    parked = true;
+    poll();
+  }
+
+  private boolean authorize() {
+    Caller follower = Invariant.present(caller, "caller");
+    if (!refused && !authorization.allowsOnCluster(follower, AclOperation.CLUSTER_ACTION)) {
+      refused = true;
+      stream.close();
+    }
+    return !refused;
+  }
+
+  private void join(Join join, LeaderSlot slot) {
+    HostedTopic topic = topics.hosted().topic(join.topicId());
+    Partition partition = topic == null ? null : topic.partition(join.partition());
+    if (partition == null) {
+      slot.evict(Fallback.ROLE_CHANGED);
+    } else {
+      partition.leaderFrames().join(followerId, followerEpoch, join, slot);
+    }
+  }
+
+  private void poll() {
+    if (!parked) {
+      return;
+    }
+    long waitedNanos = clock.nanos() - receivedNanos;
+    boolean idle = waitedNanos >= IDLE_NANOS;
+    if (refused || waitedNanos >= maxWaitNanos || stream.isDue(idle)) {
+      respond();
+    } else {
+      deadline.set(receivedNanos + (idle ? maxWaitNanos : Math.min(IDLE_NANOS, maxWaitNanos)));
+    }
+  }
+
+  private void respond() {
+    parked = false;
+    deadline.clear();
+    connection.responses().ready(this);
+  }
+
+  @Override
+  protected void onSuccessor() {
+    if (parked) {
+      respond();
+    }
+  }
+
+  /// Authorizes again, since rights may end while a request is parked.
+  @Override
+  protected void encode(Connection out, int throttleMs) {
+    if (authorize()) {
+      int heldMicros = Math.clamp((clock.nanos() - receivedNanos) / 1_000, 0, Integer.MAX_VALUE);
+      stream.writeFrame(out, correlationId, heldMicros);
+    } else {
+      connection.context().traffic().onError(countedAs(), Errors.CLUSTER_AUTHORIZATION_FAILED);
+      FrameWriter.writeError(out, correlationId, Errors.CLUSTER_AUTHORIZATION_FAILED);
+    }
+  }
+
+  @Override
+  protected void discard() {
+    parked = false;
+  }
+
+  private void close() {
+    parked = false;
+    deadline.close();
+    stream.close();
+  }
+
+  @Override
+  protected boolean isExempt() {
+    return !refused;
+  }
+
+  @Override
+  protected short countedAs() {
+    return LoopTraffic.FOLLOWER_FETCH;
+  }
+}
