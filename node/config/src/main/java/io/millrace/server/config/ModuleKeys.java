@@ -112,7 +112,7 @@ public final class ModuleKeys {
         Type.BOOLEAN,
         true,
         Importance.LOW,
-        "Whether this broker's followers request pipelined replication.");
+        "Whether this broker's followers request pipelined fetches and replication in frames.");
     all.define(
         LOG_FILES,
         Type.INT,
