@@ -355,10 +355,14 @@ public final class PartitionLog {
   /// Aborted transactions that touch `[startOffset, endOffset)`, for read_committed fetches.
   public List<AbortedTransaction> abortedTransactions(long startOffset, long endOffset)
       throws IOException {
-    List<AbortedTransaction> found = new ArrayList<>();
+    List<AbortedTransaction> found = null;
     for (int i = Math.max(0, log.segments.floor(startOffset)); i < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
       log.inventory.requireTransactionIndex(segment);
+      if (!segment.hasAborted()) {
+        continue;
+      }
+      found = found != null ? found : new ArrayList<>();
       try {
         if (segment.collectAborted(startOffset, endOffset, found)) {
           break;
@@ -369,7 +373,7 @@ public final class PartitionLog {
             : e;
       }
     }
-    return found;
+    return found != null ? found : List.of();
   }
 
   /// The first record with a timestamp at or after the target; offset -1 when there is none. May

@@ -484,6 +484,11 @@ public final class Segment {
     return indexes.transactions().file().entries();
   }
 
+  /// Whether it has an abort marker, including those whose index entry is not written yet.
+  public boolean hasAborted() {
+    return indexes.transactions().file().allEntries() > 0;
+  }
+
   public void addAborted(AbortedTransaction aborted) throws IOException {
     indexes.transactions().append(aborted);
   }

@@ -162,7 +162,7 @@ final class FrameFeed implements FrameSource {
     Effects effects;
     synchronized (replica) {
       effects = replica.begin();
-      replica.traffic().fetchRequests++;
+      replica.traffic().fetchRequests.incrementAndGet();
       replica.traffic().onRead(follower.brokerId(), sentBytes);
       if (stays()) {
         Invariant.check(offset >= follower.logEndOffset(), "F6: a follower's progress goes back");

@@ -394,6 +394,11 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     replica.traffic().onRead(replicaId, bytes);
   }
 
+  /// Counts a fetch that needed no [#read]. Takes no guard.
+  public void countFetch() {
+    replica.traffic().fetchRequests.incrementAndGet();
+  }
+
   /// Runs a short question about the log under the guard, for a reader that knows a leader epoch.
   ///
   /// @param currentLeaderEpoch that the asker knows, -1 for none

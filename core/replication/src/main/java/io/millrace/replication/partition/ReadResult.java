@@ -92,9 +92,11 @@ public final class ReadResult {
 
   /// Queues the records, if there are any, and hands their reference to the connection.
   public void transferTo(Connection out) {
-    FileSlice records = takeSlice();
+    DiskFile records = file;
     if (records != null) {
-      out.write(records);
+      int length = bytes;
+      forgetRecords();
+      out.write(records, position, length, recent);
     }
   }
 

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TailRead;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.tier.RemoteRead;
@@ -24,6 +25,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   private final Partition partition;
   private final Replica replica;
+  private final TailRead tail = new TailRead();
   private @Nullable RepeatedFetches repeats;
 
   Reads(Partition partition, Replica replica) {
@@ -59,7 +61,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
       result.highWatermark = replica.highWatermark();
       result.lastStableOffset = replica.stableOffset();
       result.logStartOffset = replica.log().logStartOffset();
-      replica.traffic().fetchRequests++;
+      replica.traffic().fetchRequests.incrementAndGet();
       result.throttle = throttle(request.replicaId);
       if (request.sentOffset >= 0) {
         result.readOffset = request.readOffset();
@@ -211,7 +213,10 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
       result.refuse(Errors.KAFKA_STORAGE_ERROR);
       return;
     }
-    Errors error = search(request, limit, result);
+    boolean found =
+        request.isolation != ReadRequest.Isolation.COMMITTED
+            && readTail(offset, request.maxBytes, limit, result);
+    Errors error = found ? Errors.NONE : search(request, limit, result);
     if (error != Errors.NONE) {
       replica.traffic().failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
       boolean beyond =
@@ -234,6 +239,18 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     } else if (isUseless(request)) {
       replica.effects().suspect(request.fetchOffset);
     }
+  }
+
+  /// The short path, for readers that keep up: the newest batches, found without a disk call.
+  private boolean readTail(long offset, int maxBytes, long limit, ReadResult result) {
+    if (offset >= limit || !replica.log().readTail(offset, maxBytes, limit, tail)) {
+      return false;
+    }
+    result.setRecords(tail.file(), tail.position(), tail.length(), true);
+    if (result.readOffset >= 0) {
+      result.nextOffset = limit;
+    }
+    return true;
   }
 
   /// The general path: any segment, local or remote, and transactions.
@@ -263,9 +280,12 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   private Errors local(ReadRequest request, long offset, long limit, ReadResult result)
       throws IOException {
     PartitionLog log = replica.log();
+    boolean committed = request.isolation == ReadRequest.Isolation.COMMITTED;
     Errors error =
-        log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, result);
-    if (error == Errors.NONE && request.isolation == ReadRequest.Isolation.COMMITTED) {
+        committed && readTail(offset, request.maxBytes, limit, result)
+            ? Errors.NONE
+            : log.read(offset, request.maxBytes, limit, request.minOneBatch).match(this, result);
+    if (error == Errors.NONE && committed) {
       long end =
           result.more && result.slice() instanceof FileSlice slice
               ? Math.min(limit, log.upperBound(offset, slice))

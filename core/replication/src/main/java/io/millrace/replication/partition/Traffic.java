@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.Errors;
 
 /// What went in and out of a partition since this broker hosts it. Used under the partition's
-/// guard.
+/// guard, except for the atomic counters.
 final class Traffic {
   long recordsIn;
   long bytesIn;
@@ -17,7 +17,7 @@ final class Traffic {
   long isrShrinks;
   long isrExpands;
   long produceRequests;
-  long fetchRequests;
+  final AtomicLong fetchRequests = new AtomicLong();
   long failedProduceRequests;
   long failedFetchRequests;
 
@@ -31,7 +31,7 @@ final class Traffic {
         isrShrinks,
         isrExpands,
         produceRequests,
-        fetchRequests,
+        fetchRequests.get(),
         failedProduceRequests,
         failedFetchRequests);
   }

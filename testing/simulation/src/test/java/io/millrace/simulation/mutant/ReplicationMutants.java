@@ -77,7 +77,7 @@ final class ReplicationMutants {
         Mutant.of(
                 "a fetch session keeps the old position",
                 QUIET,
-                in("replication.session.PartitionSet", "onPartition").doesNotCall("update"))
+                in("replication.session.PartitionData", "copyFrom").doesNotStore("fetchOffset"))
             .caught(1, Mutant.STUCK),
         Mutant.of(
                 "forgets min.insync.replicas",

@@ -35,6 +35,7 @@ final class FetchReader {
   private boolean follower;
   private boolean pipelined;
   private boolean mayFollow;
+  private boolean firstPass;
 
   /// The partitions of the last pass. Only they can hold records.
   private List<FetchPartition> lastRead = List.of();
@@ -71,9 +72,9 @@ final class FetchReader {
     read.replicaEpoch = request.replicaEpoch;
     read.leaderOnly = request.leaderOnly();
     read.isolation = request.isolation();
-    read.isProgress = follower;
+    firstPass = true;
     readAll();
-    read.isProgress = false;
+    firstPass = false;
   }
 
   /// Brings all results up to date, and starts the totals again.
@@ -177,6 +178,9 @@ final class FetchReader {
     }
     int preferred = preferredReplica(partition, fetched, client);
     if (preferred < 0 && fetched.isCurrent(partition)) {
+      if (firstPass) {
+        partition.countFetch();
+      }
       return;
     }
     fillRead(fetched);
@@ -189,6 +193,7 @@ final class FetchReader {
 
   private void fillRead(FetchPartition fetched) {
     PartitionData requested = fetched.requested();
+    read.isProgress = follower && firstPass;
     read.currentLeaderEpoch = requested.currentLeaderEpoch;
     read.fetchOffset = requested.fetchOffset;
     read.lastFetchedEpoch = requested.lastFetchedEpoch;
