@@ -3,6 +3,7 @@ package io.millrace.simulation.work;
 import static io.millrace.simulation.work.MeteredCluster.MILLISECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.InRunLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,36 +16,37 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// When a broker responds to Fetch, and with what, while subscriptions stand between requests.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(InRunLoader.class)
 class DelayedFetchTest {
 
   /// A little less than one of [Producer]'s batches.
   private static final int BATCH_BYTES = 1_050;
 
-  private final MeteredCluster cluster = new MeteredCluster(3, 2, MILLISECOND / 10, Map.of());
-  private final Client producerConnection = cluster.connect(1);
-  private final Producer producer = new Producer(cluster, 1);
   private final List<FetchResponseData> responses = new ArrayList<>();
-  private Client consumer = cluster.connect(1);
-  private List<TopicIdPartition> partitions = List.of();
-  private int topics;
+  private MeteredCluster cluster;
+  private List<TopicIdPartition> partitions;
+  private Producer producer;
+  private Client producerConnection;
+  private Client consumer;
 
-  @BeforeEach
-  void createTopic() {
-    partitions = cluster.createOnFirstBroker("topic-" + topics++, 3);
+  private void start() {
+    cluster = new MeteredCluster(3, 2, MILLISECOND / 10, Map.of());
+    partitions = cluster.createOnFirstBroker("orders", 3);
+    producer = new Producer(cluster, 1);
+    producerConnection = cluster.connect(1);
     consumer = cluster.connect(1);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void minBytesAddsUpOverPartitionsAndWakeUps(boolean session) {
+    start();
     send(afterFirstFetch(session).setMinBytes(3 * BATCH_BYTES));
 
     produce(2);
@@ -57,6 +59,7 @@ class DelayedFetchTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theDeadlineReturnsWhatIsThere(boolean session) {
+    start();
     send(afterFirstFetch(session).setMinBytes(1 << 20).setMaxWaitMs(1_000));
     cluster.runFor(900 * MILLISECOND);
     produce(1);
@@ -68,6 +71,7 @@ class DelayedFetchTest {
 
   @Test
   void eachRequestOfAConnectionHasItsOwnDeadline() {
+    start();
     send(request(0, 0, 0).setMaxWaitMs(1_000));
     cluster.runFor(500 * MILLISECOND);
     produce(0);
@@ -84,6 +88,7 @@ class DelayedFetchTest {
 
   @Test
   void withoutASessionEachRequestSetsTheOrderAndTheOffsets() {
+    start();
     IntStream.range(0, 3).forEach(this::produce);
     send(request(0, 0, 0).setMaxBytes(1));
     assertThat(batches()).containsExactly("0:1", "1:0", "2:0");
@@ -97,6 +102,7 @@ class DelayedFetchTest {
 
   @Test
   void aSessionServesItsPartitionsInTurnAtTheByteLimit() {
+    start();
     FetchRequestData next = afterFirstFetch(true).setMaxBytes(1);
     IntStream.of(2, 1, 0, 0).forEach(this::produce);
 
@@ -110,6 +116,7 @@ class DelayedFetchTest {
 
   @Test
   void theDefaultSlotsDoNotLimitSessions() {
+    start();
     FetchRequestData first = request(0).setMaxWaitMs(0).setSessionEpoch(0);
     for (int i = 0; i < 1_001; i++) {
       cluster.send(consumer, first, FetchResponseData.class, responses::add);
@@ -117,7 +124,6 @@ class DelayedFetchTest {
     cluster.drain();
 
     assertThat(responses).hasSize(1_001).noneMatch(response -> response.sessionId() == 0);
-    responses.clear();
   }
 
   /// Fetches all partitions once, and returns the request that follows.
