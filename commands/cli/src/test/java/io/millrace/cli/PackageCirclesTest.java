@@ -3,7 +3,6 @@ package io.millrace.cli;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -85,11 +84,10 @@ class PackageCirclesTest {
 
   @Test
   void theSimulatorsModelIsFedOnlyByPublicResponses() {
-    String[] inputs = simulation("model", "operator", "client.application");
+    String[] inputs = simulation("model", "operator", "client.application", "client.reader");
     var allowed =
         resideInAnyPackage(inputs)
             .or(resideInAnyPackage(simulation("client..", "audit..", "program", "scenario")))
-            .or(nameMatching(".*\\.ShareRequests.*"))
             .or(resideInAnyPackage("io.millrace.admin..", "io.millrace.runtime"))
             .or(resideOutsideOfPackages("io.millrace..", "org.apache.kafka.image.."));
     classes()
@@ -98,12 +96,14 @@ class PackageCirclesTest {
         .should()
         .onlyDependOnClassesThat(allowed)
         .check(CLASSES);
-    // These classes assemble a run. No fault or observer of nodes can reach the model.
+    // These classes assemble a run, or are clients. No fault or observer of nodes can reach the
+    // model.
     noClasses()
         .that()
         .resideOutsideOfPackages(inputs)
         .and()
-        .haveNameNotMatching(".*\\.(ProgramRun|ClusterRun|SharedWork|Workloads)")
+        .haveNameNotMatching(
+            ".*\\.(ProgramRun|ClusterRun|SharedWork|Workloads|AdminClient|Administrator|QueueWork(er)?)")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(simulation("model"))

@@ -4,20 +4,15 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.NodeAssembly;
-import io.millrace.simulation.audit.AcknowledgedStays;
-import io.millrace.simulation.audit.Acts;
 import io.millrace.simulation.audit.AnsweredSoon;
-import io.millrace.simulation.audit.DeletionStays;
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.Ledger;
 import io.millrace.simulation.audit.Progress;
-import io.millrace.simulation.audit.StoredOnceInOrder;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import io.millrace.simulation.client.ClientMachine;
 import io.millrace.simulation.client.admin.ElectionOperator;
 import io.millrace.simulation.client.admin.QuorumOperator;
-import io.millrace.simulation.client.reader.ReaderClient;
+import io.millrace.simulation.client.reader.ReadRules;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.CoordinatorTimes;
 import io.millrace.simulation.cluster.DurableEndHolds;
@@ -34,7 +29,10 @@ import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
+import io.millrace.simulation.generator.Presets;
 import io.millrace.simulation.model.Explanations;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.queue.QueueWork;
 import io.millrace.simulation.replica.CommittedInRegions;
@@ -52,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
 /// One cluster of a [ProgramRun]: its nodes, its faults, and the observers of its replicas and
@@ -93,10 +92,10 @@ final class ClusterRun {
   private final NoHandlerFails handlers = new NoHandlerFails();
   private final DurableEndHolds durable = new DurableEndHolds();
   private final LeaderStory leaders;
-  final Ledger ledger;
+
   private final VirtualNode clientMachine;
-  private final EveryRequestAnswered answers;
-  final Clients clients;
+  final EveryRequestAnswered answers;
+  final Workloads clients;
   private final Optional<TieredWork> tiered;
   private final Optional<QueueWork> queue;
   private final MinimumContent content;
@@ -144,7 +143,9 @@ final class ClusterRun {
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
     NobodyStarves quotas = new NobodyStarves(world::nanos);
-    World audited = first ? new ClientMachine(clientMachine, answers, quotas) : clientMachine;
+    var observed =
+        new ClientMachine(clientMachine, first ? answers : EveryRequestAnswered.unjudged(), quotas);
+    World audited = first ? observed : clientMachine;
     this.quorum =
         new QuorumOperator(
             audited,
@@ -159,12 +160,15 @@ final class ClusterRun {
     this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, agenda, timeline);
     this.synced = new SyncedSurvives(injector::hasFlippedBit);
     this.redundancy = new OneFailureIsSurvivable(injector::couldKeepUp, !scenario.spansRegions());
-    this.ledger =
-        new Ledger(
-            new DeletionStays(probe::newestEpoch),
-            new Acts(world::nanos),
-            new AnsweredSoon(world::nanos, probe::committedSinceNanos, this::isQuick));
-    this.clients = new Clients(audited, cluster, scenario, ledger, quotas, this::mayBeCorrupt);
+    var model = new Model(Presets.of(world.seed(), scenario), world::nanos);
+    var soon = new AnsweredSoon(world::nanos, probe::committedSinceNanos, this::isQuick);
+    var rules =
+        new ReadRules(
+            new Explanations(model, Topology.ORIGIN), soon, probe::newestEpoch, this::mayBeCorrupt);
+    var site =
+        new ClusterAccess(
+            Topology.ORIGIN, audited, cluster.bootstrap(), timeline, world::nanos, this::await);
+    this.clients = new Workloads(model, observed, cluster, agenda, site, rules);
     var circumstances = new TieredWork.Circumstances(this::isQuick, this::mayBeCorrupt, clocks);
     this.tiered =
         scenario.isTiered()
@@ -174,7 +178,7 @@ final class ClusterRun {
     tiered.ifPresent(work -> clients.join(work.clients()));
     this.queue =
         scenario.workloads().contains(Workload.QUEUE)
-            ? Optional.of(new QueueWork(clientMachine, cluster, scenario))
+            ? Optional.of(new QueueWork(clientMachine, cluster, model))
             : Optional.empty();
     queue.ifPresent(work -> clients.join(List.of(work)));
   }
@@ -237,10 +241,10 @@ final class ClusterRun {
   /// What was reached, for the sums of an exploration.
   Map<String, Long> figures() {
     Map<String, Long> figures = new LinkedHashMap<>();
-    figures.put("produce", clients.produceRequests());
-    figures.put("fetch", clients.fetchRequests());
+    figures.put("produce", answers.requests(ApiKeys.PRODUCE));
+    figures.put("fetch", answers.requests(ApiKeys.FETCH));
     figures.put("elections", probe.elections());
-    clients.figures().forEach(figures::put);
+    clients.addFigures(figures);
     tiered.ifPresent(work -> work.tell(figures));
     queue.ifPresent(work -> work.addFigures(figures));
     return figures;
@@ -270,6 +274,7 @@ final class ClusterRun {
   void heal() {
     chaos = false;
     injector.heal();
+    clients.heal();
     tiered.ifPresent(TieredWork::heal);
   }
 
@@ -280,17 +285,15 @@ final class ClusterRun {
         "every partition has a leader and a full ISR, and nobody joins or leaves");
     answers.healed();
     within(HEALING_NANOS, () -> injector.corrupt() == null, "corrupt batches are repaired");
-    clients.onHealed(clocks.apartNanos());
+    within(HEALING_NANOS + clocks.apartNanos(), clients::haveCommitted, "transactions commit");
     clients.stop();
-    // Nobody but their coordinator ends the transactions of producers that have vanished.
-    within(
-        HEALING_NANOS + clocks.apartNanos(), clients::areIdle, "everything sent is acknowledged");
+    within(HEALING_NANOS, clients::areIdle, "everything sent is acknowledged");
   }
 
   void checkContent() {
     content.check(
-        clients.produceRequests(),
-        clients.fetchRequests(),
+        answers.requests(ApiKeys.PRODUCE),
+        answers.requests(ApiKeys.FETCH),
         scheduledFaults,
         injector.done().values().stream().mapToInt(Integer::intValue).sum());
   }
@@ -298,21 +301,10 @@ final class ClusterRun {
   void audit() {
     timeline.tell("run", "everything is read back");
     repaired = true;
-    ReaderClient auditor = clients.auditor();
-    auditor.start();
-    within(HEALING_NANOS, auditor::isAtEnd, "everything can be read");
-    auditor.stop();
-    AcknowledgedStays.check(ledger);
-    StoredOnceInOrder.check(ledger);
-    // What a producer has sent twice may be stored late, behind what a group took for the end.
-    until(HEALING_NANOS, clients::groupsAreThrough);
-    within(
-        HEALING_NANOS + clocks.apartNanos(),
-        clients::transactionsAreThrough,
-        "every transaction has ended");
-    clients.check();
+    clients.awaitStableLogs(clocks.apartNanos());
+    queue.ifPresent(work -> work.drain(this::eventually));
+    clients.audit(HEALING_NANOS + clocks.apartNanos());
     tiered.ifPresent(work -> work.audit(this::eventually));
-    queue.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), sharedTopics));
@@ -395,6 +387,15 @@ final class ClusterRun {
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {
+    await(nanos, condition, what);
+    timeline.tell("run", what);
+  }
+
+  private void await(String what, BooleanSupplier condition) {
+    await(HEALING_NANOS, condition, what);
+  }
+
+  private void await(long nanos, BooleanSupplier condition, String what) {
     if (!until(nanos, condition)) {
       throw Progress.missed(
           String.format(
@@ -403,7 +404,6 @@ final class ClusterRun {
               + "; "
               + quorum);
     }
-    timeline.tell("run", what);
   }
 
   private boolean eventually(BooleanSupplier condition) {

@@ -3,7 +3,6 @@ package io.millrace.simulation;
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.runtime.virtual.VirtualWorld;
-import io.millrace.simulation.audit.Ledger;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -18,6 +17,7 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Program]: the clusters form, clients work during its steps, the faults end, the
@@ -77,7 +78,7 @@ final class ProgramRun {
 
       List<SimulatedNode> nodes =
           run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
-      FailureStory.tell(e, run.first().ledger.acts(), nodes, run.timeline);
+      FailureStory.tell(e, nodes, run.timeline);
       return run.report(e);
     }
   }
@@ -149,8 +150,10 @@ final class ProgramRun {
       each(it -> it.quorum.acceptedRequests().forEach(api -> effects.add(Words.of(api.name()))));
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
-    if (!model.account().isEmpty()) {
-      timeline.tell("run", new Account().add(model.account()).toString());
+    Map<String, Long> account = new LinkedHashMap<>(model.account());
+    first().clients.model.account().forEach((fate, count) -> account.merge(fate, count, Long::sum));
+    if (!account.isEmpty()) {
+      timeline.tell("run", new Account().add(account).toString());
     }
     List<String> story = new ArrayList<>(timeline.lines());
 
@@ -171,15 +174,15 @@ final class ProgramRun {
         CoverageMarks.reached().stream().map(CoverageMark::toString).toList(),
         story,
         effects,
-        model.account());
+        account);
   }
 
   private long requests() {
-    return first().clients.requests() + model.clients.writeCount();
+    return first().answers.requests(ApiKeys.values()) + model.clients.writeCount();
   }
 
   private String summary(String reason, Map<String, Integer> faults, Map<String, Long> figures) {
-    Ledger ledger = first().ledger;
+    Model presets = first().clients.model;
     return String.format(
         Locale.ROOT,
         "seed %d: %s; %.1f virtual seconds, %d events, %d faults (%s), %d requests, "
@@ -193,9 +196,9 @@ final class ProgramRun {
             .map(entry -> Words.of(entry.getKey()) + " " + entry.getValue())
             .collect(Collectors.joining(", ")),
         requests(),
-        ledger.sentRecords() + model.clients.sentRecords(),
-        ledger.acknowledgedRecords() + model.clients.acknowledgedRecords(),
-        ledger.readRecords() + model.clients.deliveredRecords(),
+        presets.clients.sentRecords() + model.clients.sentRecords(),
+        presets.clients.acknowledgedRecords() + model.clients.acknowledgedRecords(),
+        presets.reads(Topology.ORIGIN).reads() + model.clients.deliveredRecords(),
         figures);
   }
 }

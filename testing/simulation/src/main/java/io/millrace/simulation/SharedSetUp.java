@@ -6,6 +6,7 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.operator.ManagementCommands;
@@ -13,7 +14,6 @@ import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.operator.TopicCommands;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Topology;
 import org.apache.kafka.common.config.ConfigResource;
 

@@ -171,8 +171,11 @@ final class SharedWork {
               model,
               pauseNanos);
       List<Application> local =
-          program.clients().stream().map(client -> Application.of(client, context)).toList();
+          program.clients().stream()
+              .flatMap(client -> Application.of(client, context).stream())
+              .toList();
       applications.addAll(local);
+      local.forEach(Application::disturb);
       Runnable follow =
           () ->
               local.forEach(it ->
@@ -249,6 +252,7 @@ final class SharedWork {
   }
 
   void heal() {
+    applications.forEach(Application::heal);
     if (isTiered(program)) {
       storeFaults.settle(null);
     }
@@ -308,6 +312,7 @@ final class SharedWork {
     for (String cluster : program.topology().dataClusters()) {
       for (Program.Client client : program.clients()) {
         if (client.kind().isProducer()
+            && client.variant().isAcknowledged()
             && model.operator.isPrimary(cluster)
             && (program.topology() == Topology.SINGLE || model.operator.followedRunbook())
             && model.operator.leftUsable(client.topic())

@@ -16,10 +16,6 @@ public final class AnsweredSoon {
 
   private static final long NANOS_PER_MS = 1_000_000L;
 
-  /// Judges nobody, for tests of other things.
-  public static final AnsweredSoon UNJUDGED =
-      new AnsweredSoon(() -> 0, (_, _, _) -> Long.MAX_VALUE, (_, _) -> false);
-
   /// What the world knows of the leaders.
   @FunctionalInterface
   public interface Committed {
@@ -59,7 +55,7 @@ public final class AnsweredSoon {
               String.format(
                   "broker %d answers the fetch of %s at %d of %s %d ms after that was committed",
                   broker, reader, offset, partition, (now - since) / NANOS_PER_MS))
-          .at(partition, offset);
+          .at(partition);
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -54,6 +55,7 @@ public final class EveryRequestAnswered {
 
   private final LongSupplier nanos;
   private final Reach reach;
+  private final long[] requests = new long[ApiKeys.values().length];
   private long healedNanos = Long.MAX_VALUE;
 
   /// @param nanos the world's virtual time
@@ -78,6 +80,11 @@ public final class EveryRequestAnswered {
   /// Judges nobody, for runs that measure.
   public static EveryRequestAnswered unjudged() {
     return new EveryRequestAnswered(() -> 0, (_, _) -> false);
+  }
+
+  /// How many requests of these kinds clients have tried to send.
+  public long requests(ApiKeys... apis) {
+    return Stream.of(apis).mapToLong(api -> requests[api.ordinal()]).sum();
   }
 
   /// From now on the cluster is whole, and nothing will be done to it.
@@ -142,6 +149,10 @@ public final class EveryRequestAnswered {
       this.client = client;
       this.host = host;
       this.interruptions = interruptions;
+    }
+
+    public void count(ApiKeys api) {
+      requests[api.ordinal()]++;
     }
 
     /// The client begins to connect. By the time that it knows of the connection, the process that

@@ -16,7 +16,7 @@ public final class HeaderCoversRecords {
               HeaderCoversRecords.class,
               "offset %d of %s has the timestamp %d, and its batch the max timestamp %d"
                   .formatted(record.offset(), partition, record.timestamp(), batch.maxTimestamp()))
-          .at(partition, record.offset());
+          .at(partition);
     }
   }
 }

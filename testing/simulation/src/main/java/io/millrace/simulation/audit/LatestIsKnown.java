@@ -16,7 +16,7 @@ public final class LatestIsKnown {
               String.format(
                   "%s is told that %s ends at %d, and %d was committed before it asked",
                   client, partition, told, known - 1))
-          .at(partition, known - 1);
+          .at(partition);
     }
   }
 }

@@ -21,7 +21,9 @@ public record ClientMachine(World world, EveryRequestAnswered answers, NobodySta
   /// Who judges what clients in that world are told of their quotas; null where nobody does, and
   /// clients do not heed it.
   static @Nullable NobodyStarves quotas(World world) {
-    return world instanceof ClientMachine machine ? machine.quotas : null;
+    return world instanceof ClientProcess process
+        ? quotas(process.machine())
+        : world instanceof ClientMachine machine ? machine.quotas : null;
   }
 
   /// Who is told of what clients in that world ask: nobody, unless it is such a machine, or a

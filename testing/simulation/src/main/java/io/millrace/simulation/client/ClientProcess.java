@@ -42,6 +42,10 @@ public final class ClientProcess implements World {
     this.software = software;
   }
 
+  World machine() {
+    return machine;
+  }
+
   public ClientSoftware software() {
     return software;
   }

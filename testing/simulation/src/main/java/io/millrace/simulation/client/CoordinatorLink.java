@@ -21,7 +21,6 @@ public final class CoordinatorLink {
   private final FindCoordinatorRequest.CoordinatorType type;
   private final String key;
   private int coordinator = NONE;
-  private long requests;
   private String last = "nothing";
 
   public CoordinatorLink(ClusterClient cluster, String group) {
@@ -34,10 +33,6 @@ public final class CoordinatorLink {
     this.cluster = cluster;
     this.type = type;
     this.key = key;
-  }
-
-  public long requests() {
-    return requests;
   }
 
   /// Sends a request to the coordinator.
@@ -64,7 +59,6 @@ public final class CoordinatorLink {
       ApiMessage request,
       long timeoutNanos,
       Consumer<@Nullable ApiMessage> onAnswer) {
-    requests++;
     cluster
         .coordinator(broker)
         .send(
@@ -103,7 +97,6 @@ public final class CoordinatorLink {
   }
 
   private void find(Consumer<Boolean> then) {
-    requests++;
     FindCoordinatorRequestData request =
         new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.of(key));
     cluster.toAny(ApiKeys.FIND_COORDINATOR, request, answer -> then.accept(learn(answer)));

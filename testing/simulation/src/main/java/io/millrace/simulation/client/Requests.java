@@ -1,11 +1,13 @@
 package io.millrace.simulation.client;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -19,7 +21,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -121,6 +125,21 @@ public final class Requests {
     var topic =
         new OffsetCommitRequestTopic().setTopicId(topicId).setPartitions(List.of(committed));
     return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
+  }
+
+  /// The batches before the first corrupt one.
+  public static List<RecordBatch> validBatches(@Nullable BaseRecords records) {
+    List<RecordBatch> valid = new ArrayList<>();
+    try {
+      for (RecordBatch batch :
+          (records instanceof MemoryRecords memory ? memory : MemoryRecords.EMPTY).batches()) {
+        batch.ensureValid();
+        valid.add(batch);
+      }
+    } catch (KafkaException _) {
+      // A bit has flipped on the broker's disk.
+    }
+    return valid;
   }
 
   public static Optional<Integer> epoch(int leaderEpoch) {

@@ -4,12 +4,6 @@ package io.millrace.simulation.client;
 public abstract class RestlessClient implements SimulatedClient {
 
   private boolean stopped;
-  private long requests;
-
-  /// One more request is sent.
-  protected final void countRequest() {
-    requests++;
-  }
 
   @Override
   public final void stop() {
@@ -19,10 +13,5 @@ public abstract class RestlessClient implements SimulatedClient {
   @Override
   public final boolean isIdle() {
     return stopped;
-  }
-
-  @Override
-  public final long requests() {
-    return requests;
   }
 }

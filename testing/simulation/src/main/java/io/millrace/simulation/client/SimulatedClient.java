@@ -10,7 +10,4 @@ public interface SimulatedClient {
 
   /// Whether it has been stopped and everything has come to an end.
   boolean isIdle();
-
-  /// Requests sent, for the run's figures.
-  long requests();
 }

@@ -118,6 +118,7 @@ public final class WireClient implements ConnectionHandler {
         new RequestHeader(api, ClientSoftware.in(world).version(api), clientId, ++correlation);
     Pending sent = new Pending(header, request, timeoutNanos, onAnswer);
     pending.add(sent);
+    conversation.count(api);
     if (quietNanos() > 0) {
       held.add(sent);
     } else {

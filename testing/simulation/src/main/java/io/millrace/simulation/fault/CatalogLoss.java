@@ -4,7 +4,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.ClusterClient;
-import io.millrace.simulation.client.admin.RecordDeleter;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
@@ -42,7 +42,7 @@ final class CatalogLoss {
             .broker(node.id())
             .send(
                 ApiKeys.DELETE_RECORDS,
-                RecordDeleter.request(shard.topicPartition(), offset),
+                AdminRequests.trim(shard.topicPartition(), offset),
                 _ -> {});
       }
     }

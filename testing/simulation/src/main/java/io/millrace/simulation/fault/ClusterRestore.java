@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// Running clients cannot continue with older epochs, so this fault has its own topic and clients.
 /// New producers start before and after the restore. Every acknowledged record must be readable at
-/// the end, unless the restore destroyed all its [Copies].
+/// the end, unless a restore of all disks undid it.
 sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
   private static final int PARTITIONS = 2;
 
@@ -35,7 +35,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
         "its topic",
         setUp::isDone,
         () -> {
-          startProducers("first", 1);
+          startProducers(1);
           after(SECOND, this::backUp);
         });
   }
@@ -55,7 +55,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
         node.start();
       }
     }
-    startProducers("before", PRODUCERS);
+    startProducers(PRODUCERS);
     after(
         SECOND + fault.lastsNanos(),
         () -> {
@@ -86,6 +86,5 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
     });
     Copies destroyed = before.minus(Copies.on(cluster.nodes(), ROOT));
     log(path + " of all nodes is restored, which destroys " + destroyed);
-    ledger.excuse((partition, offset) -> destroyed.covers(partition, offset, offset + 1));
   }
 }

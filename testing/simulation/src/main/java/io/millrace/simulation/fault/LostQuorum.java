@@ -25,7 +25,7 @@ final class LostQuorum extends TopicIncident {
     SimulatedNode survivor = voters.get(fault.node() % voters.size());
     var steps = new Procedure(this, topic);
     steps.create(topic, 2);
-    produce(steps, "before");
+    produce(steps);
     steps.run(() -> exclusive = true);
     steps.await("recovery from other faults", context.isCalm());
     steps.run(() -> {

@@ -166,7 +166,7 @@ final class OutdatedMetadata extends ClusterRestore {
     steps.run(this::takeBackups);
     steps.create(topic, 1);
     steps.configure(topic, TIERED);
-    produce(steps, "before");
+    produce(steps);
     steps.await("an upload", () -> segments.addAll(remoteSegments()));
     steps.pause(1, 2);
     restoreMetadata();
@@ -201,7 +201,7 @@ final class OutdatedMetadata extends ClusterRestore {
   }
 
   private void produceAndRestore() {
-    produce(steps, "before");
+    produce(steps);
     restoreMetadata();
     steps.request(
         () -> KafkaTransport.read(MetadataStatus.OPERATION, new Operation.NoParameters()),

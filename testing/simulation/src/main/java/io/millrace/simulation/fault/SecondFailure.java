@@ -2,7 +2,7 @@ package io.millrace.simulation.fault;
 
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.client.producer.ProducerClient;
+import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -20,7 +20,7 @@ final class SecondFailure extends TopicIncident {
   private static final long ELECTION_NANOS = 10 * SECOND;
 
   private final Procedure steps;
-  private final List<ProducerClient> producers = new ArrayList<>();
+  private final List<Application> producers = new ArrayList<>();
   private Runnable impairment = () -> {};
 
   SecondFailure(Context context, Fault fault) {
@@ -53,7 +53,7 @@ final class SecondFailure extends TopicIncident {
       brokers.forEach(
           it -> it.configure(Map.of("broker.rack", it == brokers.getFirst() ? "eu/a" : "eu/b")));
     }
-    steps.run(() -> producers.addAll(startProducers("before", PRODUCERS)));
+    steps.run(() -> producers.addAll(startProducers(PRODUCERS)));
     steps.pause(1, 3);
     steps.await("all replicas in sync", cluster::isWhole);
     steps.run(() -> impairAndCrash(brokers.getFirst(), brokers.subList(1, brokers.size())));
@@ -85,9 +85,9 @@ final class SecondFailure extends TopicIncident {
       throw new InvariantBroken(
           SecondFailure.class, survivor.name() + " does not lead " + topic + ": " + partition);
     }
-    producers.forEach(ProducerClient::stop);
+    producers.forEach(Application::stop);
     steps.startAll();
-    steps.await("acknowledgements", () -> producers.stream().allMatch(ProducerClient::isIdle));
+    steps.await("acknowledgements", () -> producers.stream().allMatch(Application::isIdle));
     steps.run(this::produceAgain);
     steps.proceed();
   }

@@ -39,7 +39,7 @@ final class SurvivingReplica extends TopicIncident {
   private void plan() {
     if (fault.kind() == FaultKind.LOST_REPLICAS) {
       brokers.addAll(createOnNewBrokers(steps, 3));
-      produce(steps, "before");
+      produce(steps);
       steps.run(this::loseDisks);
     } else {
       restoreFiles();
@@ -97,11 +97,11 @@ final class SurvivingReplica extends TopicIncident {
     brokers.addAll(createOnNewBrokers(steps, 2));
     // The broker that stops last is usually the only eligible one.
     SimulatedNode restored = random.nextInt(4) == 0 ? brokers.getFirst() : brokers.getLast();
-    produce(steps, "first");
+    produce(steps);
     if (random.nextBoolean()) {
       restoreOldBackup(restored, random.nextBoolean());
     } else {
-      produce(steps, "before");
+      produce(steps);
       steps.run(() -> restored.beforeNextStart(disk -> omitSegments(restored, disk)));
     }
     stopInTurn(brokers);
@@ -125,7 +125,7 @@ final class SurvivingReplica extends TopicIncident {
         restored.setDamaged(ROOT);
       });
     });
-    produce(steps, "before");
+    produce(steps);
     // A restore in place is detectable only if a checkpoint was written after the backup.
     steps.pause(5, 6);
   }

@@ -1,14 +1,8 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.simulation.audit.AcknowledgedStays;
-import io.millrace.simulation.audit.Acts;
-import io.millrace.simulation.audit.DeletionStays;
-import io.millrace.simulation.audit.Ledger;
-import io.millrace.simulation.audit.StoredOnceInOrder;
-import io.millrace.simulation.client.producer.ProducerClient;
-import io.millrace.simulation.client.producer.ProducerSettings;
-import io.millrace.simulation.client.reader.ReaderClient;
+import io.millrace.simulation.client.application.Application;
+import io.millrace.simulation.client.application.TopicLoad;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -16,15 +10,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.apache.kafka.common.IsolationLevel;
+import java.util.stream.Stream;
 
 /// An incident with its own topic and clients. It ends by reading back every acknowledged record.
 abstract class TopicIncident extends Incident {
   static final int PRODUCERS = 3;
 
   final String topic;
-  final Ledger ledger;
+  private final TopicLoad load;
 
   /// Whether other faults may only cause delays for now.
   boolean exclusive;
@@ -32,7 +25,7 @@ abstract class TopicIncident extends Incident {
   TopicIncident(Context context, Fault fault, String prefix) {
     super(context, fault);
     this.topic = prefix + "-" + target.name() + "-" + fault.number();
-    this.ledger = new Ledger(new DeletionStays(_ -> Integer.MAX_VALUE), new Acts(world::nanos));
+    this.load = new TopicLoad(topic, cluster.faultLog(), world::nanos);
   }
 
   final void createOn(Procedure steps, List<Integer> replicas) {
@@ -56,67 +49,47 @@ abstract class TopicIncident extends Incident {
     return brokers;
   }
 
-  final void produce(Procedure steps, String phase) {
-    List<ProducerClient> producers = new ArrayList<>();
-    steps.run(() -> producers.addAll(startProducers(phase, PRODUCERS)));
+  final void produce(Procedure steps) {
+    List<Application> producers = new ArrayList<>();
+    steps.run(() -> producers.addAll(startProducers(PRODUCERS)));
     steps.pause(2, 6);
-    steps.run(() -> producers.forEach(ProducerClient::stop));
-    steps.await("acknowledgements", () -> producers.stream().allMatch(ProducerClient::isIdle));
+    steps.run(() -> producers.forEach(Application::stop));
+    steps.await("acknowledgements", () -> producers.stream().allMatch(Application::isIdle));
   }
 
   final void produceAgain() {
     exclusive = false;
-    List<ProducerClient> producers = startProducers("after", PRODUCERS);
+    List<Application> producers = startProducers(PRODUCERS);
     after(
         2 * SECOND,
         () -> {
-          producers.forEach(ProducerClient::stop);
+          producers.forEach(Application::stop);
           await(
               "acknowledgements",
-              () -> producers.stream().allMatch(ProducerClient::isIdle),
+              () -> producers.stream().allMatch(Application::isIdle),
               this::audit);
         });
   }
 
   private void audit() {
     exclusive = true;
-    ReaderClient auditor =
-        new ReaderClient(
-            clientMachine(),
-            cluster.bootstrap(),
-            Ledger.AUDITOR,
-            topic,
-            ledger,
-            () -> false,
-            IsolationLevel.READ_UNCOMMITTED);
     awaitCalm(() -> {
-      auditor.start();
+      load.startReading(clientMachine(), cluster.bootstrap());
       await(
           "a complete read",
-          auditor::isAtEnd,
+          load::isRead,
           () -> {
-            AcknowledgedStays.check(ledger);
-            StoredOnceInOrder.check(ledger);
+            load.check();
             clientMachine().kill();
             end();
           });
     });
   }
 
-  final List<ProducerClient> startProducers(String phase, int count) {
-    List<ProducerClient> producers =
-        IntStream.range(0, count)
-            .mapToObj(i ->
-                new ProducerClient(
-                    clientMachine(),
-                    cluster.bootstrap(),
-                    phase + i,
-                    topic,
-                    ProducerSettings.exactlyOnce(),
-                    ledger))
-            .toList();
-    producers.forEach(ProducerClient::start);
-    return producers;
+  final List<Application> startProducers(int count) {
+    return Stream.generate(() -> load.startProducer(clientMachine(), cluster.bootstrap()))
+        .limit(count)
+        .toList();
   }
 
   final VirtualNode clientMachine() {

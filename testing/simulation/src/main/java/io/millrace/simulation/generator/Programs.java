@@ -9,6 +9,7 @@ import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.ProgramParser;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.program.Variant;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultSchedule;
@@ -224,6 +225,17 @@ public final class Programs {
     if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {
       kinds.add(ClientKind.IDEMPOTENT);
     }
-    return kinds.stream().map(kind -> new Program.Client(kind, topic.name()));
+    return kinds.stream().map(kind -> new Program.Client(kind, topic.name(), variant(kind, topic)));
+  }
+
+  private Variant variant(ClientKind kind, Program.SharedTopic topic) {
+    var random = new Choices(seed, scenario, "members " + topic.name());
+    if (kind != ClientKind.CONSUMER || scenario.hasDefaultTimers()) {
+      return Variant.SIMPLE;
+    }
+    if (selects(random, 8, Workload.CLASSIC_GROUP)) {
+      return Variant.CLASSIC_GROUP;
+    }
+    return selects(random, 7, Workload.CONSUMER_GROUP) ? Variant.CONSUMER_GROUP : Variant.SIMPLE;
   }
 }

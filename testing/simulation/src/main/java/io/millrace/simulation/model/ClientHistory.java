@@ -146,6 +146,10 @@ public final class ClientHistory {
     }
   }
 
+  public void committing(Write write) {
+    write.committing = true;
+  }
+
   public void aborted(Write write) {
     write.aborted = true;
   }
@@ -198,6 +202,10 @@ public final class ClientHistory {
         || !deliveredTo(client, cluster).isEmpty()
         || (client.kind() == ClientKind.GUEST
             && guestReadNanos.containsKey(List.of(cluster, client.topic())));
+  }
+
+  public long committedTransactions() {
+    return writes.stream().filter(it -> it.isTransaction() && it.isAcknowledged()).count();
   }
 
   public long writeCount() {

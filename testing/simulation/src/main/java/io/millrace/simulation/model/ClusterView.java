@@ -33,6 +33,12 @@ public record ClusterView(
 
   public static final String REMOTE_UNREADABLE = "remote_unreadable";
 
+  /// A view without statements of the cluster.
+  public static ClusterView of(String name, Map<TopicPartition, Contents> logs) {
+    var health = new HealthReport(true, true, true, true, 0, 0, List.of(), List.of(), List.of());
+    return new ClusterView(name, health, List.of(), Map.of(), logs, Set.of(), Set.of());
+  }
+
   /// A partition.
   ///
   /// @param endOffset the end of the read: the last stable offset

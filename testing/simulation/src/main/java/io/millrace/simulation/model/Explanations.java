@@ -1,6 +1,7 @@
 package io.millrace.simulation.model;
 
 import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -16,11 +17,11 @@ public record Explanations(Model model, String cluster) {
     "alter-broker-configs", "alter-partition-reassignments", "delete-records", "elect-leaders"
   };
 
-  /// Whether committed offsets of the partition may have been used again.
-  public boolean mayHaveRewound(TopicPartition partition) {
+  /// Whether committed offsets of the partition may have been used again since that time.
+  public boolean mayHaveRewound(TopicPartition partition, long sinceNanos) {
     return mayTruncateMirror(partition)
         || uncleanElections(partition) > 0
-        || model.faults.replacements(cluster).findAny().isPresent()
+        || model.faults.restores(cluster).anyMatch(it -> it.restoreNanos() > sinceNanos)
         || local("delete-topics").anyMatch(it -> names(it, partition));
   }
 
@@ -35,19 +36,15 @@ public record Explanations(Model model, String cluster) {
   /// source's log may have changed, or the source may have removed records that the mirror lacks.
   public boolean mayTruncateMirror(TopicPartition partition) {
     int index = model.program.topicNames().indexOf(Topology.sharedName(partition.topic()));
-    if (index < 0 || model.program.topology() == Topology.SINGLE) {
+    if (index < 0 || !model.operator.mayMirror(cluster)) {
       return false;
     }
-    if (model.operator.any(it -> it.step.options().has("link") && !it.is("links/pause"))) {
-      return true;
-    }
     Options settings = model.program.topics().get(index).settings();
-    return !cluster.equals(Topology.ORIGIN)
-        && (settings.has("retention.ms")
-            || settings.has("retention.bytes")
-            || settings.has("delete.retention.ms")
-            || model.faults.hasReplacedCluster()
-            || model.operator.any(it -> names(it, partition)));
+    return Stream.of("retention.ms", "retention.bytes", "delete.retention.ms")
+            .anyMatch(settings::has)
+        || model.program.topology().clusters().stream().anyMatch(this::wasReplaced)
+        || model.operator.any(
+            it -> names(it, partition) || (it.step.options().has("link") && !it.is("links/pause")));
   }
 
   /// Whether the partition may have lost the state of a producer.
@@ -55,31 +52,45 @@ public record Explanations(Model model, String cluster) {
   /// @param lastOffset of its last batch before the rejected one; -1 if unknown
   /// @param startNanos when the producer started
   public boolean mayHaveLostProducer(TopicPartition partition, long lastOffset, long startNanos) {
-    return mayHaveRewound(partition)
-        || local("delete-records")
-            .anyMatch(it ->
-                names(it, partition)
-                    && it.acceptedNanos > startNanos
-                    && trimOffset(it) > lastOffset)
-        || local("incremental-alter-configs", "alter-configs", "change")
-            .anyMatch(it ->
-                names(it, partition) && it.step.options().text("set").startsWith("retention."));
+    return mayHaveRewound(partition, startNanos)
+        || trims(partition)
+            .anyMatch(it -> it.acceptedNanos > startNanos && trimOffset(it) > lastOffset)
+        || model.operator.any(it ->
+            it.isAt(cluster)
+                && it.configures(partition.topic())
+                && it.settingKey().startsWith("retention."));
+  }
+
+  /// Whether a command has asked to delete this offset. A leader may have done so without a
+  /// response, although its successor has the record.
+  public boolean mayBeTrimmed(TopicPartition partition, long offset) {
+    return trims(partition).anyMatch(it -> trimOffset(it) > offset);
   }
 
   /// Whether a valid request of a client of this topic may fail with an error that is not
   /// retriable. A link rejects writes whenever it has no lease or is not the primary.
   public boolean mayRefuse(String topic) {
     return model.program.topology() != Topology.SINGLE
-        || model.faults.hasReplacedCluster()
+        || wasReplaced(cluster)
         || model.operator.any(it ->
             it.has("type", "unclean")
                 || (!it.is(HARMLESS)
                     && (!it.step.options().has("topic") || it.has("topic", topic))));
   }
 
-  /// The virtual time, as the history records it.
-  public long nanos() {
-    return model.nanos.getAsLong();
+  /// Whether anything but the members may have changed the offsets or the generation of a group.
+  boolean mayHaveChanged(Program.Client group, TopicPartition partition) {
+    return mayHaveRewound(partition, 0)
+        || wasReplaced(cluster)
+        || model.operator.any(it -> it.has("group", group.name()));
+  }
+
+  private boolean wasReplaced(String name) {
+    return model.operator.replacementNanos(name) != Write.NEVER;
+  }
+
+  Stream<Attempt> trims(TopicPartition partition) {
+    return local("delete-records").filter(it -> names(it, partition));
   }
 
   private static long trimOffset(Attempt trim) {

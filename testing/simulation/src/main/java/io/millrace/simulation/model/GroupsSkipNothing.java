@@ -79,6 +79,7 @@ final class GroupsSkipNothing {
         .forEach((value, offset) -> {
           if (places.stream()
                   .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))
+              || new Explanations(end.model, primary.name()).mayBeTrimmed(input, offset)
               || isSkippedAfterRestore(end.clients.item(value), primary)
               || mayHaveBeenCompacted(
                   end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -24,8 +25,10 @@ public final class Model {
   public final FaultHistory faults = new FaultHistory();
   public final RemovedRecordsReturn trash = new RemovedRecordsReturn();
   public final MissingKeysReturn keys = new MissingKeysReturn();
+  public final JobsFinishOnce jobs = new JobsFinishOnce();
+  public final ChangesStay changes = new ChangesStay();
   public final Program program;
-  final LongSupplier nanos;
+  public final LongSupplier nanos;
 
   /// The values in the logs that restored metadata does not list.
   final Set<String> unlisted = new TreeSet<>();
@@ -37,6 +40,11 @@ public final class Model {
   Map<Write.Item, Fate> fates = new LinkedHashMap<>();
 
   private final RestoresAreReported restores = new RestoresAreReported();
+  private final Map<String, ReadsAgree> reads = new TreeMap<>();
+
+  /// By cluster and group.
+  private final Map<List<String>, GroupsKeepCommits> groups = new LinkedHashMap<>();
+
   private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
   private final SwitchOffsetsNeverRise switchOffsets = new SwitchOffsetsNeverRise();
@@ -46,6 +54,16 @@ public final class Model {
     this.nanos = nanos;
     this.clients = new ClientHistory(nanos);
     this.operator = new OperatorHistory(program.topology(), faults, nanos);
+  }
+
+  public ReadsAgree reads(String cluster) {
+    return reads.computeIfAbsent(cluster, _ -> new ReadsAgree(new Explanations(this, cluster)));
+  }
+
+  public GroupsKeepCommits commits(String cluster, Program.Client group) {
+    return groups.computeIfAbsent(
+        List.of(cluster, group.name()),
+        _ -> new GroupsKeepCommits(new Explanations(this, cluster), group));
   }
 
   public void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
@@ -114,6 +132,28 @@ public final class Model {
     GroupsSkipNothing.check(end);
     AccessStaysRevoked.check(end);
     ReadsNeedAnAcl.check(end);
+    checkClients(end);
+  }
+
+  /// Applies the rules for records and groups to a cluster whose links, health and trash are not
+  /// this program's concern.
+  public void checkRecords(ClusterView view) {
+    var end = new FinalState(this, Map.of(view.name(), view));
+    KeptOrReported.check(end);
+    fates.replaceAll((_, fate) -> fate == Fate.RESTORED ? Fate.PURGED : fate);
+    TransactionsStayWhole.check(end);
+    GroupsSkipNothing.check(end);
+    checkClients(end);
+  }
+
+  private void checkClients(FinalState end) {
+    for (ClusterView view : end.views()) {
+      reads(view.name()).check(end, view);
+      jobs.check(end, view);
+      program.clients().stream()
+          .filter(client -> client.variant().hasMembers())
+          .forEach(group -> commits(view.name(), group).check(end, view));
+    }
   }
 
   /// The number of acknowledged records by their [Fate]. Empty before a check has passed.

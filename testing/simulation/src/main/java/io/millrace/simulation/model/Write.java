@@ -92,6 +92,9 @@ public final class Write {
   /// before its markers are written; its producer's next record proves that they were.
   long completedNanos = NEVER;
 
+  /// Whether the producer has asked to commit this transaction.
+  boolean committing;
+
   boolean aborted;
 
   Write(Program.Client producer, String cluster, long beganNanos) {

@@ -153,7 +153,9 @@ public final class ClusterAccess implements BlockingClient {
     var response = (FetchResponseData) send(broker, request);
     var data = response.responses().getFirst().partitions().getFirst();
     Errors.forCode(data.errorCode()).maybeThrow();
-    return new Poll(id.topicPartition(), offset, data);
+    var poll = new Poll(id.topicPartition(), offset, data);
+    poll.isSound(name, false);
+    return poll;
   }
 
   private static void addAll(Poll poll, List<Record> records) {

@@ -1,9 +1,9 @@
 package io.millrace.simulation.operator;
 
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.program.Options;
-import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;

@@ -70,6 +70,19 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
   }
 
+  /// Reads only the program's topics.
+  public ClusterView readRecords() {
+    Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
+    for (var topic : topics(new MetadataRequest.Builder(program.topicNames(), false))) {
+      for (var partition : topic.partitions()) {
+        logs.put(
+            new TopicPartition(topic.name(), partition.partitionIndex()),
+            site.fetchAll(topic, partition, replica));
+      }
+    }
+    return ClusterView.of(site.name, logs);
+  }
+
   /// Reads only the local records if `health` has announced the failure.
   private ClusterView.Contents fetchReadable(
       boolean healingUndone,

@@ -1,7 +1,7 @@
 package io.millrace.simulation.operator;
 
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.queue.ShareRequests;
+import io.millrace.simulation.client.ShareRequests;
 import java.util.List;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;

@@ -1,9 +1,8 @@
 package io.millrace.simulation.operator;
 
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.AdminRequests;
-import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.model.ClusterView;
-import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +110,7 @@ public final class TopicCommands {
   }
 
   private static ApiMessage trim(Call call) {
-    return RecordDeleter.request(call.partition(), call.options.number("offset"))
-        .setTimeoutMs(5_000);
+    return AdminRequests.trim(call.partition(), call.options.number("offset")).setTimeoutMs(5_000);
   }
 
   private static ApiMessage replaceSettings(Call call) {

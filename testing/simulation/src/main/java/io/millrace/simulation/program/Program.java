@@ -28,8 +28,12 @@ public record Program(
     List<Step> steps) {
 
   public record SharedTopic(String name, int partitions, Options settings) {
-    /// The partition that only the copier writes to.
+    /// The partition that the copier writes to.
     public static final int OUTPUT = 3;
+
+    public SharedTopic(String name, int partitions) {
+      this(name, partitions, Options.parse(""));
+    }
 
     public boolean isTiered() {
       return settings.is("remote.storage.enable", "true");
@@ -45,15 +49,23 @@ public record Program(
     }
   }
 
-  public record Client(ClientKind kind, String topic) {
+  public record Client(ClientKind kind, String topic, Variant variant) {
+    public Client(ClientKind kind, String topic) {
+      this(kind, topic, Variant.SIMPLE);
+    }
+
+    private String variantAfter(String separator) {
+      return variant == Variant.SIMPLE ? "" : separator + Words.of(variant);
+    }
+
     /// Also its group id and transactional id.
     public String name() {
-      return topic + "-" + Words.of(kind);
+      return topic + "-" + Words.of(kind) + variantAfter("-");
     }
 
     @Override
     public String toString() {
-      return "client " + Words.of(kind) + " " + topic;
+      return "client " + Words.of(kind) + " " + topic + variantAfter(" ");
     }
   }
 

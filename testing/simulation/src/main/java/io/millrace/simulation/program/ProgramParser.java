@@ -27,7 +27,7 @@ public final class ProgramParser {
   private static final Pattern RUN =
       Pattern.compile("run seed=(-?\\d+) loops=([1-9]) round-trip-ms=(\\d{1,3})( small-fetches)?");
   private static final Pattern TOPIC = Pattern.compile("topic ([a-z]+) partitions=(\\d+)( .*|)");
-  private static final Pattern CLIENT = Pattern.compile("client (\\S+) (\\S+)");
+  private static final Pattern CLIENT = Pattern.compile("client (\\S+) (\\S+)(?: (\\S+))?");
   private static final Pattern STEP = Pattern.compile("step (\\d+) at (\\S+) (\\S+) (\\S+)(.*)");
 
   private final Consumer<Step> validator;
@@ -86,7 +86,7 @@ public final class ProgramParser {
       }
       case "scenario" -> setScenario(line.substring("scenario".length()));
       case "topic" -> addTopic(match(TOPIC, line, "topic NAME partitions=N [SETTING=VALUE]..."));
-      case "client" -> addClient(match(CLIENT, line, "client KIND TOPIC"));
+      case "client" -> addClient(match(CLIENT, line, "client KIND TOPIC [VARIANT]"));
       case "step" -> addStep(match(STEP, line, "step ID at SECONDS CLUSTER ACTION [KEY=VALUE]..."));
       default ->
           throw new IllegalArgumentException("expected run, scenario, topic, client or step");
@@ -135,7 +135,14 @@ public final class ProgramParser {
   }
 
   private void addClient(Matcher line) {
-    var client = new Program.Client(Words.one(ClientKind.class, line.group(1)), line.group(2));
+    ClientKind kind = Words.one(ClientKind.class, line.group(1));
+    Variant variant =
+        line.group(3) == null ? Variant.SIMPLE : Words.one(Variant.class, line.group(3));
+    var client = new Program.Client(kind, line.group(2), variant);
+    require(variant.appliesTo(kind), "this kind of client has no such variant");
+    require(
+        variant == Variant.SIMPLE || kind == ClientKind.CONSUMER || scenario().clusters() == 1,
+        "with linked clusters, only a consumer can have a variant");
     require(hasTopic(client.topic()), "there is no topic '" + client.topic() + "'");
     require(!clients.contains(client), "the client is repeated");
     clients.add(client);

@@ -1,8 +1,9 @@
 package io.millrace.simulation.queue;
 
-import static io.millrace.simulation.queue.ShareRequests.GROUP;
-import static io.millrace.simulation.queue.ShareRequests.JOBS;
-import static io.millrace.simulation.queue.ShareRequests.LETTERS;
+import static io.millrace.simulation.client.ShareRequests.GROUP;
+import static io.millrace.simulation.client.ShareRequests.JOBS;
+import static io.millrace.simulation.client.ShareRequests.LETTERS;
+import static io.millrace.simulation.client.ShareRequests.PARTITIONS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.millrace.replication.partition.Partition;
@@ -12,12 +13,18 @@ import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.admin.TopicSetUp;
+import io.millrace.simulation.client.reader.LogTail;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.model.JobsFinishOnce;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.model.ReadsAgree;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.scenario.Topology;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,42 +37,46 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/// The workload `queue`: a share group with dead letters and `read_committed`.
+/// The consumers of the workload `queue`: a share group with dead letters and `read_committed`.
 public final class QueueWork implements SimulatedClient {
-  static final int PARTITIONS = 2;
+
   static final int LOCK_MS = 1_000;
   private static final int WORKERS = 4;
   private static final int STATE_PARTITIONS = 2;
 
-  final QueueLedger ledger = new QueueLedger();
+  final JobsFinishOnce rules;
+  private final ReadsAgree reads;
 
   private final World machine;
   private final SimulatedCluster cluster;
   private final int replicas;
   private final ClusterClient client;
   private final CoordinatorLink coordinator;
-  private final JobProducer producer;
+
   private int workers;
-  private long requests;
   private boolean healed;
   private List<Long> lags = List.of();
 
-  public QueueWork(World machine, SimulatedCluster cluster, Scenario scenario) {
+  public QueueWork(World machine, SimulatedCluster cluster, Model model) {
+    this.rules = model.jobs;
+    this.reads = model.reads(Topology.ORIGIN);
     this.machine = machine;
     this.cluster = cluster;
-    this.replicas = scenario.replicas();
+    this.replicas = model.program.scenario().replicas();
     this.client = client("queue-auditor");
     this.coordinator = new CoordinatorLink(client, GROUP);
-    this.producer = new JobProducer(client("job-producer"), machine.clock());
   }
 
   /// Broker settings with short timeouts, and frequent snapshots and pruning.
@@ -92,17 +103,13 @@ public final class QueueWork implements SimulatedClient {
     return new ClusterClient(machine, machine.loops().getFirst(), name, cluster.bootstrap());
   }
 
-  /// Creates the topics and configures the group.
+  /// Creates the topic of the dead letters, and configures the group.
   ///
   /// @param eventually runs the simulation until a condition holds, or returns false
   public void begin(Predicate<BooleanSupplier> eventually) {
-    for (String name : List.of(JOBS, LETTERS)) {
-      TopicSetUp topic =
-          new TopicSetUp(
-              machine, cluster.bootstrap(), name, name.equals(JOBS) ? PARTITIONS : 1, replicas);
-      topic.start();
-      await(eventually, "topic " + name, topic::isDone);
-    }
+    var letters = new TopicSetUp(machine, cluster.bootstrap(), LETTERS, 1, replicas);
+    letters.start();
+    await(eventually, "topic " + LETTERS, letters::isDone);
     configure(
         eventually,
         ShareRequests.configure(
@@ -151,7 +158,7 @@ public final class QueueWork implements SimulatedClient {
 
   @Override
   public void start() {
-    client.loop().execute(producer::next);
+
     IntStream.range(0, WORKERS).forEach(_ -> addWorker());
     ShareStateAdvances state = new ShareStateAdvances();
     IntStream.range(0, STATE_PARTITIONS)
@@ -168,15 +175,14 @@ public final class QueueWork implements SimulatedClient {
 
   /// Responses do not name the leader epoch, so it is read from the broker before and after a
   /// request. The result takes the partition, when the response has arrived.
-  IntFunction<QueueLedger.Served> onRequest(int broker) {
-    requests++;
-    long tick = ledger.tick();
+  IntFunction<JobsFinishOnce.Served> onRequest(int broker) {
+    long tick = rules.tick();
     NodeAssembly process = assembly(broker);
     int[] before = IntStream.range(0, PARTITIONS).map(i -> epoch(process, i, -1)).toArray();
     return i ->
         assembly(broker) == process
-            ? new QueueLedger.Served(tick, before[i], epoch(process, i, Integer.MAX_VALUE))
-            : new QueueLedger.Served(tick, -1, Integer.MAX_VALUE);
+            ? new JobsFinishOnce.Served(tick, before[i], epoch(process, i, Integer.MAX_VALUE))
+            : new JobsFinishOnce.Served(tick, -1, Integer.MAX_VALUE);
   }
 
   private @Nullable NodeAssembly assembly(int broker) {
@@ -200,30 +206,32 @@ public final class QueueWork implements SimulatedClient {
   @Override
   public void stop() {
     healed = true;
-    producer.stop();
   }
 
   @Override
   public boolean isIdle() {
-    return producer.isStopped();
+    return healed;
   }
 
-  @Override
-  public long requests() {
-    return requests;
-  }
-
-  /// Reads the jobs, waits for a lag of 0, reads the dead letters, and checks the ledger.
-  public void audit(Predicate<BooleanSupplier> eventually) {
-    List<LogTail> jobs =
-        IntStream.range(0, PARTITIONS)
-            .mapToObj(i -> tail(JOBS, i, batch -> ledger.onJobs(i, batch)))
-            .toList();
-    await(eventually, "the end of the jobs", () -> jobs.stream().allMatch(LogTail::isAtEnd));
+  /// Waits for a lag of 0, and reads the dead letters.
+  public void drain(Predicate<BooleanSupplier> eventually) {
     client.loop().execute(this::readLag);
     await(eventually, "a lag of 0", this::isDrained);
-    await(eventually, "the end of the dead letters", tail(LETTERS, 0, ledger::onLetters)::isAtEnd);
-    ledger.check();
+    LogTail letters = tail(LETTERS, 0, batch -> batch.forEach(this::onDeadLetter));
+    await(eventually, "the end of the dead letters", letters::isAtEnd);
+  }
+
+  private void onDeadLetter(Record letter) {
+    var headers = new RecordHeaders(letter.headers());
+    onRead(
+        Integer.parseInt(Utils.utf8(headers.lastHeader("__dlq.errors.partition").value())),
+        Long.parseLong(Utils.utf8(headers.lastHeader("__dlq.errors.offset").value())),
+        ShareRequests.value(letter));
+    rules.onDeadLetter(ShareRequests.value(letter));
+  }
+
+  void onRead(int partition, long offset, String value) {
+    reads.onRead(new TopicPartition(JOBS, partition), offset, value);
   }
 
   private boolean isDrained() {
@@ -254,7 +262,7 @@ public final class QueueWork implements SimulatedClient {
   }
 
   public void addFigures(Map<String, Long> figures) {
-    figures.put("jobs", ledger.confirmed());
-    figures.put("dead letters", ledger.letters());
+    figures.put("jobs", rules.confirmed());
+    figures.put("dead letters", rules.letters());
   }
 }

@@ -7,7 +7,9 @@ import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
-import io.millrace.simulation.queue.ShareRequests.Delivery;
+import io.millrace.simulation.client.ShareRequests;
+import io.millrace.simulation.client.ShareRequests.Delivery;
+import io.millrace.simulation.model.JobsFinishOnce;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,10 +109,10 @@ final class QueueWorker {
     for (Delivery delivery : held) {
       AcknowledgeType type = decide(delivery);
       sent.put(delivery, type);
-      work.ledger.onAcknowledging(delivery, type);
+      work.rules.onAcknowledging(delivery, type);
       ShareRequests.acknowledge(request, delivery.partition(), delivery.offset(), type);
     }
-    IntFunction<QueueLedger.Served> served = work.onRequest(broker);
+    IntFunction<JobsFinishOnce.Served> served = work.onRequest(broker);
     client
         .broker(broker)
         .send(
@@ -142,15 +144,16 @@ final class QueueWorker {
       int broker,
       ShareFetchResponseData response,
       Map<Delivery, AcknowledgeType> sent,
-      IntFunction<QueueLedger.Served> served) {
+      IntFunction<JobsFinishOnce.Served> served) {
     List<Delivery> held = ShareRequests.deliveries(response);
-    held.forEach(it -> work.ledger.onDelivery(it, served.apply(it.partition())));
+    held.forEach(it -> work.onRead(it.partition(), it.offset(), it.value()));
+    held.forEach(it -> work.rules.onDelivery(it, served.apply(it.partition())));
     boolean failed = false;
     for (var result : ShareRequests.partitions(response)) {
       failed |= result.errorCode() != 0;
       sent.forEach((delivery, type) -> {
         if (delivery.partition() == result.partitionIndex() && result.acknowledgeErrorCode() == 0) {
-          work.ledger.onConfirmed(delivery, type, served.apply(delivery.partition()));
+          work.rules.onConfirmed(delivery, type, served.apply(delivery.partition()));
           if (type == AcknowledgeType.RENEW) {
             held.add(delivery);
           }

@@ -1,6 +1,7 @@
 package io.millrace.simulation.queue;
 
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.client.ShareRequests;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;

@@ -1,4 +1,4 @@
-/// Share groups in the simulator: workers, a producer, and the invariants of a queue.
+/// Share groups in the simulator: workers, and the invariant of their stored state.
 @NullMarked
 package io.millrace.simulation.queue;
 

@@ -2,7 +2,7 @@ package io.millrace.simulation.scenario;
 
 import java.util.EnumSet;
 
-/// Kinds of simulated clients.
+/// Presets of clients and steps.
 public enum Workload {
   /// Idempotent producers, acks=all, up to five requests in flight, repeated until acknowledged.
   IDEMPOTENT,
@@ -18,10 +18,10 @@ public enum Workload {
   CONSUMER_GROUP,
   /// An administrator: topics come and go, leaders move, settings change.
   ADMIN,
-  /// Deletes the beginnings of partitions that all groups have read.
+  /// Deletes the beginnings of partitions.
   DELETE_RECORDS,
-  /// Applications that write, and copy, in transactions, one producer without, and readers of all
-  /// and of what is committed.
+  /// Transactional producers that crash, one producer without transactions, a consumer, and a group
+  /// of copiers.
   TRANSACTIONS,
   /// A client of ill will: broken and unfinished requests, answers that are not read. The others
   /// must not notice.

@@ -102,6 +102,7 @@ class ProgramsTest {
     "topic bait partitions=4, is taken",
     "step 1 at 1 east wan-cut for=1, needs linked clusters",
     "client copier missing, no topic",
+    "client guest events pipelined, no such variant",
     "hello, expected run"
   })
   void anInvalidLineIsNamed(String line, String message) {

@@ -72,7 +72,7 @@ final class IncidentMutants {
                 "trusts a log with a missing segment",
                 WITH + "missing-file",
                 in("log.SegmentInventory", "load").returns(0L))
-            .caught(10, Set.of("NoPollSkip", "AcknowledgedStays", "Progress")),
+            .caught(10, Set.of("ReadsAgree", "KeptOrReported", "Progress")),
         Mutant.of(
                 "trusts a wrong clock",
                 WITH + "wrong-clock",
@@ -118,7 +118,7 @@ final class IncidentMutants {
                 "does not retry the completion of a transaction",
                 "nodes=1 seconds=10 workloads=transactions faults=full-transaction-log",
                 in("coordination.transaction.TransactionCoordinator", "retryCompletion").isEmpty())
-            .caught(2, Mutant.STUCK),
+            .caught(3, Mutant.STUCK),
         Mutant.of(
                 "does not replace an undecodable commit",
                 ALONE + "unreadable-commit",

@@ -106,7 +106,7 @@ final class LogMutants {
                 "a repair is written beside what is rotten",
                 ROT,
                 in("log.RangeWrite", "run").isOff("CorruptRange.position", 1))
-            .caught(1, Set.of("EveryRequestAnswered", "OffsetsAgree", "LogMatching", "Progress")),
+            .caught(1, Set.of("EveryRequestAnswered", "ChecksumsHold", "LogMatching", "Progress")),
         Mutant.of(
                 "answers a repeated batch with a wrong offset",
                 ANY + "kill,cut,pause,reset",

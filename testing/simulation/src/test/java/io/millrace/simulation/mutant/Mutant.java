@@ -27,9 +27,10 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
   /// What was promised is gone, or is not the same everywhere.
   static final Set<String> LOST =
       Set.of(
-          "AcknowledgedStays",
-          "OffsetsAgree",
-          "StoredOnceInOrder",
+          "ChecksumsHold",
+          "KeptOrReported",
+          "ReadsAgree",
+          "SequencesContinue",
           "LeaderCandidateCompleteness",
           "LogMatching",
           "LeaderCompleteness",
@@ -37,7 +38,7 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
           "HighWatermarkStays");
 
   /// A producer's records are there twice, in another order, or with gaps.
-  static final Set<String> REPEATED = Set.of("StoredOnceInOrder", "OffsetsAgree");
+  static final Set<String> REPEATED = Set.of("SequencesContinue", "KeptOrReported", "ReadsAgree");
 
   /// Two nodes believe different things of the cluster.
   static final Set<String> SPLIT = Set.of("OneLeaderAnEpoch", "ImagesAgree");
@@ -52,8 +53,8 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
           "MinIsrHeld",
           "HighWatermarkStays",
           "LatestIsKnown",
-          "AcknowledgedStays",
-          "OffsetsAgree",
+          "KeptOrReported",
+          "ReadsAgree",
           "Violation");
 
   /// Somebody leads, or may come to, who lacks what is committed.
@@ -63,21 +64,23 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
           "LeaderCandidateCompleteness",
           "LeaderCompleteness",
           "LatestIsKnown",
-          "AcknowledgedStays",
-          "OffsetsAgree");
+          "KeptOrReported",
+          "ReadsAgree");
 
   /// A transaction is read that was aborted, or a part of one.
-  static final Set<String> HALF = Set.of("AbortedRead", "PrecommittedRead", "AllOrNothing");
+  static final Set<String> HALF =
+      Set.of("ReadsAgree", "StableIsCommitted", "TransactionsStayWhole", "GroupsSkipNothing");
 
   /// A fenced producer's records count.
-  static final Set<String> UNFENCED = Set.of("FencedWritesNothing", "AbortedRead", "AllOrNothing");
+  static final Set<String> UNFENCED =
+      Set.of("FencedWritesNothing", "ReadsAgree", "TransactionsStayWhole");
 
   /// What was deleted for good is there again.
-  static final Set<String> DELETED = Set.of("DeletionStays");
+  static final Set<String> DELETED = Set.of("ReadsAgree");
 
   /// Replicas hold different records: one refuses what the other sends, or both are read.
   static final Set<String> APART =
-      Set.of("Progress", "OffsetsAgree", "LogMatching", "AcknowledgedStays", "StoredOnceInOrder");
+      Set.of("Progress", "ReadsAgree", "LogMatching", "KeptOrReported", "SequencesContinue");
 
   /// What nobody waits for any more is kept.
   static final Set<String> LEAKED = Set.of("NothingLeaks");

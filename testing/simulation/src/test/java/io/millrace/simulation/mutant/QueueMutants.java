@@ -10,7 +10,7 @@ final class QueueMutants {
   private static final String WINDOW = "sharing.window.DeliveryWindow";
   private static final String STATE = "sharing.partition.StoredState";
   private static final String CALM = "workloads=queue seconds=15 faults=none";
-  private static final Set<String> LEDGER = Set.of("QueueLedger", "Violation");
+  private static final Set<String> JOBS = Set.of("JobsFinishOnce", "ReadsAgree", "Violation");
 
   private QueueMutants() {}
 
@@ -137,14 +137,14 @@ final class QueueMutants {
                 "a queue delivers aborted records",
                 CALM,
                 in("sharing.partition.BatchCursor", "isDeliverable").takes("touches", false))
-            .caught(1, LEDGER),
+            .caught(1, JOBS),
         Mutant.of("a queue accepts without a lock", CALM, in(WINDOW, "check").returns("NONE"))
-            .caught(1, LEDGER),
+            .caught(1, JOBS),
         Mutant.of(
                 "a queue confirms before the commit",
                 "workloads=queue faults=kill,cut,pause",
                 in(STATE, "whenStored").takes("hasChanges", false),
                 in(STATE, "whenStored").misreads("inFlight", false))
-            .caught(1, LEDGER));
+            .caught(1, JOBS));
   }
 }

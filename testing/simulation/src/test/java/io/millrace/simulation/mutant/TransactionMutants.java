@@ -12,9 +12,6 @@ final class TransactionMutants {
   private static final String ANY =
       "nodes=3 durability=page-cache seconds=15 workloads=transactions faults=";
 
-  /// A transaction does not end: readers stay behind it, or its producer waits for ever.
-  private static final Set<String> HANGING = Set.of("NoHangingTransaction", "Progress");
-
   private TransactionMutants() {}
 
   static List<Mutant> all() {
@@ -23,7 +20,7 @@ final class TransactionMutants {
                 "commits an offset before its record is replicated",
                 "seconds=20 workloads=idempotent,classic-group,consumer-group faults=kill,cut,pause",
                 in("coordination.log.HostedPartitionLog", "follow").takes("awaitAck", "NONE"))
-            .caught(1, Set.of("CommitStays")),
+            .caught(1, Set.of("GroupsKeepCommits")),
         Mutant.of(
                 "serves open transactions as committed",
                 ANY + "none",
@@ -50,23 +47,23 @@ final class TransactionMutants {
                 "leaves the transactions of vanished producers open",
                 ANY + "none",
                 in("coordination.transaction.TransactionCoordinator", "abortTimedOut").isEmpty())
-            .caught(1, HANGING),
+            .caught(1, Mutant.STUCK),
         Mutant.of(
                 "forgets what a former coordinator decided",
                 ANY + "kill",
                 in("coordination.transaction.TransactionCoordinator$Surroundings", "onLoaded")
                     .doesNotCall("resume"))
-            .caught(1, HANGING),
+            .caught(1, Mutant.STUCK),
         Mutant.of(
                 "takes the group's offsets of committed transactions for aborted",
                 ANY + "none",
                 inKafka("coordinator.group.OffsetMetadataManager", "replayEndTransactionMarker")
                     .says("ABORT", "COMMIT"))
-            .caught(1, Set.of("CommitStays", "AllOrNothing", "CopiedOnce")),
+            .caught(1, Set.of("GroupsKeepCommits", "GroupsSkipNothing")),
         Mutant.of(
                 "gives out a group's offsets while their transaction is open",
                 ANY + "none",
                 in("server.api.group.OffsetFetchHandler", "handle").takes("requireStable", false))
-            .caught(1, Set.of("StableOffsets", "CopiedOnce")));
+            .caught(1, Set.of("GroupsKeepCommits", "GroupsSkipNothing")));
   }
 }

@@ -163,13 +163,14 @@ public final class ClosedCutScenes {
     var client = new Program.Client(ClientKind.OLD_TRANSACTIONAL, "orders");
     var producer =
         Application.of(
-            client,
-            new Application.Context(
-                pair.clusters.world.node(SimulatedCluster.CLIENTS),
-                "east",
-                pair.east.cluster.bootstrap(),
-                model,
-                120 * LinkedClusters.MS));
+                client,
+                new Application.Context(
+                    pair.clusters.world.node(SimulatedCluster.CLIENTS),
+                    "east",
+                    pair.east.cluster.bootstrap(),
+                    model,
+                    120 * LinkedClusters.MS))
+            .getFirst();
     producer.setRunning(true);
     pair.await(() -> model.clients.hasWorked(client, "east"));
 

@@ -1,7 +1,7 @@
 package io.millrace.simulation.scene;
 
-import static io.millrace.simulation.queue.ShareRequests.GROUP;
-import static io.millrace.simulation.queue.ShareRequests.JOBS;
+import static io.millrace.simulation.client.ShareRequests.GROUP;
+import static io.millrace.simulation.client.ShareRequests.JOBS;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
@@ -13,10 +13,9 @@ import io.millrace.admin.health.QueueHealth;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.AdminRequests;
-import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.queue.ShareRequests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -124,7 +123,7 @@ public final class QueueScenes {
     QueueStage queue = new QueueStage().produce(6);
     var member = queue.member("a");
     member.fetch(2);
-    queue.call(RecordDeleter.request(new TopicPartition(JOBS, 0), 5));
+    queue.call(AdminRequests.trim(new TopicPartition(JOBS, 0), 5));
     member.acknowledge(RELEASE, 1);
     assertThat(member.fetch(9)).containsExactly(5L);
     member.acknowledge(ACCEPT, 0, 5);

@@ -1,8 +1,8 @@
 package io.millrace.simulation.scene;
 
-import static io.millrace.simulation.queue.ShareRequests.GROUP;
-import static io.millrace.simulation.queue.ShareRequests.JOBS;
-import static io.millrace.simulation.queue.ShareRequests.LETTERS;
+import static io.millrace.simulation.client.ShareRequests.GROUP;
+import static io.millrace.simulation.client.ShareRequests.JOBS;
+import static io.millrace.simulation.client.ShareRequests.LETTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation;
@@ -14,10 +14,10 @@ import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.queue.QueueWork;
-import io.millrace.simulation.queue.ShareRequests;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,12 +11,11 @@ import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.AdminRequests;
-import io.millrace.simulation.client.admin.RecordDeleter;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
-import io.millrace.simulation.queue.ShareRequests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -188,7 +187,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
   Errors deleteRecords(TopicPartition id, long offset) {
 
     return Requests.error(
-        site.send(site.leader(id), RecordDeleter.request(id, offset).setTimeoutMs(5_000)));
+        site.send(site.leader(id), AdminRequests.trim(id, offset).setTimeoutMs(5_000)));
   }
 
   Errors set(String topic, String key, String value) {

@@ -2,8 +2,8 @@ package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.link.Site;
-import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;

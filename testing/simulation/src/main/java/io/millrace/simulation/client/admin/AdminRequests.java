@@ -1,6 +1,5 @@
 package io.millrace.simulation.client.admin;
 
-import io.millrace.simulation.audit.admin.AdminLedger;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,27 +24,21 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of an administrator, each about one topic, and what is of interest in the answers.
+/// The requests of an administrator, each about one topic.
 public final class AdminRequests {
 
   private static final int TIMEOUT_MS = 2_000;
-  private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
+
   private static final byte SET = 0;
 
   private AdminRequests() {}
@@ -187,43 +180,15 @@ public final class AdminRequests {
     return new AlterClientQuotasRequestData().setEntries(List.of(entry));
   }
 
-  static DescribeConfigsRequestData describeSettings(List<String> names) {
-    return new DescribeConfigsRequestData()
-        .setResources(
-            names.stream()
-                .map(name ->
-                    new DescribeConfigsRequestData.DescribeConfigsResource()
-                        .setResourceType(TOPIC)
-                        .setResourceName(name)
-                        .setConfigurationKeys(List.of(TopicConfig.RETENTION_MS_CONFIG)))
-                .toList());
-  }
-
-  static Uuid createdId(ApiMessage answer) {
-    return ((CreateTopicsResponseData) answer).topics().iterator().next().topicId();
-  }
-
-  /// The topics that are there, by name.
-  static Map<String, AdminLedger.Shown> shown(ApiMessage topics, ApiMessage settings) {
-    Map<String, String> values = new TreeMap<>();
-    for (DescribeConfigsResponseData.DescribeConfigsResult result :
-        ((DescribeConfigsResponseData) settings).results()) {
-      for (DescribeConfigsResponseData.DescribeConfigsResourceResult config : result.configs()) {
-        if (config.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id()) {
-          values.put(result.resourceName(), config.value());
-        }
-      }
-    }
-    Map<String, AdminLedger.Shown> shown = new TreeMap<>();
-    for (MetadataResponseData.MetadataResponseTopic topic :
-        ((MetadataResponseData) topics).topics()) {
-      if (topic.errorCode() == Errors.NONE.code()) {
-        shown.put(
-            topic.name(),
-            new AdminLedger.Shown(
-                topic.topicId(), topic.partitions().size(), values.get(topic.name())));
-      }
-    }
-    return shown;
+  public static DeleteRecordsRequestData trim(TopicPartition partition, long offset) {
+    var below =
+        new DeleteRecordsRequestData.DeleteRecordsPartition()
+            .setPartitionIndex(partition.partition())
+            .setOffset(offset);
+    var topic =
+        new DeleteRecordsRequestData.DeleteRecordsTopic()
+            .setName(partition.topic())
+            .setPartitions(List.of(below));
+    return new DeleteRecordsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
   }
 }

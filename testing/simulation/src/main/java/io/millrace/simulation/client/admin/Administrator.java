@@ -8,7 +8,8 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.WireClient;
-import java.util.function.BiConsumer;
+import io.millrace.simulation.model.ChangesStay;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.errors.RetriableException;
@@ -28,7 +29,6 @@ abstract class Administrator implements SimulatedClient {
   private final EventLoop loop;
   private final String name;
   private final long pauseNanos;
-  private long requests;
   private boolean stopped;
   private boolean checked;
   private String last = "nothing";
@@ -43,26 +43,23 @@ abstract class Administrator implements SimulatedClient {
     this.pauseNanos = pauseNanos;
   }
 
-  /// Changes something, and calls [#later] when it is answered.
+  /// Changes something with [#ask].
   abstract void change();
 
   /// Looks at everything, and says what it has found by [#found].
   abstract void check(long deadlineNanos);
 
-  /// What to throw where something is still wrong when the time is up.
-  abstract InvariantBroken broken(String wrong);
+  static InvariantBroken broken(String wrong) {
+    return new InvariantBroken(ChangesStay.class, wrong);
+  }
 
   @Override
   public void start() {
     later();
   }
 
-  final void later() {
-    later(pauseNanos + random.nextLong(pauseNanos));
-  }
-
-  final void later(long nanos) {
-    loop.schedule(nanos, this::next);
+  private void later() {
+    loop.schedule(pauseNanos + random.nextLong(pauseNanos), this::next);
   }
 
   private void next() {
@@ -76,14 +73,13 @@ abstract class Administrator implements SimulatedClient {
   /// Asks a broker to change something, and goes on after the answer.
   ///
   /// @param isOrdinary which errors are no reason for alarm, besides those that pass
-  /// @param onAnswer gets the error and the answer; null for both where there was none
+  /// @param onAcknowledged gets a response without errors
   final void ask(
       WireClient broker,
-      ApiKeys api,
       ApiMessage request,
       Predicate<Errors> isOrdinary,
-      BiConsumer<@Nullable Errors, @Nullable ApiMessage> onAnswer) {
-    requests++;
+      Consumer<ApiMessage> onAcknowledged) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
     broker.send(
         api,
         request,
@@ -96,14 +92,11 @@ abstract class Administrator implements SimulatedClient {
               && !(error.exception() instanceof RetriableException)) {
             throw EveryRequestAnswered.refused(name, last + " " + answer);
           }
-          onAnswer.accept(error, answer);
+          if (answer != null && error == Errors.NONE) {
+            onAcknowledged.accept(answer);
+          }
           later();
         });
-  }
-
-  /// One more request is sent.
-  final void countRequest() {
-    requests++;
   }
 
   /// What a check has found.
@@ -136,11 +129,6 @@ abstract class Administrator implements SimulatedClient {
   @Override
   public final boolean isIdle() {
     return checked;
-  }
-
-  @Override
-  public final long requests() {
-    return requests;
   }
 
   @Override

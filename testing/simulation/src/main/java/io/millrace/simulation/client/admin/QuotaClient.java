@@ -1,8 +1,6 @@
 package io.millrace.simulation.client.admin;
 
 import io.millrace.runtime.World;
-import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.audit.admin.AcknowledgedChangeStays;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import io.millrace.simulation.client.ClusterClient;
 import java.util.List;
@@ -56,11 +54,10 @@ public final class QuotaClient extends Administrator {
     }
     ask(
         cluster.any(),
-        ApiKeys.ALTER_CLIENT_QUOTAS,
         new AlterClientQuotasRequestData()
             .setEntries(List.of(entry(client, which < RATES.length ? RATES[which] : 0))),
         _ -> false,
-        (error, _) -> changes += error == Errors.NONE ? 1 : 0);
+        _ -> changes++);
   }
 
   /// @param rate 0 for none
@@ -76,7 +73,6 @@ public final class QuotaClient extends Administrator {
 
   @Override
   void check(long deadlineNanos) {
-    countRequest();
     cluster.toAny(
         ApiKeys.ALTER_CLIENT_QUOTAS,
         new AlterClientQuotasRequestData()
@@ -108,10 +104,5 @@ public final class QuotaClient extends Administrator {
           : "quotas that were taken away are there: " + data.entries();
     }
     return "nobody tells the quotas";
-  }
-
-  @Override
-  InvariantBroken broken(String wrong) {
-    return AcknowledgedChangeStays.broken(wrong);
   }
 }

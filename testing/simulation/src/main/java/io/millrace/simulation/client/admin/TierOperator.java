@@ -134,7 +134,7 @@ public final class TierOperator extends RestlessClient {
       history.onDeleting(offset);
       send(
           cluster.leader(topic.partition()),
-          RecordDeleter.request(topic.partition(), offset),
+          AdminRequests.trim(topic.partition(), offset),
           "deletes " + topic + " below " + offset);
     }
   }
@@ -145,7 +145,6 @@ public final class TierOperator extends RestlessClient {
 
   private void send(int broker, ApiMessage request, String what) {
     if (cluster.knows(broker)) {
-      countRequest();
       timeline.tell("operator", what + ", at n" + broker);
       cluster.broker(broker).send(ApiKeys.forId(request.apiKey()), request, _ -> {});
     }

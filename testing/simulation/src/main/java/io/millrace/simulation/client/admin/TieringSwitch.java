@@ -34,7 +34,6 @@ public final class TieringSwitch implements SimulatedClient {
   private final TierFacts facts;
   private final Timeline timeline;
   private final Queue<Step> steps = new ArrayDeque<>();
-  private long requests;
 
   /// @param pausePercent of the run's length, before the action
   private record Step(int pausePercent, Runnable action) {}
@@ -76,7 +75,6 @@ public final class TieringSwitch implements SimulatedClient {
   }
 
   private void onStepDone() {
-    requests++;
     steps.remove();
     schedule();
   }
@@ -121,11 +119,6 @@ public final class TieringSwitch implements SimulatedClient {
   @Override
   public boolean isIdle() {
     return steps.isEmpty();
-  }
-
-  @Override
-  public long requests() {
-    return requests;
   }
 
   @Override

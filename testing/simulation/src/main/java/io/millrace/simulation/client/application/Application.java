@@ -4,8 +4,6 @@ import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import io.millrace.simulation.audit.transaction.FencedWritesNothing;
-import io.millrace.simulation.audit.transaction.TransactionLedger;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
@@ -14,18 +12,22 @@ import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.model.Model;
+import io.millrace.simulation.model.ReadsAgree;
 import io.millrace.simulation.model.Write;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Variant;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/// A client of one cluster that repeats a step. It restarts after a fatal error or a timeout.
+/// One process of a client, which repeats a step. It restarts after a fatal error or a timeout.
 public abstract class Application {
   private static final long TIMEOUT_NANOS = 8 * SECOND;
 
@@ -38,20 +40,27 @@ public abstract class Application {
   }
 
   final Program.Client client;
+  final int index;
   final String name;
   final String topic;
   final Context context;
   final ClientHistory history;
+  final ReadsAgree reads;
   ClientProcess process;
   ClusterClient cluster;
   boolean stopping;
+  private long startNanos;
+  private boolean healed;
   private boolean running;
   private int starts;
   private long steps;
   private int suspensions;
 
-  Application(Program.Client client, ClientSoftware software, Context context) {
+  /// @param index among the processes of the client
+  Application(Program.Client client, int index, ClientSoftware software, Context context) {
     this.client = client;
+    this.index = index;
+    this.reads = context.model().reads(context.cluster());
     this.name = client.name();
     this.topic = context.model().program.topology().localName(context.cluster(), client.topic());
     this.context = context;
@@ -60,32 +69,35 @@ public abstract class Application {
     this.cluster = connect();
   }
 
-  public static Application of(Program.Client client, Context context) {
-    return switch (client.kind()) {
-      case PLAIN, IDEMPOTENT, DELETER -> new RecordWriter(client, context);
-      case TRANSACTIONAL -> new TransactionWriter(client, ClientSoftware.NEWEST, context);
-      case OLD_TRANSACTIONAL -> new TransactionWriter(client, ClientSoftware.OLDER, context);
-      case COPIER ->
-          new Copier(
-              client,
-              context.machine().entropy().stream(client.name()).nextInt(3) == 0
-                  ? ClientSoftware.OLDER
-                  : ClientSoftware.NEWEST,
-              context);
-      case CONSUMER, REGIONAL_CONSUMER -> new PlainConsumer(client, context);
-      case PATTERN_CONSUMER -> new PatternConsumer(client, context);
-      case GUEST -> new Guest(client, context);
-      case SHARE_CONSUMER -> new ShareReader(client, context);
-    };
+  /// All processes of a client.
+  public static List<Application> of(Program.Client client, Context context) {
+    var id = new TransactionWriter.Id(client.name());
+    return IntStream.range(0, client.variant().processes(client.kind()))
+        .mapToObj(index ->
+            switch (client.kind()) {
+              case PLAIN, IDEMPOTENT, DELETER ->
+                  client.variant() == Variant.SIMPLE
+                      ? new RecordWriter(client, context)
+                      : new PipelinedWriter(client, index, context);
+              case TRANSACTIONAL, OLD_TRANSACTIONAL ->
+                  new TransactionWriter(client, index, id, context);
+              case COPIER -> new Copier(client, index, context);
+              case CONSUMER, REGIONAL_CONSUMER -> new PlainConsumer(client, index, context);
+              case PATTERN_CONSUMER -> new PatternConsumer(client, context);
+              case GUEST -> new Guest(client, context);
+              case SHARE_CONSUMER -> new ShareReader(client, context);
+            })
+        .toList();
   }
 
-  private ClusterClient connect() {
-    return new ClusterClient(
-            process,
-            process.loops().getFirst(),
-            name + "-" + context.cluster() + "-" + starts++,
-            context.bootstrap())
-        .expecting(new Explained(context.explanations(), topic, context.explanations().nanos()));
+  /// New connections of the current process.
+  final ClusterClient connect() {
+    String id =
+        client.variant() == Variant.LIMITED
+            ? name
+            : name + (index > 0 ? index : "") + "-" + context.cluster() + "-" + starts++;
+    return new ClusterClient(process, process.loops().getFirst(), id, context.bootstrap())
+        .expecting(new Explained(context.explanations(), topic, startNanos));
   }
 
   private record Explained(Explanations explanations, String topic, long startNanos)
@@ -103,6 +115,23 @@ public abstract class Application {
 
   abstract void run();
 
+  /// The process has ended.
+  void onExit() {}
+
+  /// Gives up the process's identity, and then exits.
+  void leave(Runnable exit) {
+    exit.run();
+  }
+
+  /// Whether it has been stopped, and waits for no acknowledgement that it must get.
+  public boolean isIdle() {
+    return true;
+  }
+
+  public int abandonedIds() {
+    return 0;
+  }
+
   public final ClientKind kind() {
     return client.kind();
   }
@@ -113,6 +142,46 @@ public abstract class Application {
       running = wanted;
       context.machine().loops().getFirst().execute(this::restart);
     }
+  }
+
+  /// Lets the process freeze, crash and leave until [#heal], if its variant says so.
+  public final void disturb() {
+    if (client.variant() == Variant.CRASHING || client.variant().hasMembers()) {
+      RandomGenerator random =
+          context.machine().entropy().stream("mishaps " + name + index + context.cluster());
+      context.machine().loops().getFirst().execute(() -> disturbLater(random));
+    }
+  }
+
+  private void disturbLater(RandomGenerator random) {
+    long meanNanos = client.variant().hasMembers() ? 10 * SECOND : 3 * SECOND;
+    context
+        .machine()
+        .loops()
+        .getFirst()
+        .schedule(
+            random.nextLong(2 * meanNanos),
+            () -> {
+              if (!healed) {
+                switch (random.nextInt(4)) {
+                  case 0 -> leave(this::crash);
+                  // Groups remove a member sooner, and its transaction may still be open.
+                  case 1 -> process.freeze(random.nextLong(7 * SECOND));
+                  default -> crash();
+                }
+                disturbLater(random);
+              }
+            });
+  }
+
+  public final void heal() {
+    healed = true;
+  }
+
+  /// Kills the process for a few seconds.
+  final void crash() {
+    process.kill();
+    suspend(cluster.random().nextLong(SECOND / 2, 3 * SECOND));
   }
 
   /// Kills the process, and keeps it down for this time.
@@ -141,13 +210,15 @@ public abstract class Application {
 
   final void restart() {
     process.kill();
+    onExit();
     if (running && !stopping && suspensions == 0) {
+      startNanos = context.model().nanos.getAsLong();
       process = new ClientProcess(context.machine(), process.software());
       cluster = connect();
       cluster
           .loop()
           .schedule(
-              3 * context.maxPauseNanos(),
+              client.variant() == Variant.SIMPLE ? 3 * context.maxPauseNanos() : 0,
               () -> {
                 pause(() -> cluster.awaitTopic(topic, this::run));
                 watch(steps);
@@ -169,8 +240,18 @@ public abstract class Application {
             });
   }
 
-  final void pause(Runnable then) {
+  /// Whether this process may know leader epochs and offsets that the cluster no longer has.
+  final boolean mayHaveRewound(TopicPartition partition) {
+    return context.explanations().mayHaveRewound(partition, startNanos);
+  }
+
+  /// Postpones the timeout.
+  final void onProgress() {
     steps++;
+  }
+
+  final void pause(Runnable then) {
+    onProgress();
     cluster.loop().schedule(cluster.random().nextLong(context.maxPauseNanos()), then);
   }
 
@@ -184,14 +265,27 @@ public abstract class Application {
     return history.add(write, partition, process.clock().wallMs(), input);
   }
 
-  final TransactionalProducer newProducer() {
-    return new TransactionalProducer(
-        process,
-        cluster,
-        name,
-        topic,
-        new TransactionalProducer.Owner(
-            new TransactionLedger(name), new FencedWritesNothing(name), () -> {}, this::restart));
+  /// Ends a transaction, and records its outcome.
+  final void end(TransactionalProducer producer, Write write, boolean commit, Runnable then) {
+    if (commit) {
+      history.committing(write);
+    } else {
+      history.aborted(write);
+    }
+    producer.end(
+        commit,
+        () -> {
+          if (commit) {
+            history.acknowledged(write);
+          }
+          then.run();
+        },
+        () -> {
+          // After a restore or a switch, the refusal may concern another transaction.
+          if (!cluster.expected().allowsRefusal()) {
+            history.aborted(write);
+          }
+        });
   }
 
   /// @param then gets the log start offset, or -1 after an error

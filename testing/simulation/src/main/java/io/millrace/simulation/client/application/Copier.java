@@ -1,9 +1,11 @@
 package io.millrace.simulation.client.application;
 
+import io.millrace.simulation.audit.FencedWritesNothing;
+import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.ClientSoftware;
-import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.group.GroupOffsets;
 import io.millrace.simulation.client.transaction.TransactionalProducer;
+import io.millrace.simulation.model.GroupsKeepCommits;
 import io.millrace.simulation.model.Write;
 import io.millrace.simulation.program.Program;
 import java.util.List;
@@ -12,23 +14,34 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Copies partition 0 to the output partition, with its offsets in the same transactions.
+/// Copies partition 0 to the output partition, with its offsets in the same transactions. Each
+/// member of a group has its own transactional id, so only the group can fence a former owner
+/// (KIP-447).
 final class Copier extends GroupReader {
-  Copier(Program.Client client, ClientSoftware software, Context context) {
-    super(client, software, context);
+  Copier(Program.Client client, int index, Context context) {
+    super(
+        client,
+        index,
+        context.machine().entropy().stream(client.name()).nextInt(3) == 0
+            ? ClientSoftware.OLDER
+            : ClientSoftware.NEWEST,
+        context);
   }
 
   @Override
-  void run() {
-    TransactionalProducer producer = newProducer();
-    var group = new GroupOffsets(cluster, new CoordinatorLink(cluster, name), name, topic);
-    producer.initialize(
-        () -> consume(group, (values, next, done) -> copy(producer, group, values, next, done)));
+  void begin(Claim claim) {
+    if (claim.partition.partition() == kind().input()) {
+      var id = new FencedWritesNothing(index == 0 ? name : name + index);
+      var producer =
+          new TransactionalProducer(process.software(), cluster, id, topic, () -> fail(claim));
+      producer.initialize(
+          () -> consume(claim, (values, next, done) -> copy(producer, claim, values, next, done)));
+    }
   }
 
   private void copy(
       TransactionalProducer producer,
-      GroupOffsets group,
+      Claim claim,
       List<String> values,
       long nextOffset,
       Runnable done) {
@@ -40,23 +53,52 @@ final class Copier extends GroupReader {
     producer.send(output, history.receipt(copies), copies);
     Runnable committed =
         () -> {
-          history.acknowledged(write);
+          commits.onResponse(claim.generation, claim.partition, nextOffset, true);
           done.run();
         };
-    Consumer<Errors> commit =
+    Consumer<Errors> end =
         error -> {
-          if (error == Errors.NONE) {
-            producer.end(true, committed);
+          if (error != Errors.NONE) {
+            end(producer, write, false, () -> fail(claim));
+          } else if (member == null || cluster.random().nextInt(3) == 0) {
+            end(producer, write, true, committed);
+          } else if (cluster.random().nextInt(6) == 0) {
+            end(producer, write, false, () -> copy(producer, claim, values, nextOffset, done));
           } else {
-            restart();
+            lookAndCommit(producer, claim, write, committed);
           }
         };
     producer.flush(written -> {
       if (written) {
-        producer.commitOffsets(group, GroupOffsets.NOBODY, Map.of(0, nextOffset), commit);
+        commits.onCommitting(claim.generation, claim.partition, nextOffset);
+        producer.commitOffsets(
+            offsets(claim), claim.member, Map.of(kind().input(), nextOffset), end);
       } else {
-        restart();
+        fail(claim);
       }
     });
+  }
+
+  /// While the transaction is open, the group has no stable offset. Otherwise the next owner would
+  /// repeat its work.
+  private void lookAndCommit(
+      TransactionalProducer producer, Claim claim, Write write, Runnable then) {
+    offsets(claim)
+        .fetch(
+            List.of(kind().input()),
+            GroupOffsets.NOBODY,
+            (error, found) ->
+                end(
+                    producer,
+                    write,
+                    true,
+                    () -> {
+                      if (error == Errors.NONE && !cluster.expected().allowsRefusal()) {
+                        throw new InvariantBroken(
+                            GroupsKeepCommits.class,
+                            name + " had the stable offset " + found + " during a transaction");
+                      }
+                      then.run();
+                    }));
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 /// leaders and offsets from a privileged connection.
 final class Guest extends Application {
   Guest(Program.Client client, Context context) {
-    super(client, ClientSoftware.NEWEST, context);
+    super(client, 0, ClientSoftware.NEWEST, context);
   }
 
   @Override

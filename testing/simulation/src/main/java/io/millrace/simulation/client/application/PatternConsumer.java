@@ -6,10 +6,8 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.client.group.GroupOffsets;
 import io.millrace.simulation.program.Program;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -22,7 +20,7 @@ final class PatternConsumer extends GroupReader {
   private boolean consuming;
 
   PatternConsumer(Program.Client client, Context context) {
-    super(client, ClientSoftware.NEWEST, context);
+    super(client, 0, ClientSoftware.NEWEST, context);
   }
 
   @Override
@@ -81,16 +79,21 @@ final class PatternConsumer extends GroupReader {
     }
     if (!consuming && owns(topic)) {
       consuming = true;
-      consume(
-          new GroupOffsets(cluster, coordinator, name, topic),
-          (_, next, done) -> {
-            var commit =
-                Requests.commit(cluster, name, new TopicPartition(topic, kind().input()), next)
-                    .setMemberId(name)
-                    .setGenerationIdOrMemberEpoch(epoch);
-            coordinator.send(ApiKeys.OFFSET_COMMIT, commit, 3 * SECOND, _ -> done.run());
-          });
+      begin(soleClaim(coordinator));
     }
+  }
+
+  @Override
+  void begin(Claim claim) {
+    consume(
+        claim,
+        (_, next, done) -> {
+          var commit =
+              Requests.commit(cluster, name, claim.partition, next)
+                  .setMemberId(name)
+                  .setGenerationIdOrMemberEpoch(epoch);
+          claim.coordinator.send(ApiKeys.OFFSET_COMMIT, commit, 3 * SECOND, _ -> done.run());
+        });
   }
 
   private boolean owns(String candidate) {

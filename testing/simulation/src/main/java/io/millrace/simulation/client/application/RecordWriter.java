@@ -8,7 +8,6 @@ import io.millrace.simulation.program.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
@@ -19,22 +18,20 @@ final class RecordWriter extends Application {
   private final List<Key> deletable = new ArrayList<>();
 
   RecordWriter(Program.Client client, Context context) {
-    super(client, ClientSoftware.NEWEST, context);
+    super(client, 0, ClientSoftware.NEWEST, context);
   }
 
   @Override
   void run() {
     if (kind() == ClientKind.PLAIN) {
-      begin(
-          new BatchWriter.Identity(
-              null, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH));
+      begin(BatchWriter.Identity.NONE);
     } else {
       BatchWriter.identify(cluster, this::begin);
     }
   }
 
   private void begin(BatchWriter.Identity identity) {
-    write(new BatchWriter(cluster, process.clock(), topic, identity, () -> _ -> {}));
+    write(new BatchWriter(cluster, topic, identity, () -> _ -> {}));
   }
 
   private void write(BatchWriter writer) {

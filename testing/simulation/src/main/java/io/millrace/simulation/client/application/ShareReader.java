@@ -4,8 +4,8 @@ import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.CoordinatorLink;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.queue.ShareRequests;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// The only member of a share group. It accepts every record of one partition.
 final class ShareReader extends Application {
   ShareReader(Program.Client client, Context context) {
-    super(client, ClientSoftware.NEWEST, context);
+    super(client, 0, ClientSoftware.NEWEST, context);
   }
 
   @Override

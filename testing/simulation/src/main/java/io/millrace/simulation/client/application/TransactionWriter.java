@@ -1,19 +1,54 @@
 package io.millrace.simulation.client.application;
 
+import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.Write;
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Variant;
 
 /// Writes overlapping transactions to random partitions, and aborts one in five.
 final class TransactionWriter extends Application {
-  TransactionWriter(Program.Client client, ClientSoftware software, Context context) {
-    super(client, software, context);
+  /// The transactional id that the processes of a [Variant#CRASHING] client share.
+  static final class Id {
+    private FencedWritesNothing fencing;
+    private int abandoned;
+
+    Id(String name) {
+      fencing = new FencedWritesNothing(name);
+    }
+  }
+
+  private final Id id;
+
+  TransactionWriter(Program.Client client, int index, Id id, Context context) {
+    super(
+        client,
+        index,
+        client.kind() == ClientKind.TRANSACTIONAL ? ClientSoftware.NEWEST : ClientSoftware.OLDER,
+        context);
+    this.id = id;
+  }
+
+  /// After a change of the id, only the coordinator can end the open transaction.
+  @Override
+  void leave(Runnable exit) {
+    id.fencing = new FencedWritesNothing(name + "-" + ++id.abandoned);
+    exit.run();
+  }
+
+  @Override
+  public int abandonedIds() {
+    return index == 0 ? id.abandoned : 0;
   }
 
   @Override
   void run() {
-    TransactionalProducer producer = newProducer();
+    boolean hasRival = client.variant() == Variant.CRASHING;
+    var producer =
+        new TransactionalProducer(
+            process.software(), cluster, id.fencing, topic, hasRival ? this::crash : this::restart);
     producer.initialize(() -> write(producer));
   }
 
@@ -32,6 +67,8 @@ final class TransactionWriter extends Application {
       if (written) {
         history.stored(write);
         pause(() -> end(producer, write));
+      } else if (client.variant() == Variant.CRASHING) {
+        crash();
       } else {
         restart();
       }
@@ -39,17 +76,6 @@ final class TransactionWriter extends Application {
   }
 
   private void end(TransactionalProducer producer, Write write) {
-    boolean commit = cluster.random().nextInt(5) > 0;
-    if (!commit) {
-      history.aborted(write);
-    }
-    producer.end(
-        commit,
-        () -> {
-          if (commit) {
-            history.acknowledged(write);
-          }
-          pause(() -> write(producer));
-        });
+    end(producer, write, cluster.random().nextInt(5) > 0, () -> pause(() -> write(producer)));
   }
 }

@@ -1,161 +1,295 @@
 package io.millrace.simulation.client.group;
 
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.GroupLedger;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
-import java.util.Collection;
+import io.millrace.simulation.client.Requests;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.utils.Utils;
 
-/// A member of a consumer group that comes and goes. Lives on one loop; called on it.
-///
-/// This is what both protocols share. A *round* lasts from one join to the next, or to the member's
-/// end. Answers and timers of an earlier round are dropped.
-public abstract sealed class GroupMember permits ClassicMember, ConsumerMember {
+/// The membership of one process in a consumer group, by the classic protocol with eager
+/// rebalancing or by KIP-848. It has one request outstanding at a time, and rejoins whenever it is
+/// removed.
+public final class GroupMember {
+  private static final int REBALANCE_MS = 3_000;
+  private static final long REQUEST_NANOS = 3_000_000_000L;
+  private static final long JOIN_NANOS = 8_000_000_000L;
 
-  static final int REBALANCE_MS = 3_000;
-  static final long REQUEST_NANOS = 3_000_000_000L;
-  private static final long BEAT_NANOS = 400_000_000L;
+  /// The errors of a member that is out of date. A group without members and offsets may expire.
+  private static final Set<Errors> OUTDATED =
+      EnumSet.of(
+          Errors.REBALANCE_IN_PROGRESS,
+          Errors.ILLEGAL_GENERATION,
+          Errors.UNKNOWN_MEMBER_ID,
+          Errors.FENCED_MEMBER_EPOCH,
+          Errors.STALE_MEMBER_EPOCH,
+          Errors.GROUP_ID_NOT_FOUND);
 
-  /// What a member works with.
-  record Parts(
+  public interface Listener {
+    /// The member's partitions, after each heartbeat; none while it rejoins.
+    void onAssignment(Membership member, Set<Integer> partitions);
+
+    /// Whether the work on a revoked partition has not ended yet.
+    boolean isRevoking();
+  }
+
+  private final ClusterClient cluster;
+  private final CoordinatorLink coordinator;
+  private final String group;
+  private final String topic;
+  private final boolean classic;
+  private final int sessionMs;
+  private final Listener listener;
+  private Membership member = GroupOffsets.NOBODY;
+  private Set<Integer> assigned = Set.of();
+  private boolean left;
+
+  /// @param cluster has connections of its own, since a JoinGroup blocks one
+  public GroupMember(
       ClusterClient cluster,
-      CoordinatorLink coordinator,
       String group,
       String topic,
-      MemberWork work,
-      GroupLedger ledger) {}
-
-  final ClusterClient cluster;
-  final CoordinatorLink coordinator;
-  final String group;
-  final String topic;
-  final MemberWork work;
-  final GroupLedger ledger;
-  private boolean in;
-  private int round;
-
-  GroupMember(Parts parts) {
-    this.cluster = parts.cluster();
-    this.coordinator = parts.coordinator();
-    this.group = parts.group();
-    this.topic = parts.topic();
-    this.work = parts.work();
-    this.ledger = parts.ledger();
+      boolean classic,
+      int sessionMs,
+      Listener listener) {
+    this.cluster = cluster;
+    this.coordinator = new CoordinatorLink(cluster, group);
+    this.group = group;
+    this.topic = topic;
+    this.classic = classic;
+    this.sessionMs = sessionMs;
+    this.listener = listener;
   }
 
-  /// Joins as a member that the coordinator does not know.
-  abstract void joinAnew();
-
-  abstract Membership membership();
-
-  /// The request with which it leaves the group.
-  abstract ApiMessage goodbye();
-
-  /// Whether it holds what the group has given it.
-  abstract boolean isStable();
-
-  /// Becomes a member, and stays one until it leaves or vanishes, whatever happens.
-  public final void join() {
-    in = true;
-    work.start();
-    joinAnew();
+  /// The coordinator that has accepted the member.
+  public CoordinatorLink coordinator() {
+    return coordinator;
   }
 
-  /// Commits, says goodbye, and is gone.
-  public final void leave() {
-    ApiMessage goodbye = goodbye();
-    work.commit(
-        membership(),
-        _ -> coordinator.send(ApiKeys.forId(goodbye.apiKey()), goodbye, REQUEST_NANOS, _ -> {}));
-    vanish();
+  public void join() {
+    assign(Set.of());
+    cluster.awaitTopic(topic, classic ? this::joinGroup : this::joinAtEpochZero);
   }
 
-  /// Is gone, as a killed process: nobody is told.
-  public final void vanish() {
-    in = false;
-    endRound();
-    work.stop();
+  public void leave(Runnable then) {
+    ApiMessage request =
+        classic
+            ? new LeaveGroupRequestData()
+                .setGroupId(group)
+                .setMembers(
+                    List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(member.id())))
+            : consumerHeartbeat()
+                .setMemberEpoch(ConsumerGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH);
+    left = true;
+    assign(Set.of());
+    coordinator.send(ApiKeys.forId(request.apiKey()), request, REQUEST_NANOS, _ -> then.run());
   }
 
-  public final boolean isIn() {
-    return in;
+  /// Fails the run on an error that no member should get.
+  ///
+  /// @return whether the same request may succeed later
+  public boolean isTransient(Errors error) {
+    if (OUTDATED.contains(error)) {
+      return false;
+    }
+    if (coordinator.isGone(error) || error.exception() instanceof RetriableException) {
+      return true;
+    }
+    if (!cluster.expected().allowsRefusal()) {
+      throw EveryRequestAnswered.refused(cluster.name(), coordinator);
+    }
+    return false;
   }
 
-  /// What it reads, in order.
-  public final List<TopicPartition> held() {
-    return work.held();
+  private void assign(Set<Integer> partitions) {
+    assigned = partitions;
+    listener.onAssignment(member, partitions);
   }
 
-  /// Whether it has read everything that it holds, and committed it.
-  public final boolean isCaughtUp() {
-    return in && isStable() && work.isCaughtUp();
-  }
-
-  public final long requests() {
-    return coordinator.requests() + work.requests();
-  }
-
-  final void endRound() {
-    round++;
-    work.giveUpAll();
-  }
-
-  /// A callback that does nothing once the present round has ended.
-  final <T extends @Nullable Object> Consumer<T> inRound(Consumer<T> callback) {
-    int asked = round;
-    return value -> {
-      if (asked == round) {
-        callback.accept(value);
-      }
-    };
-  }
-
-  private Runnable stepInRound(Runnable step) {
-    Consumer<Runnable> runner = inRound(Runnable::run);
-    return () -> runner.accept(step);
-  }
-
-  /// Takes a step of this round after a back-off.
-  final void retry(Runnable step) {
-    cluster.later(stepInRound(step));
-  }
-
-  /// Takes a step of this round after the heartbeat interval.
-  final void afterInterval(Runnable step) {
-    cluster.loop().schedule(BEAT_NANOS, stepInRound(step));
-  }
-
-  /// Begins to work at partitions, unless the round ends while their offsets are looked up.
-  final void take(Collection<TopicPartition> partitions, Consumer<Errors> then) {
-    int asked = round;
-    work.take(
-        partitions,
-        membership(),
-        error -> {
-          if (asked == round) {
-            then.accept(error);
+  /// @param retry follows a transient error
+  private <T extends ApiMessage> void send(
+      ApiMessage request, Class<T> type, Consumer<T> then, Runnable retry) {
+    if (left) {
+      return;
+    }
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    coordinator.send(
+        api,
+        request,
+        api == ApiKeys.JOIN_GROUP || api == ApiKeys.SYNC_GROUP ? JOIN_NANOS : REQUEST_NANOS,
+        response -> {
+          Errors error = Requests.error(response);
+          if (left) {
+            return;
+          }
+          if (error == Errors.NONE || error == Errors.MEMBER_ID_REQUIRED) {
+            then.accept(type.cast(response));
+          } else if (isTransient(error)) {
+            cluster.later(retry);
           } else {
-            work.giveUpAll();
+            if (error == Errors.UNKNOWN_MEMBER_ID) {
+              member = GroupOffsets.NOBODY;
+            }
+            assign(Set.of());
+            cluster.later(this::join);
           }
         });
   }
 
-  /// Fails the run, unless the error says that the coordinator is elsewhere.
-  final void requireCoordinatorGone(String what, Errors error) {
-    if (!coordinator.isGone(error)) {
-      throw EveryRequestAnswered.refused(cluster.name(), what + " " + error);
-    }
+  private void afterInterval(Runnable heartbeat) {
+    cluster.loop().schedule(sessionMs * 1_000_000L / 8, heartbeat);
   }
 
-  /// As in Kafka, a group without members and offsets is deleted at the next retention check.
-  final boolean isExpired(Errors error) {
-    return error == Errors.GROUP_ID_NOT_FOUND && ledger.commits() == 0;
+  // The classic protocol.
+
+  private void joinGroup() {
+    var subscription = new ConsumerPartitionAssignor.Subscription(List.of(topic));
+    var request =
+        new JoinGroupRequestData()
+            .setGroupId(group)
+            .setSessionTimeoutMs(sessionMs)
+            .setRebalanceTimeoutMs(REBALANCE_MS)
+            .setMemberId(member.id())
+            .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE);
+    request
+        .protocols()
+        .add(
+            new JoinGroupRequestData.JoinGroupRequestProtocol()
+                .setName("round-robin")
+                .setMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(subscription))));
+    send(request, JoinGroupResponseData.class, this::sync, this::join);
+  }
+
+  private void sync(JoinGroupResponseData joined) {
+    member = new Membership(joined.memberId(), joined.generationId());
+    if (joined.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {
+      joinGroup();
+      return;
+    }
+    var request =
+        new SyncGroupRequestData()
+            .setGroupId(group)
+            .setMemberId(member.id())
+            .setGenerationId(member.generation())
+            .setProtocolType(joined.protocolType())
+            .setProtocolName(joined.protocolName());
+    // Only the leader is sent the members. Each generation moves all partitions.
+    int count = joined.members().size();
+    for (int i = 0; i < count; i++) {
+      List<TopicPartition> share = new ArrayList<>();
+      for (int index = (i + member.generation()) % count;
+          index < cluster.partitions(topic);
+          index += count) {
+        share.add(new TopicPartition(topic, index));
+      }
+      request
+          .assignments()
+          .add(
+              new SyncGroupRequestData.SyncGroupRequestAssignment()
+                  .setMemberId(joined.members().get(i).memberId())
+                  .setAssignment(
+                      Utils.toArray(
+                          ConsumerProtocol.serializeAssignment(
+                              new ConsumerPartitionAssignor.Assignment(share)))));
+    }
+    send(request, SyncGroupResponseData.class, this::onSynced, this::join);
+  }
+
+  private void onSynced(SyncGroupResponseData synced) {
+    Set<Integer> share = new TreeSet<>();
+    ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(synced.assignment()))
+        .partitions()
+        .forEach(partition -> share.add(partition.partition()));
+    onClassicAssignment(share);
+  }
+
+  private void onClassicAssignment(Set<Integer> share) {
+    assign(share);
+    afterInterval(this::sendClassicHeartbeat);
+  }
+
+  private void sendClassicHeartbeat() {
+    var request =
+        new HeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId(member.id())
+            .setGenerationId(member.generation());
+    send(
+        request,
+        HeartbeatResponseData.class,
+        _ -> onClassicAssignment(assigned),
+        this::sendClassicHeartbeat);
+  }
+
+  // KIP-848.
+
+  private void joinAtEpochZero() {
+    String id = new Uuid(cluster.random().nextLong(), cluster.random().nextLong()).toString();
+    member = new Membership(member.id().isEmpty() ? id : member.id(), 0);
+    sendConsumerHeartbeat();
+  }
+
+  private ConsumerGroupHeartbeatRequestData consumerHeartbeat() {
+    return new ConsumerGroupHeartbeatRequestData()
+        .setGroupId(group)
+        .setMemberId(member.id())
+        .setMemberEpoch(member.generation());
+  }
+
+  /// The coordinator reassigns a revoked partition once a heartbeat lists the owned ones without
+  /// it.
+  private void sendConsumerHeartbeat() {
+    var owned =
+        new ConsumerGroupHeartbeatRequestData.TopicPartitions()
+            .setTopicId(cluster.topicId(topic))
+            .setPartitions(List.copyOf(assigned));
+    var request =
+        consumerHeartbeat()
+            .setRebalanceTimeoutMs(REBALANCE_MS)
+            .setSubscribedTopicNames(List.of(topic));
+    if (member.generation() == 0 || !listener.isRevoking()) {
+      request.setTopicPartitions(assigned.isEmpty() ? List.of() : List.of(owned));
+    }
+    send(
+        request,
+        ConsumerGroupHeartbeatResponseData.class,
+        this::onConsumerHeartbeat,
+        this::sendConsumerHeartbeat);
+  }
+
+  private void onConsumerHeartbeat(ConsumerGroupHeartbeatResponseData response) {
+    member = new Membership(member.id(), response.memberEpoch());
+    Set<Integer> target = new TreeSet<>();
+    if (response.assignment() == null) {
+      target.addAll(assigned);
+    } else {
+      response.assignment().topicPartitions().forEach(it -> target.addAll(it.partitions()));
+    }
+    assign(target);
+    afterInterval(this::sendConsumerHeartbeat);
   }
 }

@@ -1,10 +1,7 @@
 package io.millrace.simulation.client.group;
 
-import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.GroupLedger;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
-import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.producer.BatchWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -79,36 +75,6 @@ public final class GroupOffsets {
           Map<Integer, Long> found = new TreeMap<>();
           Errors error = read(answer, found);
           then.accept(error, found);
-        });
-  }
-
-  /// A member begins with partitions: as [#fetch], and judges what is found.
-  public void take(
-      Collection<TopicPartition> partitions,
-      Membership member,
-      GroupLedger ledger,
-      BiConsumer<Errors, Map<TopicPartition, Long>> then) {
-    Map<TopicPartition, Long> taken = new TreeMap<>(Requests.BY_NAME);
-    partitions.forEach(partition -> taken.put(partition, ledger.floor(partition)));
-    if (taken.isEmpty()) {
-      then.accept(Errors.NONE, taken);
-      return;
-    }
-    fetch(
-        taken.keySet().stream().map(TopicPartition::partition).toList(),
-        member,
-        (error, offsets) -> {
-          if (error == Errors.NONE) {
-            taken.replaceAll((partition, floor) -> {
-              Long offset = offsets.get(partition.partition());
-              if (offset == null) {
-                throw EveryRequestAnswered.incomplete("OffsetFetch", partition);
-              }
-              ledger.found(cluster.name(), member.generation(), partition, offset, floor);
-              return offset;
-            });
-          }
-          then.accept(error, taken);
         });
   }
 

@@ -1,5 +1,4 @@
-/// Consumer groups of both protocols: their members, what these do with the records that they are
-/// assigned, and the offsets that they commit.
+/// Consumer groups of both protocols: their members, and the offsets that these commit.
 @NullMarked
 package io.millrace.simulation.client.group;
 

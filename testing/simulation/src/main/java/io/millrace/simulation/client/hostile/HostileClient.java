@@ -95,7 +95,6 @@ public final class HostileClient extends RestlessClient {
     if (isIdle() || shapes == null) {
       return;
     }
-    countRequest();
     String address = nodes.get(random.nextInt(nodes.size()));
     switch (random.nextInt(MANNERS)) {
       case 0 -> call(address, unfinished(shapes), true, HOLDING_NANOS);

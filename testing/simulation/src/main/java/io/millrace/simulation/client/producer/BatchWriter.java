@@ -1,13 +1,8 @@
 package io.millrace.simulation.client.producer;
 
-import io.millrace.runtime.Clock;
-import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.audit.StoredOnceInOrder;
-import io.millrace.simulation.audit.transaction.FencedWritesNothing;
-import io.millrace.simulation.audit.transaction.Transferred;
+import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +20,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +31,11 @@ public final class BatchWriter {
   /// Who writes.
   ///
   /// @param transactionalId null outside of transactions
-  public record Identity(@Nullable String transactionalId, long producerId, short epoch) {}
+  public record Identity(@Nullable String transactionalId, long producerId, short epoch) {
+    /// A producer without idempotence.
+    public static final Identity NONE =
+        new Identity(null, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH);
+  }
 
   /// Is told of each request for one batch, and of its acknowledgement.
   public interface Receipt {
@@ -49,10 +49,10 @@ public final class BatchWriter {
   }
 
   private record Batch(
-      TopicPartition partition, int sequence, Receipt receipt, Supplier<SimpleRecord[]> records) {}
+      TopicPartition partition, int sequence, Receipt receipt, SimpleRecord[] records) {}
 
   private final ClusterClient cluster;
-  private final Clock clock;
+
   private final String topic;
   private final Identity identity;
   private final Supplier<FencedWritesNothing.Answer> onSent;
@@ -67,18 +67,16 @@ public final class BatchWriter {
   /// batch left first.
   private FencedWritesNothing.@Nullable Answer heard;
 
-  private long requests;
   private String last = "nothing";
 
   /// @param onSent called for each request; what it returns hears the answer
   public BatchWriter(
       ClusterClient cluster,
-      Clock clock,
       String topic,
       Identity identity,
       Supplier<FencedWritesNothing.Answer> onSent) {
     this.cluster = cluster;
-    this.clock = clock;
+
     this.topic = topic;
     this.identity = identity;
     this.onSent = onSent;
@@ -98,32 +96,10 @@ public final class BatchWriter {
         });
   }
 
-  /// Each attempt gives the records its own time.
-  public void add(int partition, List<Transferred> records) {
-    add(
-        partition,
-        records.size(),
-        Receipt.NONE,
-        () -> records.stream().map(this::stamp).toArray(SimpleRecord[]::new));
-  }
-
   public void add(int partition, Receipt receipt, SimpleRecord... records) {
-    add(partition, records.length, receipt, () -> records);
-  }
-
-  private SimpleRecord stamp(Transferred record) {
-    return new SimpleRecord(
-        clock.wallMs(), null, record.toString().getBytes(StandardCharsets.UTF_8));
-  }
-
-  private void add(int partition, int count, Receipt receipt, Supplier<SimpleRecord[]> records) {
     int sequence = sequences.getOrDefault(partition, 0);
-    sequences.put(partition, sequence + count);
+    sequences.put(partition, sequence + records.length);
     batches.add(new Batch(new TopicPartition(topic, partition), sequence, receipt, records));
-  }
-
-  long requests() {
-    return requests;
   }
 
   @Override
@@ -145,7 +121,6 @@ public final class BatchWriter {
       refresh(then);
       return;
     }
-    requests++;
     batch.receipt().onSent();
     FencedWritesNothing.Answer asked = onSent.get();
     FencedWritesNothing.Answer first = heard == null ? asked : heard;
@@ -160,7 +135,7 @@ public final class BatchWriter {
   }
 
   private ProduceRequestData encode(Batch batch) {
-    SimpleRecord[] records = batch.records().get();
+    SimpleRecord[] records = batch.records();
     long id = identity.producerId();
     short epoch = identity.epoch();
     int sequence = batch.sequence();
@@ -202,12 +177,8 @@ public final class BatchWriter {
         write(then);
       }
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
-        if (!cluster
-            .expected()
-            .allowsSequenceError(partition, offsets.getOrDefault(partition.partition(), -1L))) {
-          throw new InvariantBroken(
-              StoredOnceInOrder.class, cluster.name() + " writes one by one and is told " + last);
-        }
+        SequencesContinue.requireExplained(
+            cluster, partition, offsets.getOrDefault(partition.partition(), -1L), last);
         then.accept(false);
       }
       default -> {

@@ -1,11 +1,11 @@
 package io.millrace.simulation.client.producer;
 
-import io.millrace.simulation.audit.Written;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /// A producer's batches of one partition: waiting, in flight, or to be sent again.
@@ -31,7 +31,9 @@ final class PartitionQueue {
   private int nextNew;
 
   private int made;
-  private int highestAcknowledged = -1;
+
+  /// The base offsets of the acknowledged batches, by sequence.
+  private final TreeMap<Integer, Long> offsets = new TreeMap<>();
 
   PartitionQueue(TopicPartition partition, boolean sequenced) {
     this.partition = partition;
@@ -50,15 +52,9 @@ final class PartitionQueue {
     return waiting.size() < MOST_WAITING;
   }
 
-  /// Makes a batch of new records.
-  List<Written> make(String producer, int count, long nowMs, boolean compressed) {
-    List<Written> records = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      records.add(new Written(producer, partition.partition(), made + i));
-    }
-    waiting.put(made, new ProducerBatch(partition, made, List.copyOf(records), nowMs, compressed));
-    made += count;
-    return records;
+  void add(BatchWriter.Receipt receipt, List<SimpleRecord> records, boolean compressed) {
+    waiting.put(made, new ProducerBatch(partition, made, receipt, records, compressed));
+    made += records.size();
   }
 
   /// The batch to send to whoever leads now, if any may be; it is in flight from now on.
@@ -86,14 +82,17 @@ final class PartitionQueue {
     return due.contains(batch.sequence());
   }
 
-  /// Whether a later batch is acknowledged, which implies that this one was stored.
-  boolean precedesAcknowledged(ProducerBatch batch) {
-    return batch.sequence() < highestAcknowledged;
+  /// The offset of the last acknowledged batch before this one; -1 if unknown.
+  long offsetBefore(ProducerBatch batch) {
+    Integer before = offsets.lowerKey(batch.sequence());
+    return before == null ? -1 : offsets.getOrDefault(before, -1L);
   }
 
-  void acknowledged(ProducerBatch batch) {
-    done(batch);
-    highestAcknowledged = Math.max(highestAcknowledged, batch.sequence());
+  /// @return whether the offset lies between those of the neighbouring batches
+  boolean onStored(ProducerBatch batch, long offset) {
+    offsets.put(batch.sequence(), offset);
+    Map.Entry<Integer, Long> after = offsets.higherEntry(batch.sequence());
+    return offsetBefore(batch) < offset && (after == null || offset < after.getValue());
   }
 
   void again(ProducerBatch batch) {

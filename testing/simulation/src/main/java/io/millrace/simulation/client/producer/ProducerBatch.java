@@ -1,7 +1,6 @@
 package io.millrace.simulation.client.producer;
 
 import io.millrace.log.format.BatchHeader;
-import io.millrace.simulation.audit.Written;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -13,13 +12,12 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Records that travel together, and stay together whenever they are sent again.
 ///
-/// @param sequence of the first record; its number, since a producer keeps its id
-/// @param createdMs wall clock: brokers forget records and producers by this
+/// @param sequence of the first record
 record ProducerBatch(
     TopicPartition partition,
     int sequence,
-    List<Written> records,
-    long createdMs,
+    BatchWriter.Receipt receipt,
+    List<SimpleRecord> records,
     boolean compressed) {
 
   private static final int GZIP_FLAGS_AT = BatchHeader.SIZE + 3;
@@ -29,11 +27,7 @@ record ProducerBatch(
   /// @param producerId -1 for a producer without
   MemoryRecords encode(long producerId, short producerEpoch) {
     Compression compression = compressed ? Compression.gzip().build() : Compression.NONE;
-    SimpleRecord[] encoded = new SimpleRecord[records.size()];
-    for (int i = 0; i < encoded.length; i++) {
-      long ageMs = compressed ? encoded.length - 1 - i : 0;
-      encoded[i] = new SimpleRecord(createdMs - ageMs, null, records.get(i).bytes());
-    }
+    SimpleRecord[] encoded = records.toArray(SimpleRecord[]::new);
     MemoryRecords batch =
         producerId < 0
             ? MemoryRecords.withRecords(compression, encoded)
@@ -55,13 +49,9 @@ record ProducerBatch(
             .put(GZIP_FLAGS_AT, nameBytes > 0 ? GZIP_HAS_NAME : 0);
     CRC32C crc = new CRC32C();
     BatchHeader.setRecords(bytes, 0, size, CompressionType.GZIP.id, records.size());
-    BatchHeader.setMaxTimestamp(bytes, 0, size, false, sequence % 2 == 0 ? -1 : createdMs, crc);
+    BatchHeader.setMaxTimestamp(
+        bytes, 0, size, false, sequence % 2 == 0 ? -1 : records.getLast().timestamp(), crc);
     BatchHeader.seal(bytes, 0, size, crc);
     return MemoryRecords.readableRecords(bytes);
-  }
-
-  @Override
-  public String toString() {
-    return records.getFirst() + " and " + (records.size() - 1) + " more";
   }
 }

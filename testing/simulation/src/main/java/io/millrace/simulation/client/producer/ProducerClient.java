@@ -1,147 +1,90 @@
 package io.millrace.simulation.client.producer;
 
-import io.millrace.runtime.Clock;
-import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.audit.Ledger;
-import io.millrace.simulation.audit.StoredOnceInOrder;
-import io.millrace.simulation.audit.Written;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
-import io.millrace.simulation.client.SimulatedClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// A producer that writes numbered records to all partitions of a topic: batches by partition, up
-/// to five requests in flight a broker, repeated in the order of their sequences, as the Java
-/// client does. Pauses between batches, so that a run's work does not depend on the speed of the
-/// virtual disk.
-public final class ProducerClient implements SimulatedClient {
-
-  private static final long LEAST_LINGER_NANOS = 20_000_000L;
-  private static final int LINGER_NANOS = 130_000_000;
+/// Sends batches to all partitions of a topic, with up to five requests in flight per broker. With
+/// `acks=all`, it retries in the order of their sequences, as the Java client does.
+public final class ProducerClient {
+  private static final int MAX_IN_FLIGHT = 5;
   private static final int REQUEST_TIMEOUT_MS = 2_000;
   private static final long REFRESH_NANOS = 1_000_000_000L;
+  private static final short ALL = -1;
 
   private final ClusterClient cluster;
-  private final EventLoop loop;
-  private final Clock clock;
-  private final Ledger ledger;
   private final String topic;
-  private final ProducerSettings settings;
+  private final BatchWriter.Identity identity;
+  private final short acks;
+  private final Runnable onFailure;
   private final List<PartitionQueue> queues = new ArrayList<>();
   private final Map<Integer, Integer> inFlight = new TreeMap<>();
-
-  private long producerId = -1;
-  private short producerEpoch = -1;
-  private boolean stopped;
   private boolean refreshing;
   private boolean retrying;
-  private boolean ready;
-  private long requests;
-  private String last = "not started";
+  private String last = "nothing";
 
-  /// @param topic exists, or is being created
+  /// @param cluster knows the topic
+  /// @param onFailure must end the process, after an error that [ClusterClient#expected] allows
   public ProducerClient(
-      World world,
-      List<String> bootstrap,
-      String name,
+      ClusterClient cluster,
       String topic,
-      ProducerSettings settings,
-      Ledger ledger) {
-    this.loop = world.loops().getFirst();
-    this.cluster = new ClusterClient(world, loop, name, bootstrap);
-    this.clock = world.clock();
+      BatchWriter.Identity identity,
+      short acks,
+      Runnable onFailure) {
+    this.cluster = cluster;
     this.topic = topic;
-    this.settings = settings;
-    this.ledger = ledger;
-    ledger.producer(name, settings.promise());
+    this.identity = identity;
+    this.acks = acks;
+    this.onFailure = onFailure;
+    for (int i = 0; i < cluster.partitions(topic); i++) {
+      queues.add(new PartitionQueue(new TopicPartition(topic, i), isIdempotent()));
+    }
+    refreshSometimes();
   }
 
-  @Override
-  public void start() {
-    loop.execute(() -> cluster.awaitTopic(topic, this::onTopic));
+  private boolean isIdempotent() {
+    return identity.producerId() >= 0;
   }
 
-  /// Makes no new batch; what was made is sent until it is acknowledged or given up.
-  @Override
-  public void stop() {
-    stopped = true;
+  public int partitions() {
+    return queues.size();
   }
 
-  @Override
+  public boolean hasRoom(int partition) {
+    return queues.get(partition).canTakeMore();
+  }
+
+  /// @param receipt is told only of acknowledgements with `acks=all`
+  public void send(
+      int partition, BatchWriter.Receipt receipt, List<SimpleRecord> records, boolean compressed) {
+    queues.get(partition).add(receipt, records, compressed);
+  }
+
+  /// Whether every batch was acknowledged or given up.
   public boolean isIdle() {
-    return stopped && queues.stream().allMatch(PartitionQueue::isEmpty);
-  }
-
-  @Override
-  public long requests() {
-    return requests;
+    return queues.stream().allMatch(PartitionQueue::isEmpty);
   }
 
   @Override
   public String toString() {
-    return String.format(
-        "%s: %s, last answer: %s, waiting: %s",
-        cluster.name(), isIdle() ? "idle" : "busy", last, queues);
-  }
-
-  // Before the first record.
-
-  private void onTopic() {
-    if (settings.idempotent()) {
-      initProducerId();
-    } else {
-      begin();
-    }
-  }
-
-  private void initProducerId() {
-    requests++;
-    InitProducerIdRequestData request =
-        new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(60_000);
-    cluster.toAny(
-        ApiKeys.INIT_PRODUCER_ID,
-        request,
-        answer -> {
-          if (answer instanceof InitProducerIdResponseData id
-              && id.errorCode() == Errors.NONE.code()) {
-            producerId = id.producerId();
-            producerEpoch = id.producerEpoch();
-            begin();
-          } else {
-            cluster.later(this::initProducerId);
-          }
-        });
-  }
-
-  private void begin() {
-    for (int i = 0; i < cluster.partitions(topic); i++) {
-      queues.add(new PartitionQueue(new TopicPartition(topic, i), settings.idempotent()));
-    }
-    ready = true;
-    makeBatch();
-    refreshSometimes();
+    return "last response: " + last + ", waiting: " + queues;
   }
 
   private void refreshSometimes() {
-    if (!isIdle()) {
-      refresh();
-      loop.schedule(REFRESH_NANOS, this::refreshSometimes);
-    }
+    refresh();
+    cluster.loop().schedule(REFRESH_NANOS, this::refreshSometimes);
   }
 
   private void refresh() {
@@ -173,30 +116,12 @@ public final class ProducerClient implements SimulatedClient {
 
   // Sending.
 
-  private void makeBatch() {
-    if (stopped) {
-      return;
-    }
-    PartitionQueue queue = queues.get(cluster.random().nextInt(queues.size()));
-    if (queue.canTakeMore()) {
-      int count = 1 + cluster.random().nextInt(5);
-      boolean compressed = cluster.random().nextInt(8) == 0;
-      // Today's: brokers delete records of 1970 at once, and forget who sent them.
-      List<Written> records = queue.make(cluster.name(), count, clock.wallMs(), compressed);
-      records.forEach(record -> ledger.sent(queue.partition(), record));
-    }
-    drain();
-    loop.schedule(LEAST_LINGER_NANOS + cluster.random().nextInt(LINGER_NANOS), this::makeBatch);
-  }
-
-  private void drain() {
-    if (!ready) {
-      return;
-    }
+  /// Sends the next batch of each partition.
+  public void drain() {
     Map<Integer, List<ProducerBatch>> byLeader = new TreeMap<>();
     for (PartitionQueue queue : queues) {
       int leader = cluster.leader(queue.partition());
-      if (leader >= 0 && inFlight.getOrDefault(leader, 0) < settings.maxInFlight()) {
+      if (leader >= 0 && inFlight.getOrDefault(leader, 0) < MAX_IN_FLIGHT) {
         ProducerBatch batch = queue.next();
         if (batch != null) {
           byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(batch);
@@ -207,13 +132,13 @@ public final class ProducerClient implements SimulatedClient {
   }
 
   private void send(int broker, List<ProducerBatch> batches) {
-    requests++;
     List<ProduceRequestData.PartitionProduceData> partitions = new ArrayList<>();
     for (ProducerBatch batch : batches) {
+      batch.receipt().onSent();
       partitions.add(
           new ProduceRequestData.PartitionProduceData()
               .setIndex(batch.partition().partition())
-              .setRecords(batch.encode(producerId, producerEpoch)));
+              .setRecords(batch.encode(identity.producerId(), identity.epoch())));
     }
     ProduceRequestData.TopicProduceDataCollection topics =
         new ProduceRequestData.TopicProduceDataCollection();
@@ -223,10 +148,10 @@ public final class ProducerClient implements SimulatedClient {
             .setPartitionData(partitions));
     ProduceRequestData request =
         new ProduceRequestData()
-            .setAcks(settings.acks())
+            .setAcks(acks)
             .setTimeoutMs(REQUEST_TIMEOUT_MS)
             .setTopicData(topics);
-    if (settings.acks() == 0) {
+    if (acks == 0) {
       boolean connected = cluster.broker(broker).sendUnanswered(ApiKeys.PRODUCE, request);
       batches.forEach(batch -> queue(batch).done(batch));
       if (!connected) {
@@ -288,43 +213,54 @@ public final class ProducerClient implements SimulatedClient {
   private boolean onResult(
       ProducerBatch batch, ProduceResponseData.PartitionProduceResponse result) {
     Errors error = Errors.forCode(result.errorCode());
-    last = batch.partition() + " " + error + " " + result.errorMessage();
-    // The broker cannot recognize an old duplicate whose original was trimmed.
-    if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
-        && queue(batch).precedesAcknowledged(batch)
-        && ledger.deletions().asked(batch.partition()) > 0) {
-      error = Errors.DUPLICATE_SEQUENCE_NUMBER;
-    }
+    last =
+        batch.partition()
+            + " "
+            + error
+            + " at "
+            + result.baseOffset()
+            + " "
+            + result.errorMessage();
+    PartitionQueue queue = queue(batch);
     switch (error) {
       case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
-        long base = error == Errors.NONE ? result.baseOffset() : -1;
-        List<Written> records = batch.records();
-        for (int i = 0; i < records.size(); i++) {
-          ledger.acknowledged(batch.partition(), records.get(i), base < 0 ? -1 : base + i);
+        long offset = error == Errors.NONE ? result.baseOffset() : -1;
+        if (isIdempotent() && offset >= 0 && !queue.onStored(batch, offset)) {
+          return endAfterSequenceError(batch);
         }
-        queue(batch).acknowledged(batch);
+        queue.done(batch);
+        if (acks == ALL) {
+          batch.receipt().onStored(cluster.topicId(topic), offset);
+        }
         return true;
       }
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
-        if (queue(batch).wasDue(batch)) {
-          throw new InvariantBroken(
-              StoredOnceInOrder.class,
-              cluster.name() + " is out of order with what is due: " + last);
+        if (queue.wasDue(batch)) {
+          return endAfterSequenceError(batch);
         }
-        return !failed(batch, error);
       }
       default -> {
         if (!(error.exception() instanceof RetriableException)) {
-          throw EveryRequestAnswered.refused(cluster.name(), last);
+          if (!cluster.expected().allowsRefusal()) {
+            throw EveryRequestAnswered.refused(cluster.name(), last);
+          }
+          onFailure.run();
         }
-        return !failed(batch, error);
       }
     }
+    return !failed(batch, error);
+  }
+
+  private boolean endAfterSequenceError(ProducerBatch batch) {
+    SequencesContinue.requireExplained(
+        cluster, batch.partition(), queue(batch).offsetBefore(batch), last);
+    onFailure.run();
+    return false;
   }
 
   /// Whether it is to be sent again.
   private boolean failed(ProducerBatch batch, @Nullable Errors error) {
-    if (settings.retries()) {
+    if (acks == ALL) {
       queue(batch).again(batch);
       return true;
     }

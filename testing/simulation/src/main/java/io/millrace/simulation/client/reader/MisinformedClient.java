@@ -5,7 +5,6 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EpochEndsAgree;
 import io.millrace.simulation.audit.LatestIsKnown;
-import io.millrace.simulation.audit.Ledger;
 import io.millrace.simulation.audit.OtherEpochsRefused;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
@@ -31,10 +30,10 @@ public final class MisinformedClient extends RestlessClient {
   private final ClusterClient cluster;
   private final EventLoop loop;
   private final String topic;
-  private final Ledger ledger;
+  private final ReadRules rules;
 
-  public MisinformedClient(World world, List<String> bootstrap, String topic, Ledger ledger) {
-    this.ledger = ledger;
+  public MisinformedClient(World world, List<String> bootstrap, String topic, ReadRules rules) {
+    this.rules = rules;
     this.loop = world.loops().getFirst();
     this.cluster = new ClusterClient(world, loop, "misinformed", bootstrap);
     this.topic = topic;
@@ -55,7 +54,7 @@ public final class MisinformedClient extends RestlessClient {
     int epoch = cluster.leaderEpoch(partition);
     if (leader >= 0) {
       boolean fetches = cluster.random().nextBoolean();
-      long known = ledger.committedEnd(partition, epoch);
+      long known = rules.committedEnd(partition, epoch);
       askForEnd(leader, partition, epoch, epoch);
       askForEnd(leader, partition, epoch, epoch - 1);
       offset(
@@ -79,7 +78,6 @@ public final class MisinformedClient extends RestlessClient {
       return;
     }
     var request = PartitionRequests.endOfEpoch(partition, epoch, leads);
-    countRequest();
     cluster
         .broker(leader)
         .send(
@@ -110,7 +108,6 @@ public final class MisinformedClient extends RestlessClient {
       var request =
           Requests.fetch(cluster, partition, offset, 1, 0, IsolationLevel.READ_UNCOMMITTED);
       request.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(epoch);
-      countRequest();
       cluster
           .at(leader, partition)
           .fetch(request.setMinBytes(0), answer -> judge.accept(answer.errorCode()));
@@ -124,7 +121,6 @@ public final class MisinformedClient extends RestlessClient {
       TopicPartition partition,
       int epoch,
       Consumer<ListOffsetsResponseData.ListOffsetsPartitionResponse> onAnswer) {
-    countRequest();
     cluster
         .at(leader, partition)
         .offset(

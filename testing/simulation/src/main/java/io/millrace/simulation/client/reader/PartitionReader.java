@@ -1,17 +1,16 @@
 package io.millrace.simulation.client.reader;
 
-import io.millrace.simulation.audit.AcknowledgedStays;
+import io.millrace.runtime.World;
+import io.millrace.simulation.audit.ChecksumsHold;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.HeaderCoversRecords;
 import io.millrace.simulation.audit.LatestIsKnown;
-import io.millrace.simulation.audit.Ledger;
-import io.millrace.simulation.audit.NoPollSkip;
-import io.millrace.simulation.audit.OffsetsAgree;
 import io.millrace.simulation.audit.StableIsCommitted;
-import io.millrace.simulation.audit.Written;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.client.WireClient;
+import io.millrace.simulation.model.ClientHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.IsolationLevel;
@@ -38,22 +36,15 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
-/// The fetching part of a consumer: positions of the partitions that are assigned, one incremental
-/// fetch session and one request at a time for each leader, built by Kafka's own
-/// `FetchSessionHandler`.
-///
-/// Judges what it sees (Jepsen's *poll skip* and *non-monotonic poll*): offsets of a partition come
-/// without gaps from the position on, since nothing here is compacted or transactional. Where
-/// records were deleted on purpose, a reader goes on at the new beginning; a member of a group, who
-/// never begins below it while the partition is its own, only waits to hear that it is not.
-///
-/// A reader of committed transactions only is told where the last stable offset is, and reads up to
-/// there. Nobody writes in transactions, so that it is the high watermark (`StableIsCommitted`).
-public final class PartitionReader {
+/// A consumer of all partitions of a topic, without a group. It has one incremental fetch session
+/// and one request at a time for each leader, built by Kafka's own `FetchSessionHandler`. Now and
+/// then it seeks back, or to the end. After a trim it continues at the new log start. Once stopped,
+/// it reads up to the last committed record.
+public final class PartitionReader implements SimulatedClient {
+  private static final long SEEK_NANOS = 1_500_000_000L;
 
   private static final int MAX_WAIT_MS = 300;
   private static final int MAX_BYTES = 64 * 1024;
@@ -63,9 +54,7 @@ public final class PartitionReader {
 
   private final ClusterClient cluster;
   private final String topic;
-  private final Ledger ledger;
-  private final BooleanSupplier damageAllowed;
-  private final boolean skipsDeleted;
+  private final ReadRules rules;
   private final IsolationLevel isolation;
   private final Map<TopicPartition, Position> positions = new TreeMap<>(Requests.BY_NAME);
   private final Map<Integer, FetchSessionHandler> sessions = new TreeMap<>();
@@ -74,19 +63,16 @@ public final class PartitionReader {
   /// Of the leaders that were asked last.
   private final Map<TopicPartition, Integer> epochs = new HashMap<>();
 
-  private boolean running;
   private boolean refreshing;
-  private int starts;
-  private long requests;
+  private boolean stopping;
+  private boolean idle;
+
   private long assignments;
 
   /// Where a partition is read.
   private static final class Position {
     final long assignment;
     long next;
-
-    /// What may be read ends there.
-    long end = Long.MAX_VALUE;
 
     /// The leader is asked where the log begins, or ends.
     boolean seeking;
@@ -104,101 +90,64 @@ public final class PartitionReader {
   /// @param floor what was deleted for good when it left
   private record Asked(long assignment, long offset, long floor) {}
 
-  /// @param damageAllowed whether a batch that fails its checksum is expected now; it is read again
-  /// @param skipsDeleted whether to go on behind what was deleted
   public PartitionReader(
-      ClusterClient cluster,
-      String topic,
-      Ledger ledger,
-      BooleanSupplier damageAllowed,
-      boolean skipsDeleted,
-      IsolationLevel isolation) {
-    this.skipsDeleted = skipsDeleted;
-    this.isolation = isolation;
-    this.cluster = cluster;
+      World world, List<String> bootstrap, String name, String topic, ReadRules rules) {
+    this.cluster = new ClusterClient(world, world.loops().getLast(), name, bootstrap);
     this.topic = topic;
-    this.ledger = ledger;
-    this.damageAllowed = damageAllowed;
+    this.rules = rules;
+    this.isolation =
+        cluster.random().nextBoolean()
+            ? IsolationLevel.READ_UNCOMMITTED
+            : IsolationLevel.READ_COMMITTED;
   }
 
-  /// Begins to fetch what is assigned, and goes on until stopped.
+  @Override
   public void start() {
-    sessions.clear();
-    running = true;
-    run(++starts);
+    cluster.loop().execute(() -> cluster.awaitTopic(topic, this::begin));
   }
 
-  public void stop() {
-    running = false;
-  }
-
-  /// Fetch requests, and no others.
-  public long requests() {
-    return requests;
-  }
-
-  /// Adds the partition, or moves its position (a seek). A new one begins new sessions, since a
-  /// session that knows it says nothing of it while nothing changes.
-  public void assign(TopicPartition partition, long position) {
-    Position before = positions.get(partition);
-    Position now = new Position(++assignments, position);
-    if (before == null) {
-      sessions.clear();
-    } else {
-      now.end = before.end;
+  private void begin() {
+    for (int index = 0; index < cluster.partitions(topic); index++) {
+      positions.put(new TopicPartition(topic, index), new Position(++assignments, 0));
     }
-    positions.put(partition, now);
+    run();
+    cluster.loop().schedule(SEEK_NANOS, this::seekAtRandom);
   }
 
-  /// Goes on where the leader says that what may be read ends (a seek to the end).
-  void seekEnd(TopicPartition partition) {
-    assign(partition, position(partition));
-    seek(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+  @Override
+  public void stop() {
+    stopping = true;
   }
 
-  public void revoke(TopicPartition partition) {
-    positions.remove(partition);
+  @Override
+  public boolean isIdle() {
+    return idle;
   }
 
-  Set<TopicPartition> assigned() {
-    return Set.copyOf(positions.keySet());
-  }
-
-  /// The next offset to be read, or -1 when the partition is not assigned.
-  public long position(TopicPartition partition) {
-    Position position = positions.get(partition);
-    return position == null ? -1 : position.next;
-  }
-
-  /// Whether everything below the ends that were last told has been read.
-  public boolean isAtEnd() {
-    return positions.values().stream()
-        .allMatch(position -> !position.seeking && position.next >= position.end);
-  }
-
-  /// Forgets the ends, so that [#isAtEnd] waits for new answers.
-  public void forgetEnds() {
-    sessions.clear();
-    positions.values().forEach(position -> position.end = Long.MAX_VALUE);
+  private void seekAtRandom() {
+    if (stopping) {
+      return;
+    }
+    var partition = new TopicPartition(topic, cluster.random().nextInt(positions.size()));
+    long next = Requests.present(positions.get(partition)).next;
+    positions.put(partition, new Position(++assignments, cluster.random().nextLong(next + 1)));
+    if (cluster.random().nextInt(4) == 0) {
+      seek(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+    }
+    cluster.loop().schedule(SEEK_NANOS, this::seekAtRandom);
   }
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder();
-    positions.forEach((partition, position) ->
-        text.append(
-            String.format(
-                "%d at %d of %s (leader %d, epoch %d) ",
-                partition.partition(),
-                position.next,
-                position.end == Long.MAX_VALUE ? "?" : position.end,
-                cluster.leader(partition),
-                cluster.leaderEpoch(partition))));
-    return text.append("busy ").append(busy).toString();
+    return cluster.name() + " at " + positions.values().stream().map(it -> it.next).toList();
   }
 
-  private void run(int ofStart) {
-    if (!running || ofStart != starts) {
+  private void run() {
+    idle =
+        stopping
+            && positions.entrySet().stream()
+                .allMatch(it -> it.getValue().next >= rules.reads().committedEnd(it.getKey()));
+    if (idle) {
       return;
     }
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
@@ -210,7 +159,7 @@ public final class PartitionReader {
       } else if (!Requests.present(positions.get(partition)).seeking) {
         int epoch = cluster.leaderEpoch(partition);
         if (!Objects.equals(epochs.put(partition, epoch), epoch)) {
-          askForEnd(partition, leader, epoch);
+          askForBounds(partition, leader, epoch);
         }
         byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition);
       }
@@ -223,14 +172,26 @@ public final class PartitionReader {
         fetch(leader, partitions);
       }
     });
-    cluster
-        .loop()
-        .schedule(LEAST_PAUSE_NANOS + cluster.random().nextInt(PAUSE_NANOS), () -> run(ofStart));
+    cluster.loop().schedule(LEAST_PAUSE_NANOS + cluster.random().nextInt(PAUSE_NANOS), this::run);
   }
 
-  /// Asks a new leader at once what it knows to be committed.
-  private void askForEnd(TopicPartition partition, int leader, int epoch) {
-    long known = ledger.committedEnd(partition, epoch);
+  /// Asks a new leader at once where its log starts, and what it knows to be committed.
+  private void askForBounds(TopicPartition partition, int leader, int epoch) {
+    long floor = floor(partition);
+    if (floor > 0) {
+      cluster
+          .at(leader, partition)
+          .offset(
+              epoch,
+              ListOffsetsRequest.EARLIEST_TIMESTAMP,
+              isolation,
+              found -> {
+                if (found.errorCode() == Errors.NONE.code()) {
+                  rules.reads().checkServed(partition, found.offset(), floor);
+                }
+              });
+    }
+    long known = rules.committedEnd(partition, epoch);
     cluster
         .at(leader, partition)
         .offset(
@@ -252,7 +213,6 @@ public final class PartitionReader {
   }
 
   private void fetch(int leader, List<TopicPartition> partitions) {
-    requests++;
     FetchSessionHandler session =
         sessions.computeIfAbsent(
             leader, id -> new FetchSessionHandler(new LogContext(cluster.name()), id));
@@ -305,7 +265,7 @@ public final class PartitionReader {
         TopicPartition partition = new TopicPartition(String.valueOf(name), data.partitionIndex());
         Asked one = asked.get(partition);
         if (one != null && data.records() != null && data.records().sizeInBytes() > 0) {
-          ledger.soon().fetched(cluster.name(), leader, partition, one.offset(), waitedNanos);
+          rules.soon().fetched(cluster.name(), leader, partition, one.offset(), waitedNanos);
         }
       }
     }
@@ -349,21 +309,20 @@ public final class PartitionReader {
     switch (error) {
       case NONE -> {
         read(partition, position, asked.floor(), data);
-        position.end = end(partition, data);
+        if (isolation == IsolationLevel.READ_COMMITTED) {
+          StableIsCommitted.check(cluster.name(), partition, data);
+        }
       }
       case OFFSET_OUT_OF_RANGE -> {
-        if (!ledger.deletions().mayBeGone(partition, asked.offset())) {
-          throw AcknowledgedStays.outOfRange(
-              cluster.name(), partition, asked.offset(), cluster.leaderEpoch(partition));
-        }
-        if (skipsDeleted && asked.offset() == position.next) {
+        rules.onAbsent(cluster.name(), partition, asked.offset());
+        if (asked.offset() == position.next) {
           seek(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
         } else {
           refresh();
         }
       }
       case CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR -> {
-        if (!damageAllowed.getAsBoolean()) {
+        if (!rules.mayBeCorrupt().getAsBoolean()) {
           throw EveryRequestAnswered.refused(cluster.name(), error + " for " + partition);
         }
         refresh();
@@ -373,15 +332,7 @@ public final class PartitionReader {
   }
 
   private long floor(TopicPartition partition) {
-    return ledger.deletions().floor(partition, cluster.leaderEpoch(partition));
-  }
-
-  private long end(TopicPartition partition, FetchResponseData.PartitionData data) {
-    if (isolation == IsolationLevel.READ_UNCOMMITTED) {
-      return data.highWatermark();
-    }
-    StableIsCommitted.check(cluster.name(), partition, data);
-    return data.lastStableOffset();
+    return rules.trimmedBelow(partition, cluster.leaderEpoch(partition));
   }
 
   /// Asks the leader where the log begins, or what may be read ends, and goes on there.
@@ -393,7 +344,7 @@ public final class PartitionReader {
 
   private void seek(TopicPartition partition, Position position, long timestamp) {
     int leader = cluster.leader(partition);
-    if (!running || positions.get(partition) != position) {
+    if (isIdle() || positions.get(partition) != position) {
       return;
     }
     if (leader < 0) {
@@ -402,7 +353,7 @@ public final class PartitionReader {
       return;
     }
     long floor = floor(partition);
-    long known = ledger.committedEnd(partition, cluster.leaderEpoch(partition));
+    long known = rules.committedEnd(partition, cluster.leaderEpoch(partition));
     cluster
         .at(leader, partition)
         .offset(
@@ -416,7 +367,10 @@ public final class PartitionReader {
                 return;
               }
               if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
-                ledger.deletions().begins(cluster.name(), partition, found.offset(), floor);
+                rules.reads().checkServed(partition, found.offset(), floor);
+                if (found.offset() > 0) {
+                  rules.onAbsent(cluster.name(), partition, found.offset() - 1);
+                }
                 position.next = Math.max(position.next, found.offset());
               } else {
                 LatestIsKnown.check(cluster.name(), partition, known, found.offset());
@@ -442,10 +396,12 @@ public final class PartitionReader {
         if (record.offset() < position.next) {
           continue;
         }
-        NoPollSkip.check(cluster.name(), partition, position.next, record.offset());
+        if (record.offset() > position.next) {
+          rules.onAbsent(cluster.name(), partition, record.offset() - 1);
+        }
         HeaderCoversRecords.check(partition, batch, record);
-        Written written = Written.parse(Utils.toArray(record.value()));
-        ledger.read(cluster.name(), partition, record.offset(), written, floor);
+        rules.reads().checkServed(partition, record.offset(), floor);
+        rules.reads().onRead(partition, record.offset(), ClientHistory.valueOf(record));
         position.next = record.offset() + 1;
       }
     }
@@ -461,10 +417,10 @@ public final class PartitionReader {
       }
       return batch;
     } catch (CorruptRecordException | InvalidRecordException e) {
-      if (damageAllowed.getAsBoolean()) {
+      if (rules.mayBeCorrupt().getAsBoolean()) {
         return null;
       }
-      throw OffsetsAgree.damaged(cluster.name(), partition, e);
+      throw ChecksumsHold.broken(cluster.name(), partition, e);
     }
   }
 }

@@ -105,7 +105,6 @@ public final class LenderClient extends RestlessClient {
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(clock.wallMs(), now)))
             .setAcks((short) -1)
             .setTimeoutMs(TIMEOUT_MS);
-    countRequest();
     cluster
         .broker(leader)
         .send(
@@ -142,7 +141,6 @@ public final class LenderClient extends RestlessClient {
 
   private void ask() {
     asking = true;
-    countRequest();
     cluster.toAny(
         lent ? ApiKeys.CREATE_ACLS : ApiKeys.DELETE_ACLS,
         lent ? gift() : withdrawal(),

@@ -65,11 +65,6 @@ public final class RightsClients implements SimulatedClient {
   }
 
   @Override
-  public long requests() {
-    return all.stream().mapToLong(SimulatedClient::requests).sum();
-  }
-
-  @Override
   public String toString() {
     return all.toString();
   }

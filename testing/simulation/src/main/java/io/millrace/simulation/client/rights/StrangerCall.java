@@ -2,7 +2,6 @@ package io.millrace.simulation.client.rights;
 
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
-import io.millrace.simulation.client.admin.RecordDeleter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -131,7 +130,7 @@ record StrangerCall(ApiKeys api, ApiMessage request, Predicate<ApiMessage> judge
                     .allMatch(one -> none(one.partitions(), part -> part.errorCode()))),
         of(
             ApiKeys.DELETE_RECORDS,
-            RecordDeleter.request(new TopicPartition(topic, 0), 0).setTimeoutMs(TIMEOUT_MS),
+            AdminRequests.trim(new TopicPartition(topic, 0), 0).setTimeoutMs(TIMEOUT_MS),
             DeleteRecordsResponseData.class,
             answer ->
                 answer.topics().stream()

@@ -41,7 +41,6 @@ public final class StrangerClient extends RestlessClient {
     }
     List<StrangerCall> calls = StrangerCall.all(topic, informant.topicId(topic));
     StrangerCall call = calls.get(cluster.random().nextInt(calls.size()));
-    countRequest();
     cluster.toAny(
         call.api(),
         call.request(),

@@ -79,7 +79,6 @@ public final class VisitorClient extends RestlessClient {
       forgetSession();
     }
     Sight sight = sights.at(leader);
-    countRequest();
     cluster.broker(leader).send(ApiKeys.FETCH, request(), answer -> judge(leader, sight, answer));
   }
 

@@ -206,7 +206,6 @@ public final class ColdReader extends RestlessClient {
       refresh(again);
       return;
     }
-    countRequest();
     cluster
         .broker(broker)
         .send(

@@ -36,7 +36,6 @@ public final class TierWriter implements SimulatedClient {
   private final Clock clock;
   private final TieredTopic topic;
   private final boolean transactional;
-  private long requests;
   private boolean stopped;
   private boolean idle;
 
@@ -95,12 +94,11 @@ public final class TierWriter implements SimulatedClient {
   private void begin(BatchWriter.Identity identity) {
     idle = stopped;
     if (!idle) {
-      write(identity, new BatchWriter(cluster, clock, topic.topic(), identity, () -> _ -> {}));
+      write(identity, new BatchWriter(cluster, topic.topic(), identity, () -> _ -> {}));
     }
   }
 
   private void write(BatchWriter.Identity identity, BatchWriter out) {
-    requests++;
     out.add(0, BatchWriter.Receipt.NONE, record(), record());
     out.write(written ->
         cluster
@@ -147,11 +145,6 @@ public final class TierWriter implements SimulatedClient {
   @Override
   public boolean isIdle() {
     return idle || (stopped && topic == TieredTopic.DOOMED);
-  }
-
-  @Override
-  public long requests() {
-    return requests;
   }
 
   @Override

@@ -1,8 +1,7 @@
 package io.millrace.simulation.client.transaction;
 
-import io.millrace.simulation.audit.OffsetsAgree;
-import io.millrace.simulation.audit.transaction.PrecommittedRead;
-import io.millrace.simulation.audit.transaction.Transferred;
+import io.millrace.simulation.audit.ChecksumsHold;
+import io.millrace.simulation.audit.StableIsCommitted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,9 +22,6 @@ import org.apache.kafka.common.record.internal.Records;
 /// @param from the offset that was asked for; the first batch may begin before it
 public record Poll(TopicPartition partition, long from, FetchResponseData.PartitionData data) {
 
-  /// A record at its offset.
-  record Read(long offset, Transferred record) {}
-
   private Iterable<? extends RecordBatch> batches() {
     return data.records() instanceof Records records ? records.batches() : List.of();
   }
@@ -37,7 +33,7 @@ public record Poll(TopicPartition partition, long from, FetchResponseData.Partit
       return true;
     } catch (CorruptRecordException e) {
       if (!damageAllowed) {
-        throw OffsetsAgree.damaged(reader, partition, e);
+        throw ChecksumsHold.broken(reader, partition, e);
       }
       return false;
     }
@@ -80,7 +76,7 @@ public record Poll(TopicPartition partition, long from, FetchResponseData.Partit
     List<Record> found = new ArrayList<>();
     Set<Long> aborted = new TreeSet<>();
     for (RecordBatch batch : batches()) {
-      PrecommittedRead.check(partition, batch.lastOffset(), data.lastStableOffset());
+      StableIsCommitted.checkServed(partition, batch.lastOffset(), data.lastStableOffset());
       while (!ahead.isEmpty() && ahead.getFirst().firstOffset() <= batch.lastOffset()) {
         aborted.add(ahead.removeFirst().producerId());
       }
@@ -100,14 +96,8 @@ public record Poll(TopicPartition partition, long from, FetchResponseData.Partit
     return found;
   }
 
-  List<Read> committed() {
-    return committedRecords().stream()
-        .map(record -> new Read(record.offset(), Transferred.of(record)))
-        .toList();
-  }
-
   /// @param marker a batch that ends a transaction
-  static boolean isCommit(RecordBatch marker) {
+  private static boolean isCommit(RecordBatch marker) {
     return ControlRecordType.parse(marker.iterator().next().key()) == ControlRecordType.COMMIT;
   }
 }

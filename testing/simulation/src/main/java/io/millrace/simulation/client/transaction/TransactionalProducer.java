@@ -1,10 +1,7 @@
 package io.millrace.simulation.client.transaction;
 
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.transaction.FencedWritesNothing;
-import io.millrace.simulation.audit.transaction.TransactionLedger;
-import io.millrace.simulation.audit.transaction.Transferred;
-import io.millrace.simulation.client.ClientProcess;
+import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.CoordinatorLink;
@@ -47,20 +44,11 @@ public final class TransactionalProducer {
 
   public static final int TRANSACTION_TIMEOUT_MS = 6_000;
 
-  /// Who the producer belongs to.
-  ///
-  /// @param onRequest called when a request leaves
-  /// @param onFenced called when the producer is of no use any more
-  public record Owner(
-      TransactionLedger ledger,
-      FencedWritesNothing fencing,
-      Runnable onRequest,
-      Runnable onFenced) {}
-
   private final ClusterClient cluster;
-  private final ClientProcess process;
+  private final ClientSoftware software;
   private final String topic;
-  private final Owner owner;
+  private final FencedWritesNothing fencing;
+  private final Runnable onFenced;
   private final CoordinatorLink coordinator;
 
   /// Whether the brokers add partitions, and epochs go up with each end.
@@ -74,44 +62,50 @@ public final class TransactionalProducer {
   private final Set<String> groups = new TreeSet<>();
   private BatchWriter.Identity identity;
   private BatchWriter writer;
-  private int transaction = -1;
 
   /// Whether something was given up on: the next transaction needs another epoch (KIP-360).
   private boolean failed;
 
   private String last = "nothing";
 
+  /// @param fencing of the transactional id
   /// @param topic that it writes to
+  /// @param onFenced called when the producer is of no use any more
   public TransactionalProducer(
-      ClientProcess process,
+      ClientSoftware software,
       ClusterClient cluster,
-      String transactionalId,
+      FencedWritesNothing fencing,
       String topic,
-      Owner owner) {
-    this.process = process;
+      Runnable onFenced) {
+    this.software = software;
     this.cluster = cluster;
+    this.fencing = fencing;
     this.topic = topic;
-    this.owner = owner;
-    this.bumps = process.software() == ClientSoftware.NEWEST;
-    this.coordinator = new CoordinatorLink(cluster, CoordinatorType.TRANSACTION, transactionalId);
-    this.identity = new BatchWriter.Identity(transactionalId, -1, (short) -1);
+    this.onFenced = onFenced;
+    this.bumps = software == ClientSoftware.NEWEST;
+    this.coordinator =
+        new CoordinatorLink(cluster, CoordinatorType.TRANSACTION, fencing.transactionalId());
+    this.identity = new BatchWriter.Identity(fencing.transactionalId(), -1, (short) -1);
     this.writer = writer();
   }
 
   private BatchWriter writer() {
-    return new BatchWriter(cluster, process.clock(), topic, identity, this::leaving);
+    return new BatchWriter(cluster, topic, identity, this::leaving);
   }
 
+  /// Epochs may repeat after a restore.
   private FencedWritesNothing.Answer leaving() {
-    owner.onRequest().run();
-    return owner.fencing().asks(identity.epoch());
+    FencedWritesNothing.Answer judge = fencing.asks(identity.epoch());
+    return error -> {
+      if (!cluster.expected().allowsRefusal()) {
+        judge.is(error);
+      }
+    };
   }
 
   @Override
   public String toString() {
-    return String.format(
-        "transaction %d of %s with %s, last answer: %s, %s",
-        transaction, identity, process.software(), last, writer);
+    return String.format("%s with %s, last answer: %s, %s", identity, software, last, writer);
   }
 
   // ---- to the transaction's coordinator ----
@@ -176,7 +170,7 @@ public final class TransactionalProducer {
     if (!isFenced(error) && !cluster.expected().allowsRefusal()) {
       throw EveryRequestAnswered.refused(toString(), error);
     }
-    owner.onFenced().run();
+    onFenced.run();
   }
 
   // ---- steps ----
@@ -202,27 +196,17 @@ public final class TransactionalProducer {
 
   private void goOn(long producerId, short epoch) {
     identity = new BatchWriter.Identity(identity.transactionalId(), producerId, epoch);
-    owner.fencing().given(epoch);
+    fencing.given(epoch);
     writer = writer();
     failed = false;
   }
 
-  /// @return the transaction's number
-  public int begin() {
-    transaction = owner.ledger().begin();
+  public void begin() {
     added.clear();
     groups.clear();
-    return transaction;
   }
 
   /// Puts a batch where [#flush] finds it.
-  public void send(int partition, List<Transferred> records) {
-    records.forEach(owner.ledger()::sent);
-    unflushed.add(partition);
-    writer.add(partition, records);
-  }
-
-  /// The same for records that the caller keeps track of.
   public void send(int partition, BatchWriter.Receipt receipt, SimpleRecord... records) {
     unflushed.add(partition);
     writer.add(partition, receipt, records);
@@ -310,18 +294,14 @@ public final class TransactionalProducer {
   /// Ends the transaction.
   ///
   /// @param then run when the next one may begin
-  public void end(boolean commit, Runnable then) {
-    if (!commit) {
-      owner.ledger().ended(transaction, false);
-    }
+  /// @param onRefused run, before the producer ends, if the request has certainly had no effect
+  public void end(boolean commit, Runnable then, Runnable onRefused) {
     if (!bumps && added.isEmpty() && groups.isEmpty()) {
       // The coordinator has not heard of it.
       then.run();
       return;
     }
-    if (commit) {
-      owner.ledger().committing(transaction);
-    }
+
     ask(
         ApiKeys.END_TXN,
         new EndTxnRequestData()
@@ -335,7 +315,7 @@ public final class TransactionalProducer {
           if (bumps) {
             goOn(answer.producerId(), answer.producerEpoch());
           }
-          owner.ledger().ended(transaction, commit);
+
           if (failed || (!bumps && !commit && cluster.random().nextBoolean())) {
             initialize(then);
           } else {
@@ -344,11 +324,11 @@ public final class TransactionalProducer {
         },
         (error, repeated) -> {
           if (!repeated) {
-            owner.ledger().ended(transaction, false);
+            onRefused.run();
           }
           if (commit && error == Errors.TRANSACTION_ABORTABLE) {
             // A topic has gone to the trash, and the coordinator has aborted the transaction.
-            owner.onFenced().run();
+            onFenced.run();
           } else {
             fenced(error, repeated);
           }

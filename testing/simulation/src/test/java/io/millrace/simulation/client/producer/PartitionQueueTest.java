@@ -2,8 +2,10 @@ package io.millrace.simulation.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class PartitionQueueTest {
@@ -43,11 +45,21 @@ class PartitionQueueTest {
     assertThat(next(queue).sequence()).isEqualTo(4);
   }
 
+  @Test
+  void offsetsMustRiseWithSequences() {
+    PartitionQueue queue = withBatches(true);
+    ProducerBatch first = next(queue);
+
+    assertThat(queue.onStored(next(queue), 10)).isTrue();
+    assertThat(queue.onStored(first, 12)).isFalse();
+  }
+
   /// Four of two records each.
   private static PartitionQueue withBatches(boolean sequenced) {
     PartitionQueue queue = new PartitionQueue(ONE, sequenced);
     for (int i = 0; i < 4; i++) {
-      queue.make("p", 2, 0, false);
+      queue.add(
+          BatchWriter.Receipt.NONE, Collections.nCopies(2, new SimpleRecord(new byte[1])), false);
     }
     return queue;
   }

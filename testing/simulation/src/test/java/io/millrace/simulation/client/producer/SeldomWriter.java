@@ -4,11 +4,12 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import io.millrace.simulation.audit.transaction.Transferred;
 import io.millrace.simulation.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /// An idempotent producer that has a partition to itself and writes a record to it every so often,
 /// for days. It remembers when, so that retention can be judged by it. Lives on one loop.
@@ -40,7 +41,7 @@ public final class SeldomWriter {
                     identity ->
                         write(
                             new BatchWriter(
-                                cluster, clock, partition.topic(), identity, () -> _ -> {})))));
+                                cluster, partition.topic(), identity, () -> _ -> {})))));
   }
 
   public TopicPartition partition() {
@@ -54,7 +55,10 @@ public final class SeldomWriter {
   }
 
   private void write(BatchWriter out) {
-    out.add(partition.partition(), List.of(new Transferred(cluster.name(), writtenMs.size(), 0)));
+    out.add(
+        partition.partition(),
+        BatchWriter.Receipt.NONE,
+        new SimpleRecord(clock.wallMs(), Utils.utf8(cluster.name())));
     out.write(written -> {
       if (!written) {
         throw EveryRequestAnswered.refused(cluster.name(), out);

@@ -1,15 +1,21 @@
 package io.millrace.simulation.client.transaction;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.runtime.World;
-import io.millrace.simulation.audit.transaction.FencedWritesNothing;
-import io.millrace.simulation.audit.transaction.TransactionLedger;
-import io.millrace.simulation.audit.transaction.Transferred;
+import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClientProcess;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.producer.BatchWriter;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /// Writes transactions of one record to one partition, aborts every other one, and reads them with
 /// `read_committed`. The reader refreshes its metadata only after an error.
@@ -20,11 +26,12 @@ public final class SteadyTransactions {
   private final ClientProcess process;
   private final String id;
   private final TopicPartition partition;
-  private final TransactionLedger ledger;
+
   private final TransactionalProducer producer;
-  private final IsolatedFetch fetch;
+  private final ClusterClient reader;
   private long lastAckNanos;
   private long longestPauseNanos;
+  private int ended;
   private long consumed;
 
   public SteadyTransactions(
@@ -36,17 +43,13 @@ public final class SteadyTransactions {
     this.process = new ClientProcess(machine, software);
     this.id = id;
     this.partition = partition;
-    this.ledger = new TransactionLedger(id);
+
     var loop = process.loops().getFirst();
     var cluster = new ClusterClient(process, loop, id, bootstrap, REQUEST_TIMEOUT_MS);
-    var owner =
-        new TransactionalProducer.Owner(ledger, new FencedWritesNothing(id), () -> {}, this::fail);
-    producer = new TransactionalProducer(process, cluster, id, partition.topic(), owner);
-    fetch =
-        new IsolatedFetch(
-            new ClusterClient(process, loop, id, bootstrap),
-            IsolationLevel.READ_COMMITTED,
-            () -> false);
+    producer =
+        new TransactionalProducer(
+            software, cluster, new FencedWritesNothing(id), partition.topic(), this::fail);
+    reader = new ClusterClient(process, loop, id, bootstrap);
     loop.execute(
         () -> cluster.awaitTopic(partition.topic(), () -> producer.initialize(this::write)));
     loop.execute(() -> read(0));
@@ -65,39 +68,56 @@ public final class SteadyTransactions {
   }
 
   public long committed() {
-    return ledger.committed();
+    return (ended + 1) / 2;
   }
 
   private void write() {
     onAcknowledged();
-    int number = producer.begin();
-    producer.send(partition.partition(), List.of(new Transferred(id, number, 0)));
+    producer.begin();
+    var record = new SimpleRecord(process.clock().wallMs(), Utils.utf8(id), Utils.utf8("" + ended));
+    producer.send(partition.partition(), BatchWriter.Receipt.NONE, record);
     producer.flush(written -> {
       if (!written) {
         fail();
       }
       onAcknowledged();
-      producer.end(number % 2 == 0, this::write);
+      producer.end(
+          ended % 2 == 0,
+          () -> {
+            ended++;
+            write();
+          },
+          this::fail);
     });
   }
 
   private void read(long offset) {
-    fetch.poll(
-        partition,
-        offset,
-        poll -> {
-          if (poll == null) {
-            read(offset);
-            return;
-          }
-          for (Poll.Read one : poll.committed()) {
-            if (one.record().producer().equals(id)) {
-              ledger.read(partition, one.offset(), one.record());
-              consumed++;
-            }
-          }
-          read(poll.next());
-        });
+    Runnable retry =
+        () -> reader.refresh(List.of(partition.topic()), _ -> reader.later(() -> read(offset)));
+    int leader = reader.leader(partition);
+    if (leader < 0) {
+      retry.run();
+      return;
+    }
+    var request =
+        Requests.fetch(reader, partition, offset, 16 << 10, 200, IsolationLevel.READ_COMMITTED);
+    reader
+        .at(leader, partition)
+        .fetch(
+            request,
+            data -> {
+              if (data.errorCode() != Errors.NONE.code()) {
+                retry.run();
+                return;
+              }
+              var poll = new Poll(partition, offset, data);
+              for (Record record : poll.committedRecords()) {
+                if (record.hasKey() && Utils.utf8(record.key()).equals(id)) {
+                  assertThat(Utils.utf8(record.value())).isEqualTo("" + 2 * consumed++);
+                }
+              }
+              read(poll.next());
+            });
   }
 
   private void onAcknowledged() {

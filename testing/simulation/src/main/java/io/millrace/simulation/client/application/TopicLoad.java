@@ -1,0 +1,77 @@
+package io.millrace.simulation.client.application;
+
+import static io.millrace.simulation.program.Step.MS;
+
+import io.millrace.runtime.World;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.reader.LogTail;
+import io.millrace.simulation.model.ClusterView;
+import io.millrace.simulation.model.Model;
+import io.millrace.simulation.program.ClientKind;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Variant;
+import io.millrace.simulation.scenario.FaultLog;
+import io.millrace.simulation.scenario.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.Record;
+
+/// Idempotent producers on the topic of an incident, and a model of their own. Nothing blocks,
+/// because an incident runs inside the simulation.
+public final class TopicLoad {
+  private static final long PAUSE_NANOS = 150 * MS;
+
+  private final Program.Client client;
+  private final Model model;
+  private final Map<TopicPartition, List<Record>> records = new TreeMap<>(Requests.BY_NAME);
+  private final List<LogTail> tails = new ArrayList<>();
+  private int producers;
+
+  public TopicLoad(String topic, FaultLog faults, LongSupplier nanos) {
+    this.client = new Program.Client(ClientKind.IDEMPOTENT, topic, Variant.PIPELINED);
+    // The incident chooses the number of partitions.
+    var all = new Program.SharedTopic(topic, Integer.MAX_VALUE);
+    this.model = new Model(Program.of("", List.of(all), List.of(client)), nanos);
+    model.faults.add(Topology.ORIGIN, faults);
+  }
+
+  public Application startProducer(World machine, List<String> bootstrap) {
+    var context = new Application.Context(machine, Topology.ORIGIN, bootstrap, model, PAUSE_NANOS);
+    var producer = new PipelinedWriter(client, producers++, context);
+    producer.setRunning(true);
+    return producer;
+  }
+
+  public void startReading(World machine, List<String> bootstrap) {
+    var reader = new ClusterClient(machine, machine.loops().getFirst(), "auditor", bootstrap);
+    Runnable read =
+        () -> {
+          for (int index = 0; index < reader.partitions(client.topic()); index++) {
+            var partition = new TopicPartition(client.topic(), index);
+            List<Record> log = records.computeIfAbsent(partition, _ -> new ArrayList<>());
+            tails.add(new LogTail(reader, partition, batch -> batch.forEach(log::add)));
+          }
+        };
+    reader.loop().execute(() -> reader.awaitTopic(client.topic(), read));
+  }
+
+  public boolean isRead() {
+    return !tails.isEmpty() && tails.stream().allMatch(LogTail::isAtEnd);
+  }
+
+  public void check() {
+    Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
+    records.forEach((partition, log) ->
+        logs.put(
+            partition, ClusterView.Contents.of(Uuid.ZERO_UUID, 0, Long.MAX_VALUE, true, log, log)));
+    ClusterView view = ClusterView.of(Topology.ORIGIN, logs);
+    model.checkSafety(view);
+    model.checkRecords(view);
+  }
+}
