@@ -78,7 +78,7 @@ final class ReplicationMutants {
                 "a fetch session keeps the old position",
                 QUIET,
                 in("replication.session.PartitionData", "copyFrom").doesNotStore("fetchOffset"))
-            .caught(1, Set.of("Progress", "OtherEpochsRefused")),
+            .caught(1, Mutant.STUCK),
         Mutant.of(
                 "forgets min.insync.replicas",
                 "nodes=5 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=kill,pause",

@@ -53,7 +53,7 @@ final class TransactionMutants {
                 ANY + "kill",
                 in("coordination.transaction.TransactionCoordinator$Surroundings", "onLoaded")
                     .doesNotCall("resume"))
-            .caught(1, Mutant.STUCK),
+            .caught(5, Mutant.STUCK),
         Mutant.of(
                 "takes the group's offsets of committed transactions for aborted",
                 ANY + "none",
