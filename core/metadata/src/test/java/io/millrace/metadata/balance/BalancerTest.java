@@ -308,7 +308,7 @@ class BalancerTest {
   }
 
   private static Layout anyLayout(Random random) {
-    int brokers = 1 + random.nextInt(8);
+    int brokers = 1 + random.nextInt(14);
     boolean plain = random.nextBoolean();
     List<Broker> all = new ArrayList<>();
     for (int id = 1; id <= brokers; id++) {
