@@ -14,7 +14,7 @@
   <description>The virtual world run as a whole cluster in one thread.</description>
   <properties>
     <simulation.args/>
-    <tests.excluded>slow</tests.excluded>
+    <tests.excluded>slow,long</tests.excluded>
     <!-- Less time in the compiler, as for `millrace sim`: see io.millrace.cli.sim.Sim. -->
     <simulation.jit>-XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</simulation.jit>
     <!-- Identity hashes that depend on nothing: see RunLoader. -->
@@ -33,6 +33,10 @@
     <profile>
       <id>acceptance</id>
       <activation><property><name>acceptance</name><value>true</value></property></activation>
+      <properties><tests.excluded>long</tests.excluded></properties>
+    </profile>
+    <profile>
+      <id>long</id>
       <properties><tests.excluded>none</tests.excluded></properties>
     </profile>
     <!-- Ten virtual days of fresh seeds of the whole matrix, for the night: some three hours on two

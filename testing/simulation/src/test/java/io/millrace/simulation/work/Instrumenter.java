@@ -36,7 +36,15 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
 
   /// Methods of the virtual disk and its files that make no system call in production.
   private static final Set<String> IN_MEMORY =
-      Set.of("path", "renamed", "retain", "release", "isResident", "monitor", "openFileLimit");
+      Set.of(
+          "path",
+          "renamed",
+          "retain",
+          "release",
+          "isResident",
+          "readRecent",
+          "monitor",
+          "openFileLimit");
 
   /// Stack maps would double the time to load a class, so [CountingJvm] does not verify classes.
   private static final ClassFile FORMAT =
@@ -69,10 +77,7 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
   }
 
   private CodeTransform probes(String type, MethodModel method) {
-    // Production serves `DiskFile.readRecent` from memory, so its default must not count as a read.
-    if (type.startsWith(VIRTUAL)
-        || type.startsWith("io.millrace.simulation.")
-        || type.equals("io.millrace.runtime.DiskFile")) {
+    if (type.startsWith(VIRTUAL) || type.startsWith("io.millrace.simulation.")) {
       return new SimulatorProbes(type, method);
     }
     // The simulator uses the last two as well.

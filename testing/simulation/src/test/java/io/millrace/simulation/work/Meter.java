@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -19,17 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// a client runs. Libraries and the JDK leave it unchanged, so their work belongs to their caller.
 public final class Meter {
 
-  private static final Set<String> GUARDS =
-      Set.of(
-          "io.millrace.replication.partition.Replica",
-          "io.millrace.replication.partition.Partition");
-
+  private static final String GUARD = "io.millrace.replication.partition.Replica";
   private static final String SOCKETS = "(sockets)";
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Map<String, long[]> SITES = new HashMap<>();
+  private static final Set<InetAddress> CLIENTS = new HashSet<>();
 
   private static @Nullable String site;
-  private static @Nullable InetAddress clients;
   private static boolean counting;
   private static long allocatedBefore;
   private static long steps;
@@ -50,7 +47,7 @@ public final class Meter {
 
   /// Socket calls of this address are not counted.
   static void clientsAt(InetAddress address) {
-    clients = address;
+    CLIENTS.add(address);
   }
 
   /// @param next an interned string
@@ -88,13 +85,13 @@ public final class Meter {
   }
 
   public static void locked(Object monitor) {
-    if (GUARDS.contains(monitor.getClass().getName()) && guardDepth++ == 0) {
+    if (counting && GUARD.equals(monitor.getClass().getName()) && guardDepth++ == 0) {
       add(site, Count.VISITS, 1);
     }
   }
 
   public static void unlocked(Object monitor) {
-    if (GUARDS.contains(monitor.getClass().getName())) {
+    if (counting && GUARD.equals(monitor.getClass().getName())) {
       guardDepth--;
     }
   }
@@ -114,8 +111,8 @@ public final class Meter {
   /// One send arrives, and takes one receive. The simulator's random short reads do not count.
   public static void received(Connection receiver) {
     boolean withClient =
-        receiver.local().getAddress().equals(clients)
-            || receiver.remote().getAddress().equals(clients);
+        CLIENTS.contains(receiver.local().getAddress())
+            || CLIENTS.contains(receiver.remote().getAddress());
     add(SOCKETS, Count.CALLS, withClient ? 1 : 2);
     add(SOCKETS, Count.MESSAGES, withClient ? 0 : 1);
   }

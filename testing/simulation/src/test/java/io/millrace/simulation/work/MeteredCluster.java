@@ -6,6 +6,7 @@ import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,11 @@ final class MeteredCluster {
 
   private static final long TIMEOUT_NANOS = 120_000 * MILLISECOND;
 
+  /// So many that their loops delay no request.
+  private static final int CLIENT_MACHINES = 8;
+
   private final VirtualWorld world;
   private final SimulatedCluster cluster;
-  private final VirtualNode machine;
   private final Map<TopicIdPartition, Long> endOffsets = new HashMap<>();
   private final Map<TopicIdPartition, Integer> readers = new HashMap<>();
   private long outstanding;
@@ -46,26 +49,34 @@ final class MeteredCluster {
             new Timeline(world::nanos),
             _ -> false,
             settings);
-    machine = world.node(SimulatedCluster.CLIENTS);
+    cluster.nodes().forEach(node -> node.configure(Map.of("broker.rack", rack(node.id()))));
     cluster.startAll();
     world.runUntil(cluster::allReady, TIMEOUT_NANOS);
   }
 
+  static String rack(int broker) {
+    return "zone-" + broker % 3;
+  }
+
   Client connect(int broker) {
     int number = clients++;
-    var loop = machine.loops().get(number % machine.loops().size());
+    VirtualNode machine = world.node("clients-" + number % CLIENT_MACHINES);
+    var loop = machine.loops().get(number / CLIENT_MACHINES % machine.loops().size());
     return new Client(machine, loop, "client-" + number, cluster.host(broker));
   }
 
   /// Creates a topic whose partitions are all led by broker 1, and followed by brokers 2 and 3.
   List<TopicIdPartition> createOnFirstBroker(String name, int partitions) {
+    return create(name, Collections.nCopies(partitions, List.of(1, 2, 3)));
+  }
+
+  List<TopicIdPartition> create(String name, List<List<Integer>> replicas) {
     CreatableTopic topic =
         new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
-    for (int i = 0; i < partitions; i++) {
+    for (int i = 0; i < replicas.size(); i++) {
       topic
           .assignments()
-          .add(
-              new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(List.of(1, 2, 3)));
+          .add(new CreatableReplicaAssignment().setPartitionIndex(i).setBrokerIds(replicas.get(i)));
     }
     return create(topic);
   }
@@ -76,19 +87,15 @@ final class MeteredCluster {
     var created =
         call(connect(1), request, CreateTopicsResponseData.class).topics().find(topic.name());
     Uuid id = created.topicId();
+    // Until the followers have caught up and replicate as they do in a steady state.
     runFor(1_000 * MILLISECOND);
     return IntStream.range(0, created.numPartitions())
         .mapToObj(i -> new TopicIdPartition(id, i, topic.name()))
         .toList();
   }
 
-  /// The partition's replicas, starting with its leader.
-  int[] replicas(TopicIdPartition partition) {
-    return cluster
-        .image()
-        .topics()
-        .getPartition(partition.topicId(), partition.partition())
-        .replicas;
+  int leader(TopicIdPartition partition) {
+    return cluster.image().topics().getPartition(partition.topicId(), partition.partition()).leader;
   }
 
   /// Sends a request whose response [#drain] waits for.

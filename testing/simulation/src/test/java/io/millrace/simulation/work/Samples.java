@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /// Repeated measurements of one operation.
 ///
-/// The most expensive tenth is discarded, because it contains the background work, such as
+/// The most expensive ones are discarded, because they contain the background work, such as
 /// heartbeats and flushes, and the loading of classes.
 final class Samples {
 
@@ -31,13 +31,18 @@ final class Samples {
     return this;
   }
 
-  /// Prints each count per unit as `name.count=value`, and its top sites if there are several.
+  /// Discards a tenth.
   void print() {
+    printCheapest(samples.size() - samples.size() / 10);
+  }
+
+  /// Prints each count per unit as `name.count=value`, and its top sites if they are wanted.
+  void printCheapest(int sampleCount) {
     for (Count count : Count.values()) {
       List<Map<String, long[]>> kept =
           samples.stream()
               .sorted(Comparator.comparingLong(sample -> total(sample, count)))
-              .limit(samples.size() - samples.size() / 10)
+              .limit(sampleCount)
               .toList();
       Map<String, Long> sites = new TreeMap<>();
       for (Map<String, long[]> sample : kept) {

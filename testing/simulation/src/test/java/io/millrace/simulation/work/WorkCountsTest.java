@@ -4,34 +4,69 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class WorkCountsTest {
 
-  private static final String BOUNDS = "work-counts.properties";
-  private static final double TOLERANCE = 0.1;
+  private static final Path BOUNDS = Path.of("src/test/resources/work-counts.properties");
+
+  /// A fall fails too, so that the bounds follow each gain, and a broken probe is noticed.
+  private static final Percentage TOLERANCE = Percentage.withPercentage(10);
+
+  /// Trees get deeper, and larger numbers take more bytes. A scan adds 10,000 steps.
+  private static final double MAX_GROWTH = 1.25;
 
   @Test
   void workPerBatchStaysWithinItsBounds() throws Exception {
+    Map<String, Double> counts = CountingJvm.run(BatchLoad.class);
+    if (Boolean.getBoolean("reference.update")) {
+      Files.write(BOUNDS, counts.entrySet().stream().map(Object::toString).toList());
+    }
     Properties bounds = new Properties();
-    try (InputStream in = WorkCountsTest.class.getResourceAsStream("/" + BOUNDS)) {
+    try (InputStream in = Files.newInputStream(BOUNDS)) {
       bounds.load(in);
     }
-
-    Map<String, Double> counts = CountingJvm.run(BatchLoad.class);
 
     assertThat(counts.keySet()).containsExactlyInAnyOrderElementsOf(bounds.stringPropertyNames());
     assertSoftly(softly ->
         counts.forEach((name, count) ->
             softly
                 .assertThat(count)
-                .as("%s in %s; -Dcounts.sites=true shows the methods", name, BOUNDS)
-                .isPositive()
-                .isLessThanOrEqualTo(
-                    Double.parseDouble(bounds.getProperty(name)) * (1 + TOLERANCE))));
+                .as(
+                    "%s; -Dcounts.sites=true shows the methods, -Dreference.update=true accepts",
+                    name)
+                .isCloseTo(Double.parseDouble(bounds.getProperty(name)), TOLERANCE)));
+  }
+
+  @Test
+  @Tag("long")
+  void noRequestCostsMoreWithMoreClientsAndPartitions() throws Exception {
+    Map<String, Double> counts = CountingJvm.run(ScaleLoad.class, "100", "10000");
+
+    assertThat(counts).containsKey("produce.100.steps");
+    assertSoftly(softly ->
+        counts.forEach((name, count) ->
+            softly
+                .assertThat(count)
+                .as("%s; -Dcounts.sites=true shows the methods", name)
+                .isLessThanOrEqualTo(counts.get(name.replace(".10000.", ".100.")) * MAX_GROWTH)));
+  }
+
+  @Test
+  @Tag("long")
+  void replicationStillBatchesUnderTheFullLoadOfALargeCluster() throws Exception {
+    Map<String, Double> small = CountingJvm.run(FullLoad.class, "12");
+    Map<String, Double> large = CountingJvm.run(FullLoad.class, "78");
+    Map<String, Double> striped = CountingJvm.run(FullLoad.class, "78", FullLoad.STRIPED);
+
+    assertThat(small.get("full.messages")).isLessThan(1);
+    assertThat(large.get("full.messages")).isLessThan(0.6 * striped.get("full.messages"));
   }
 }

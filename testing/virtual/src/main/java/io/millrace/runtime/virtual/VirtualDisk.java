@@ -342,7 +342,8 @@ public final class VirtualDisk implements Disk {
   }
 
   void closed(VirtualFile file) {
-    handles.remove(file);
+    // Most handles are closed soon after they are opened.
+    handles.reversed().remove(file);
     if (mounted && file.mount() == mount) {
       dropped(file.content());
     }
