@@ -9,7 +9,9 @@ import io.millrace.simulation.scenario.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,22 +23,67 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ProgramTest {
   private static final Path PROGRAMS = Path.of("src/test/resources/programs");
 
+  /// Of the records that the regression programs acknowledge. Other schedules move the share by
+  /// about a point; a higher one means that the model excuses more.
+  private static final double MAX_EXCUSED_PERCENT = 24;
+
+  private static final Map<Path, RunResult> RESULTS = new HashMap<>();
+
   static List<Path> regressions() throws IOException {
-    try (Stream<Path> files = Files.list(PROGRAMS.resolve("regression"))) {
-      return files.sorted().toList();
+    return programs("regression");
+  }
+
+  static List<Path> knownFailures() throws IOException {
+    return programs("known");
+  }
+
+  private static List<Path> programs(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(PROGRAMS.resolve(folder))) {
+      return files.filter(it -> it.toString().endsWith(".program")).sorted().toList();
     }
+  }
+
+  /// Runs each program once for all tests.
+  private static synchronized RunResult run(Path file) throws IOException {
+    Program program = Programs.parse(Files.readString(file));
+    return RESULTS.computeIfAbsent(file, _ -> RUNS.run(program.seed(), program.toString()));
   }
 
   @ParameterizedTest
   @MethodSource("regressions")
   void aRegressionProgramPasses(Path file) throws IOException {
-    Program program = Programs.parse(Files.readString(file));
-
-    RunResult result = RUNS.run(program.seed(), program.toString());
+    RunResult result = run(file);
 
     assertThat(result.failure()).as(() -> String.join("\n", result.story())).isEmpty();
     assertThat(result.effects())
-        .containsAll(program.clients().stream().map(it -> Words.of(it.kind())).toList());
+        .containsAll(result.program().clients().stream().map(it -> Words.of(it.kind())).toList());
+  }
+
+  @Test
+  void theExcusedShareOfTheRegressionProgramsDoesNotRise() throws IOException {
+    var account = new Account();
+    for (Path file : regressions()) {
+      account.add(run(file).account());
+    }
+
+    assertThat(account.checked()).isPositive();
+    assertThat(account.excusedPercent()).as("%s", account).isLessThanOrEqualTo(MAX_EXCUSED_PERCENT);
+  }
+
+  @Test
+  void crashesAndSwitchesExcuseNoRecord() throws IOException {
+    RunResult result = run(PROGRAMS.resolve("regression/failover-and-failback.program"));
+
+    assertThat(result.account()).containsOnlyKeys("KEPT", "SAVED");
+  }
+
+  /// The first line of the file is a comment with the kind of failure.
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("knownFailures")
+  void aKnownFailureRemains(Path file) throws IOException {
+    assertThat("# " + run(file).failureKind())
+        .as("if %s passes now, move it to the regression programs", file)
+        .isEqualTo(Files.readAllLines(file).getFirst());
   }
 
   @Test

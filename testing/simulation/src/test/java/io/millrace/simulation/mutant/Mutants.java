@@ -14,6 +14,8 @@ final class Mutants {
           "serves consumers beyond the high watermark",
           "stores a repeated batch again",
           "forgets producers at a start",
+          "despite a clock jump, a deleted topic bypasses the trash",
+          "despite transactions, the RPO stays at zero",
           "tiering counts twice what is both local and remote",
           "tiering joins segments of replicas that compacted differently",
           "tiering compacts by transactions whose markers are only local",
