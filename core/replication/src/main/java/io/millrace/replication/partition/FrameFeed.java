@@ -106,7 +106,9 @@ final class FrameFeed implements FrameSource {
         logEndOffset = slot.endOffset();
       }
     }
-    if (end != logEndOffset || replica.highWatermark() != highWatermark || log.logStartOffset() != logStartOffset) {
+    if (end != logEndOffset
+        || replica.highWatermark() != highWatermark
+        || log.logStartOffset() != logStartOffset) {
       logEndOffset = end;
       highWatermark = replica.highWatermark();
       logStartOffset = log.logStartOffset();

@@ -13,6 +13,9 @@ final class FrameMutants {
   private static final String FEED = "replication.partition.FrameFeed";
   private static final String LEADER = "replication.partition.LeaderFrames";
 
+  /// For bugs that overstate a follower's progress, so that the simulator has to find them.
+  static final Edit UNCHECKED_PROGRESS = in(FEED, "acknowledge").doesNotCall("check");
+
   private FrameMutants() {}
 
   static List<Mutant> all() {

@@ -21,7 +21,8 @@ final class RegionMutants {
         Mutant.of(
                 "regions: records in flight count as replicated",
                 LONG_LINKS + "none",
-                commitsWhatWasSent)
+                commitsWhatWasSent,
+                FrameMutants.UNCHECKED_PROGRESS)
             .caught(1, Set.of("CommittedInRegions", "LeaderCandidateCompleteness")),
         Mutant.of(
                 "regions: a leader commits alone",

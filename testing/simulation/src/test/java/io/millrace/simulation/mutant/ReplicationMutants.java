@@ -67,7 +67,8 @@ final class ReplicationMutants {
                 // What is acknowledged too early is lost only with the leader, and before the
                 // follower asks again: slow links and pauses make that longer than a moment.
                 ANY + "kill,delay,pause",
-                in("replication.partition.FollowerProgress", "onFetch").confuses(1, 7))
+                in("replication.partition.FollowerProgress", "onFetch").confuses(1, 7),
+                FrameMutants.UNCHECKED_PROGRESS)
             .caught(4, Mutant.LOST),
         Mutant.of(
                 "answers a wrong base offset",

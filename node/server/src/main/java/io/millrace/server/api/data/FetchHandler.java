@@ -40,7 +40,8 @@ public final class FetchHandler implements WireHandler {
       header.markFollowerFetch();
       if (topics.regionLinks().isActive()
           && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
-        boolean heartbeat = request.sessionId() == 0 && !request.hasPartitions() && request.framesPosition < 0;
+        boolean heartbeat =
+            request.sessionId() == 0 && !request.hasPartitions() && request.framesPosition < 0;
         topics.regionLinks().onFetch(request.replicaId(), heartbeat);
         connection.markReplica();
       }
