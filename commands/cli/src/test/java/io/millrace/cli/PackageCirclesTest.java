@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -88,6 +89,7 @@ class PackageCirclesTest {
     var allowed =
         resideInAnyPackage(inputs)
             .or(resideInAnyPackage(simulation("client..", "audit..", "program", "scenario")))
+            .or(nameMatching(".*\\.PartitionRequests"))
             .or(resideInAnyPackage("io.millrace.admin..", "io.millrace.runtime"))
             .or(resideOutsideOfPackages("io.millrace..", "org.apache.kafka.image.."));
     classes()
