@@ -46,7 +46,6 @@ class WorkCountsTest {
   }
 
   @Test
-  @Tag("long")
   void noRequestCostsMoreWithMoreClientsAndPartitions() throws Exception {
     Map<String, Double> counts = CountingJvm.run(ScaleLoad.class, "100", "10000");
 
@@ -56,7 +55,12 @@ class WorkCountsTest {
             softly
                 .assertThat(count)
                 .as("%s; -Dcounts.sites=true shows the methods", name)
-                .isLessThanOrEqualTo(counts.get(name.replace(".10000.", ".100.")) * MAX_GROWTH)));
+                .isLessThanOrEqualTo(limit(counts.get(name.replace(".10000.", ".100."))))));
+  }
+
+  /// The extra unit keeps small counts independent of the schedule.
+  private static double limit(double atHundred) {
+    return atHundred * MAX_GROWTH + 1;
   }
 
   @Test
