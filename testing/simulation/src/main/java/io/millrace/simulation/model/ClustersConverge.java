@@ -4,6 +4,7 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.scenario.Topology;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -65,7 +66,7 @@ final class ClustersConverge {
 
   /// Without a switch, only an event at a mirror or at one of its sources can stop its link.
   private static boolean mayHaveBrokenLink(FinalState end, ClusterView view) {
-    Set<String> clusters = new TreeSet<>(Set.of(view.name(), Topology.ORIGIN));
+    Set<String> clusters = new TreeSet<>(List.of(view.name(), Topology.ORIGIN));
     view.links().forEach(link -> clusters.add(link.link().remote()));
     return !end.operator.switches().isEmpty()
         || end.program.topicNames().stream().anyMatch(end.operator::blockedByCommand)
