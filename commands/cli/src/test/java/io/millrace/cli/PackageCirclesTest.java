@@ -98,14 +98,14 @@ class PackageCirclesTest {
         .should()
         .onlyDependOnClassesThat(allowed)
         .check(CLASSES);
-    // These classes assemble a run, or are clients. No fault or observer of nodes can reach the
+    // Only clients and the classes of a run use it. No fault or observer of nodes can reach the
     // model.
     noClasses()
         .that()
         .resideOutsideOfPackages(inputs)
         .and()
         .haveNameNotMatching(
-            ".*\\.(ProgramRun|ClusterRun|SharedWork|Workloads|AdminClient|Administrator|QueueWork(er)?)")
+            ".*\\.(Account|ProgramRun|ClusterRun|SharedWork|Workloads|AdminClient|Administrator|QueueWork(er)?)")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(simulation("model"))
