@@ -54,6 +54,26 @@ class FlushWithoutGuardTest {
   }
 
   @Test
+  void manyExpiredLogsBecomeIdleAfterASyncOfTheirVolume() {
+    hosted.disk().faults().syncsVolumeFrom(3);
+    hosted.config = hosted.config.with("retention.ms", 1);
+    hosted.start();
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      partitions.add(new TopicPartition("orders", i));
+      hosted.create(partitions.getLast(), DATA);
+      hosted.append(partitions.getLast(), 1);
+    }
+
+    hosted.runFor(40);
+
+    assertThat(partitions)
+        .map(hosted::log)
+        .allMatch(log -> log.firstSegmentOffset() == 1, "expired")
+        .noneMatch(PartitionLog::fullFlushDue);
+  }
+
+  @Test
   void aFlushSyncsOnlyTheFilesThatHaveChanged() {
     hosted.start();
     hosted.create(ORDERS, DATA);

@@ -32,6 +32,7 @@ public final class VolumeFlush {
   private final long firstUndecided;
   private final int truncations;
   private final int fullFlushes;
+  private final int snapshotWrites;
   private final byte @Nullable [] epochs;
 
   VolumeFlush(LogState log, boolean full) {
@@ -41,6 +42,7 @@ public final class VolumeFlush {
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.truncations;
     this.fullFlushes = full ? ++log.fullFlushes : log.fullFlushes;
+    this.snapshotWrites = log.snapshots.writes();
     this.epochs =
         full && log.epochs.isDirty(upToOffset) ? EpochFile.content(log.epochs, upToOffset) : null;
     if (epochs != null) {
@@ -103,6 +105,7 @@ public final class VolumeFlush {
     }
     if (writes != null) {
       writes.complete();
+      log.snapshots.onVolumeSynced(snapshotWrites);
     }
     log.onFlushed(upToOffset, firstUndecided, writes != null && writes.hasIndexes());
   }

@@ -148,6 +148,21 @@ class DeferredFlushTest {
   }
 
   @Test
+  void aSpareThatIsWrittenDuringASyncOfTheVolumeNeedsAnotherFlush() throws IOException {
+    on.open(new LogOpenState(0, 0, LastStop.UNKNOWN, new Uuid(3, 4)));
+    append(3, 10);
+    VolumeFlush flush = on.log().prepareVolumeFlush(true);
+    flush.write();
+    flush.publishEpochs();
+
+    on.with("retention.ms", 1).log().applyRetention(StagedWorld.START_MS + 1_000, 3);
+    flush.complete();
+
+    assertThat(files(LogFiles.SPARE_SNAPSHOT)).containsExactly(3L);
+    assertThat(on.log().fullFlushDue()).isTrue();
+  }
+
+  @Test
   void manyProducersLengthenTheIntervalOfSnapshots() throws IOException {
     for (int id = 0; id < 3_000; id++) {
       on.appended(batch().by(id, 0, 0).of(1));

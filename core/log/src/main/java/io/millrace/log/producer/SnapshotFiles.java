@@ -35,6 +35,9 @@ public final class SnapshotFiles {
   private final PendingSnapshots pending;
   private Path dir;
 
+  /// Counts the writes of snapshots and spares, including those that are only prepared.
+  private int writes;
+
   /// @param beginsSegment whether an offset is the base offset of a segment
   public SnapshotFiles(Disk disk, Path dir, LongPredicate beginsSegment) {
     this.disk = disk;
@@ -90,8 +93,7 @@ public final class SnapshotFiles {
     }
     try {
       write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), EXPIRED);
-      spares.add(offset);
-      unsyncedSpares.add(offset);
+      onSpareWritten(offset);
     } catch (ShortageException _) {
       spares.remove(offset);
     }
@@ -153,9 +155,14 @@ public final class SnapshotFiles {
       return false;
     }
     write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), content);
+    onSpareWritten(offset);
+    return true;
+  }
+
+  private void onSpareWritten(long offset) {
     spares.add(offset);
     unsyncedSpares.add(offset);
-    return true;
+    writes++;
   }
 
   public boolean isSound(long offset) throws IOException {
@@ -165,6 +172,7 @@ public final class SnapshotFiles {
   DeferredWrite deferWrite(long offset, ProducerRows producers, Consumer<State> onEnd) {
     Path path = LogFiles.file(dir, offset, LogFiles.SNAPSHOT);
     unsynced.add(offset);
+    writes++;
     return new DeferredWrite(
         disk, path, () -> write(path, ProducerSnapshot.write(producers)), onEnd);
   }
@@ -243,6 +251,18 @@ public final class SnapshotFiles {
     unsynced.clear();
     unsyncedSpares.clear();
     return files;
+  }
+
+  public int writes() {
+    return writes;
+  }
+
+  /// @param writesBefore [#writes] before the sync began
+  public void onVolumeSynced(int writesBefore) {
+    if (writes == writesBefore) {
+      unsynced.clear();
+      unsyncedSpares.clear();
+    }
   }
 
   public void moved(Path to) {
