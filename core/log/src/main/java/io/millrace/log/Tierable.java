@@ -119,9 +119,11 @@ public final class Tierable {
   }
 
   /// Up to where no power failure changes the log: batches are durable, and so are the markers that
-  /// decide their transactions.
+  /// decide their transactions. A segment also waits for the snapshot at its end, because the flush
+  /// that writes it deletes the older one from which an [#export] would start.
   public long settledBelow() {
-    return Math.min(log.indexedPoint, log.decidedPoint);
+    long durable = Math.min(log.indexedPoint, log.decidedPoint);
+    return Math.min(durable, log.snapshots.pending().firstStaged() - 1);
   }
 
   /// Opens a segment for its copy; null where the segment is gone, or waits for a repair.

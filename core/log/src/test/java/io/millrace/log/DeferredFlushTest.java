@@ -147,6 +147,22 @@ class DeferredFlushTest {
     assertThat(on.append(batch().by(7, 0, 3).of(1))).isInstanceOf(AppendOutcome.Appended.class);
   }
 
+  /// An upload would start from the older snapshot, which the flush deletes meanwhile.
+  @Test
+  void aSegmentIsNotReadyForUploadBeforeItsSnapshotIsWritten() throws IOException {
+    append(10, 500_000);
+    on.flush(true);
+    append(1, 10);
+    on.flush(true);
+
+    on.log().roll();
+    assertThat(on.log().tierable().settledBelow()).isLessThan(11);
+
+    on.flush(true);
+    assertThat(on.log().tierable().settledBelow()).isEqualTo(11);
+    assertThat(files(LogFiles.SNAPSHOT)).containsExactly(11L);
+  }
+
   @Test
   void aSpareThatIsWrittenDuringASyncOfTheVolumeNeedsAnotherFlush() throws IOException {
     on.open(new LogOpenState(0, 0, LastStop.UNKNOWN, new Uuid(3, 4)));

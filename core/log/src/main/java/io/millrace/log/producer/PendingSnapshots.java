@@ -43,6 +43,11 @@ public final class PendingSnapshots {
     return !staged.isEmpty();
   }
 
+  /// The lowest offset of a staged snapshot; [Long#MAX_VALUE] if there is none.
+  public long firstStaged() {
+    return hasStaged() ? staged.firstKey() : Long.MAX_VALUE;
+  }
+
   public boolean isEmpty() {
     return staged.isEmpty() && superseded.isEmpty();
   }
