@@ -54,6 +54,31 @@ class FlushWithoutGuardTest {
   }
 
   @Test
+  void retentionWritesTheSnapshotOfItsRollWithoutTheGuard() {
+    hosted.config = hosted.config.with("retention.ms", 1);
+    hosted.start();
+    hosted.create(ORDERS, DATA);
+    hosted.append(ORDERS, 10);
+    Path folder = hosted.log(ORDERS).dir();
+    Path snapshot = LogFiles.file(folder, 10, LogFiles.SNAPSHOT);
+    List<String> writes = new ArrayList<>();
+    hosted
+        .disk()
+        .witness((kind, path, _) -> {
+          if (kind == Operation.WRITE && path.equals(snapshot)) {
+            writes.add(
+                "guarded: %s, start: %d"
+                    .formatted(hosted.guarded, hosted.log(ORDERS).logStartOffset()));
+          }
+        });
+
+    hosted.runFor(31);
+
+    assertThat(hosted.log(ORDERS).firstSegmentOffset()).isEqualTo(10);
+    assertThat(writes).containsOnly("guarded: false, start: 0");
+  }
+
+  @Test
   void manyExpiredLogsBecomeIdleAfterASyncOfTheirVolume() {
     hosted.disk().faults().syncsVolumeFrom(3);
     hosted.config = hosted.config.with("retention.ms", 1);

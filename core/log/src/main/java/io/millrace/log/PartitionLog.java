@@ -16,6 +16,7 @@ import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
+import io.millrace.log.writeback.DeferredWrite;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.log.writeback.WriteBack;
 import io.millrace.runtime.DiskFile;
@@ -469,6 +470,26 @@ public final class PartitionLog {
     RetentionResult result = retention.delete(count);
     checkInvariants();
     return result;
+  }
+
+  /// Precedes [#applyRetention], and rolls an active segment that it would delete.
+  ///
+  /// @return the end of the deletable segments, if [#applyRetention] would have to write producer
+  ///   snapshots first; otherwise -1. [#prepareSnapshots] lets the caller do that without the guard
+  public long beginRetention(long nowMs, long highWatermark) throws IOException {
+    int count =
+        log.damage.isEmpty() ? new Retention(log, nowMs, highWatermark).deletableSegments() : 0;
+    // A full disk needs a roll without complete indexes, which only the deleting step may make.
+    if (count == 0 || (count == log.segments.count() && !rolled())) {
+      return -1;
+    }
+    long end = log.segments.get(count).baseOffset();
+    return log.snapshots.pending().areNeededAt(end) ? end : -1;
+  }
+
+  /// The writes of the snapshots that wait for a full flush. No flush may run at the same time.
+  public List<DeferredWrite> prepareSnapshots() {
+    return log.snapshots.pending().prepareStaged();
   }
 
   /// Lowers a limit for [#applyRetention] to the first segment that needs a [RecordTimeCheck].

@@ -160,7 +160,9 @@ final class Retention {
         baseOf(count),
         log.logStartOffset,
         log.copiedBelow);
-    log.snapshots.pending().writeNow();
+    if (log.snapshots.pending().areNeededAt(baseOf(count))) {
+      log.snapshots.pending().writeNow();
+    }
     log.removals.beforeDeletion(baseOf(count));
     log.usage.markActive();
     List<Path> files = new ArrayList<>();

@@ -23,7 +23,9 @@ public final class SegmentLinks {
   /// Links the segments with offsets in `[from, to)` and their producer snapshots into a folder.
   /// Existing names are left alone.
   public void linkInto(Path folder, long from, long to) throws IOException {
-    log.snapshots.pending().writeNow();
+    if (log.snapshots.pending().firstStaged() <= to) {
+      log.snapshots.pending().writeNow();
+    }
     for (int i = Math.max(0, log.segments.floor(from));
         i < log.segments.count() && log.segments.get(i).baseOffset() < to;
         i++) {

@@ -147,6 +147,22 @@ class DeferredFlushTest {
     assertThat(on.append(batch().by(7, 0, 3).of(1))).isInstanceOf(AppendOutcome.Appended.class);
   }
 
+  @Test
+  void retentionLeavesTheSnapshotOfALaterRollToTheFlush() throws IOException {
+    append(3, 10);
+    on.log().roll();
+    on.flush(true);
+    append(2, 10);
+    on.log().roll();
+
+    on.with("retention.ms", 1).log().applyRetention(StagedWorld.START_MS + 1_000, 3);
+
+    assertThat(files(LogFiles.LOG)).containsExactly(3L, 5L);
+    assertThat(files(LogFiles.SNAPSHOT)).containsExactly(3L);
+    on.flush(true);
+    assertThat(files(LogFiles.SNAPSHOT)).containsExactly(3L, 5L);
+  }
+
   /// An upload would start from the older snapshot, which the flush deletes meanwhile.
   @Test
   void aSegmentIsNotReadyForUploadBeforeItsSnapshotIsWritten() throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.log.RecordTimeCheck;
 import io.millrace.log.RetentionResult;
 import io.millrace.log.budget.DirectorySpace;
@@ -296,6 +297,7 @@ final class DirectoryDuties {
     if (guardian == null) {
       return;
     }
+    long[] postponedEnd = {-1};
     guardian.guarded(log -> {
       if (space.isLow() || log.removal().listener().erasesTrimmed()) {
         log.rollIfTrimmed();
@@ -305,12 +307,28 @@ final class DirectoryDuties {
       if (verified < limit) {
         unverified.add(entry);
       }
-      RetentionResult result = log.applyRetention(now, verified);
-      if (!result.files().isEmpty()) {
-        removal.removeFiles(
-            entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
+      postponedEnd[0] = log.beginRetention(now, verified);
+      if (postponedEnd[0] < 0) {
+        applyRetention(entry, log, now, verified);
       }
     });
+    if (postponedEnd[0] >= 0) {
+      entry.writeSnapshots();
+      guardian.guarded(log -> {
+        // The log may have been truncated or reconfigured meanwhile.
+        long limit = Math.min(postponedEnd[0], guardian.retentionLimit());
+        applyRetention(entry, log, now, log.verifiedRetentionLimit(now, limit));
+      });
+    }
+  }
+
+  private void applyRetention(LogEntry entry, PartitionLog log, long now, long limit)
+      throws IOException {
+    RetentionResult result = log.applyRetention(now, limit);
+    if (!result.files().isEmpty()) {
+      removal.removeFiles(
+          entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
+    }
   }
 
   private void checkTimes(List<LogEntry> logs, long now, int steps, Runnable done) {

@@ -2,8 +2,11 @@ package io.millrace.log.directory;
 
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.writeback.DeferredWrite;
 import io.millrace.log.writeback.WriteBack;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A log of the [LogTable], and who guards it.
@@ -53,6 +56,18 @@ final class LogEntry {
       guardian.guarded(log -> prepared[0] = log.prepareWriteBack());
     }
     return prepared[0] == null ? 0 : prepared[0].run();
+  }
+
+  /// Writes the producer snapshots that wait for a flush, without the guard or a sync. Blocks.
+  void writeSnapshots() throws IOException {
+    maintain(() -> {
+      List<DeferredWrite> writes = new ArrayList<>();
+      guarded(log -> writes.addAll(log.prepareSnapshots()));
+      for (DeferredWrite write : writes) {
+        write.run();
+      }
+      guarded(_ -> writes.forEach(DeferredWrite::complete));
+    });
   }
 
   /// Runs a step while nobody else syncs or renames the files, unless the log is gone. Blocks.

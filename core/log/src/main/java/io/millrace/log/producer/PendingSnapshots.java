@@ -48,6 +48,11 @@ public final class PendingSnapshots {
     return hasStaged() ? staged.firstKey() : Long.MAX_VALUE;
   }
 
+  /// Whether the staged snapshots must be written before the batches below this offset are deleted.
+  public boolean areNeededAt(long offset) {
+    return hasStaged() && !files.has(offset);
+  }
+
   public boolean isEmpty() {
     return staged.isEmpty() && superseded.isEmpty();
   }
@@ -73,11 +78,17 @@ public final class PendingSnapshots {
   /// For a step that needs the files before it removes or links segments.
   public void writeNow() throws IOException {
     settle();
-    deferred = stagedWrites(replaced());
-    for (DeferredWrite write : deferred) {
+    for (DeferredWrite write : prepareStaged()) {
       write.run();
     }
     settle();
+  }
+
+  /// The writes of the staged snapshots alone. No flush of this log may be writing.
+  public List<DeferredWrite> prepareStaged() {
+    deferred.forEach(DeferredWrite::complete);
+    deferred = stagedWrites(replaced());
+    return deferred;
   }
 
   /// For a full flush. Snapshots that it deletes count as absent from now on.
