@@ -226,7 +226,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     } else if (result.bytes() > 0) {
       onRecords(request, result.bytes());
     } else {
-      result.atEnd = offset >= limit && isSteady(request.replicaId);
+      result.atEnd = offset >= limit && result.remoteWaitMs == 0 && isSteady(request.replicaId);
     }
   }
 

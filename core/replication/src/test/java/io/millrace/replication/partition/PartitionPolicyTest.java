@@ -3,23 +3,30 @@ package io.millrace.replication.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.FlushTicket;
 import io.millrace.log.RecordRemoval;
 import io.millrace.log.TruncationReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.tier.LogPrefix;
+import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.policy.AppendRules;
 import io.millrace.replication.policy.GuardedReplica;
-import io.millrace.replication.policy.PartitionPolicy.Cleanup;
 import io.millrace.replication.policy.PartitionPolicy;
+import io.millrace.replication.policy.PartitionPolicy.Cleanup;
 import io.millrace.replication.policy.RemoteRules;
+import io.millrace.replication.remote.LeaderRemoteOffsets;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.virtual.VirtualWorld;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -110,6 +117,83 @@ class PartitionPolicyTest {
     assertThatThrownBy(() -> partition.guarded(log -> log.removal().truncate(0, reason)))
         .isInstanceOf(Invariant.Violation.class)
         .hasMessageStartingWith("O1");
+  }
+
+  /// A fetch session skips a partition that is at its end, and would miscount the ones that load.
+  @Test
+  void aReadThatWaitsForRemoteStorageIsNotAtTheEnd() throws IOException {
+    var loading =
+        new RemoteRules() {
+          @Override
+          public RemoteLog remoteLog(GuardedReplica replica) {
+            return new LoadingLog();
+          }
+        };
+    LogConfig tiered =
+        LogConfig.DEFAULTS.with("remote.storage.enable", true).with("local.retention.bytes", 1);
+    partition.configure(
+        new TopicSettings(tiered, 1).withPolicy(PartitionPolicy.DEFAULT.withRemote(loading)));
+    var record = new SimpleRecord(new byte[1]);
+    ByteBuffer open =
+        MemoryRecords.withTransactionalRecords(0, Compression.NONE, 7, (short) 0, 0, 0, record)
+            .buffer();
+    partition.update(replica -> replica.appendUnchanged(open, 0, open.remaining()));
+    partition.guarded(log -> log.roll());
+    append();
+    partition.guarded(log -> {
+      FlushTicket flush = log.prepareFlush(true);
+      flush.run();
+      log.completeFlush(flush);
+      log.tierable().onCopied(1, 0);
+      log.applyRetention(log.nowMs(), log.logEndOffset());
+    });
+
+    ReadRequest request = new ReadRequest();
+    request.isolation = ReadRequest.Isolation.COMMITTED;
+    ReadResult result = new ReadResult();
+    partition.read(request, result);
+
+    assertThat(result.lastStableOffset()).isEqualTo(request.fetchOffset);
+    assertThat(result.remoteWaitMs()).isPositive();
+    assertThat(result.atEnd()).isFalse();
+  }
+
+  /// Has not read its list of segments yet.
+  private static final class LoadingLog implements RemoteLog {
+    @Override
+    public long lastOffset() {
+      return UNKNOWN;
+    }
+
+    @Override
+    public RemoteRead read(long offset, long end, int maxBytes, boolean minOne, long aborted) {
+      return RemoteRead.None.LOADING;
+    }
+
+    @Override
+    public RemoteRead batchAtOrAfter(long targetMs, long fromOffset, long toOffset) {
+      return RemoteRead.None.LOADING;
+    }
+
+    @Override
+    public Range unreadableAt(long offset, long endOffset) {
+      return null;
+    }
+
+    @Override
+    public int fetchWaitMs() {
+      return 500;
+    }
+
+    @Override
+    public long searchWaitMs() {
+      return 500;
+    }
+
+    @Override
+    public void fetchPrefix(LeaderRemoteOffsets leader, Consumer<LogPrefix> then) {
+      then.accept(null);
+    }
   }
 
   private static AppendRules fence(String message) {
