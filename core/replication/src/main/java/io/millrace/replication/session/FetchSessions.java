@@ -66,6 +66,11 @@ public final class FetchSessions {
     this.random = random;
   }
 
+  /// How many partitions of a request or session fit in so much heap.
+  public static long partitionsIn(long heapBytes) {
+    return heapBytes / PartitionSet.PARTITION_BYTES;
+  }
+
   public Clock clock() {
     return clock;
   }

@@ -1,8 +1,10 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.security.Authorization;
@@ -17,6 +19,9 @@ public final class FetchHandler implements WireHandler {
   private final Authorization authorization;
   private final FetchSessions sessions;
   private final IntSupplier maxFetchBytes;
+
+  /// About twice the replicas that a broker with this heap accepts.
+  private final long maxPartitions = FetchSessions.partitionsIn(HeapShares.requestBytes());
 
   /// @param maxFetchBytes `fetch.max.bytes` of the broker
   public FetchHandler(
@@ -35,6 +40,11 @@ public final class FetchHandler implements WireHandler {
     DelayedFetch fetch = fetchOf(connection);
     FetchRequest request = fetch.request();
     request.read(in, header.version());
+    if (request.partitionCount() > maxPartitions) {
+      throw new MalformedRequestException(
+          "FETCH is refused: it names %d partitions, and the heap allows %d per request"
+              .formatted(request.partitionCount(), maxPartitions));
+    }
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
       header.markFollowerFetch();

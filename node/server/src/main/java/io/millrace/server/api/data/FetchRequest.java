@@ -50,7 +50,7 @@ final class FetchRequest implements FetchParams {
   private boolean pipelining;
   private int sessionId;
   private int sessionEpoch;
-  private boolean hasPartitions;
+  private int partitionCount;
 
   private @Nullable WireReader source;
   private int topicsPosition;
@@ -114,7 +114,12 @@ final class FetchRequest implements FetchParams {
 
   @Override
   public boolean hasPartitions() {
-    return hasPartitions;
+    return partitionCount > 0;
+  }
+
+  /// Without the forgotten ones.
+  int partitionCount() {
+    return partitionCount;
   }
 
   void read(WireReader in, short requestVersion) {
@@ -122,7 +127,7 @@ final class FetchRequest implements FetchParams {
     replicaEpoch = -1;
     pipelining = false;
     framesPosition = -1;
-    hasPartitions = false;
+    partitionCount = 0;
     replicaId = version < 15 ? in.int32() : CONSUMER;
     maxWaitMs = in.int32();
     minBytes = in.int32();
@@ -152,8 +157,9 @@ final class FetchRequest implements FetchParams {
       readTopic(in, visitor != null);
       for (int n = in.arrayLength(flexible(), 16); n > 0; n--) {
         readPartition(in);
-        hasPartitions = true;
-        if (visitor != null) {
+        if (visitor == null) {
+          partitionCount++;
+        } else {
           visitor.onPartition(key, data);
         }
       }

@@ -3,6 +3,7 @@ package io.millrace.network.request.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.peer.WireTags;
+import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
@@ -22,6 +23,7 @@ import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -183,6 +185,22 @@ class RecordRightsTest {
     Errors refused = Errors.TOPIC_AUTHORIZATION_FAILED;
     check(ApiKeys.FETCH, 6, fetch(-1), refused, unknown, "READ TOPIC salaries");
     check(ApiKeys.FETCH, 6, fetch(2), refused, unknown, "CLUSTER_ACTION CLUSTER kafka-cluster");
+  }
+
+  @Test
+  void aFetchOfMorePartitionsThanTheHeapAllowsIsRefusedBeforeAnyIsAuthorized() {
+    int limit = (int) FetchSessions.partitionsIn(HeapShares.requestBytes());
+    FetchRequestData request = fetch(-1);
+    FetchTopic topic = request.topics().getFirst();
+    topic.setPartitions(Collections.nCopies(limit, new FetchPartition()));
+    assertThat(errors(ApiKeys.FETCH, 4, request))
+        .containsOnlyKeys(Errors.TOPIC_AUTHORIZATION_FAILED);
+    asked.clear();
+
+    topic.setPartitions(Collections.nCopies(limit + 1, new FetchPartition()));
+    client.send(WireStage.frame(ApiKeys.FETCH, 4, 1, request));
+    stage.until(() -> client.closed);
+    assertThat(asked).isEmpty();
   }
 
   @Test
