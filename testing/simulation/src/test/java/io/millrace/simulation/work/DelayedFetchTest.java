@@ -114,6 +114,31 @@ class DelayedFetchTest {
     assertThat(served).containsExactly("0:1", "1:1", "2:1", "0:1");
   }
 
+  /// A follower without consumers gets a high watermark after 20 ms.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerCompletesAFetchWithoutATimerAlsoAfterItsConsumerHasPaused(boolean session) {
+    start();
+    consumer = cluster.connect(2);
+    FetchRequestData next = afterFirstFetch(session);
+    long offset = 0;
+    int epoch = 1;
+    // A subscription lapses after 64 changes that its reader has not taken.
+    for (int skipped : new int[] {0, 0, 70, 0}) {
+      for (int i = 0; i < skipped; i++, offset++) {
+        produce(0);
+      }
+      send(
+          request(offset++)
+              .setSessionId(next.sessionId())
+              .setSessionEpoch(session ? epoch++ : FetchMetadata.FINAL_EPOCH));
+      assertThat(responses).isEmpty();
+      produce(0);
+      cluster.runFor(5 * MILLISECOND);
+      assertThat(batches()).containsExactly("0:1");
+    }
+  }
+
   @Test
   void theDefaultSlotsDoNotLimitSessions() {
     start();
