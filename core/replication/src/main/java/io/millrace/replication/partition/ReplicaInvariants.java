@@ -3,14 +3,15 @@ package io.millrace.replication.partition;
 import static io.millrace.runtime.Invariant.check;
 
 /// The invariants of a replica. [#afterStep] runs at the end of every step, in production too. The
-/// other methods check a change before it is made.
+/// other methods check a change before it is made. They read only state that the guard protects.
+/// The brokers' regions can change within a step, so [MinInSyncRacks] is not asserted here.
 ///
 /// Offsets:
 /// - O1: The high watermark does not exceed the log end offset.
 /// - O2: The high watermark decreases only while the log is rewritten.
 /// - O3: A leader commits only offsets that it and all in-sync followers have acknowledged, and
-///   only while the ISR meets `min.insync.replicas` and `min.insync.racks`. With
-///   `flush.messages=1`, a replica acknowledges only what it has synced.
+///   only while the ISR meets `min.insync.replicas`. With `flush.messages=1`, a replica
+///   acknowledges only what it has synced.
 ///
 /// Epochs:
 /// - E1: The role belongs to the leader epoch of the metadata, and a leader is the one it names.
@@ -59,7 +60,7 @@ final class ReplicaInvariants {
   }
 
   private static void beforeCommit(Replica replica, LeaderReplica leader, long offset) {
-    check(!replica.underMinInSync(), "O3: a commit with too few in-sync replicas");
+    check(replica.state().isr().length >= replica.effectiveMinInSyncReplicas(), "O3: a commit with too few in-sync replicas");
     check(offset <= replica.acknowledgedEnd(), "O3: a commit that the leader lacks");
     for (FollowerProgress follower : leader.followers()) {
       check(

@@ -83,7 +83,8 @@ final class ReplicationMutants {
         Mutant.of(
                 "forgets min.insync.replicas",
                 "nodes=5 durability=page-cache seconds=20 " + Mutant.PLAIN + " faults=kill,pause",
-                in("replication.partition.Replica", "underMinInSync").returns(false))
+                in("replication.partition.Replica", "underMinInSync").returns(false),
+                UNCHECKED_COMMIT)
             .caught(1, Mutant.UNSAFE),
         Mutant.of(
                 "a follower believes any high watermark",

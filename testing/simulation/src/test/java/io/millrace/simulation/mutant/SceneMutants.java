@@ -113,7 +113,8 @@ final class SceneMutants {
             "counts a replica that is about to join",
             "ReplicaScenes.countsWhenTheMetadataSaysSo",
             in("replication.partition.Replica", "underMinInSync")
-                .isOff("effectiveMinInSyncReplicas", -1)),
+                .isOff("effectiveMinInSyncReplicas", -1),
+            ReplicationMutants.UNCHECKED_COMMIT),
         of(
             "a refused change of the in-sync replicas stays open",
             "ReplicaScenes.aRefusedJoinIsAskedForAgain",

@@ -14,6 +14,7 @@ import java.util.Map;
 public final class RackScenes {
 
   private static final int[] ALL = {1, 2, 3, 4, 5};
+  private static final Map<Integer, String> REGIONS = Map.of(1, "eu", 2, "eu", 3, "us", 4, "ap");
   private static final TopicSettings SETTINGS =
       new TopicSettings(LogConfig.DEFAULTS, 2, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 2);
 
@@ -22,7 +23,7 @@ public final class RackScenes {
   private int partitionEpoch;
 
   private RackScenes() {
-    stage.regions = Map.of(1, "eu", 2, "eu", 3, "us", 4, "ap");
+    stage.regions = REGIONS::get;
     stage.fill(10, 1);
     partition = stage.partition(0);
   }
@@ -63,6 +64,27 @@ public final class RackScenes {
 
     scene.inSync(1, 2, 5, 3);
     check(scene.partition.highWatermark() == 10, "does not commit with two regions");
+  }
+
+  /// The metadata loop replaces the regions without the partition's guard. Here broker 3 is
+  /// unregistered after each number of lookups in turn, until the step makes no more.
+  public static void aBrokerIsUnregisteredDuringACommit() {
+    boolean unregistered = true;
+    boolean committed = false;
+    for (int before = 0; unregistered; before++) {
+      RackScenes scene = new RackScenes();
+      scene.inSync(1, 3);
+      int[] lookupsLeft = {before};
+      scene.stage.regions =
+          broker -> broker == 3 && lookupsLeft[0]-- <= 0 ? null : REGIONS.get(broker);
+
+      scene.catchUp(3);
+
+      unregistered = lookupsLeft[0] < 0;
+      committed |= scene.partition.highWatermark() == 10;
+      check(before > 0 || !committed, "commits with a broker that has no region");
+    }
+    check(committed, "does not commit with two regions");
   }
 
   public static void theLastOtherRegionStaysInTheIsr() {

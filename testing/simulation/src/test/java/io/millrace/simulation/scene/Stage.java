@@ -35,7 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -66,7 +66,7 @@ final class Stage {
   @Nullable ControllerReports reports;
 
   /// By broker id.
-  Map<Integer, String> regions = Map.of();
+  IntFunction<@Nullable String> regions = _ -> null;
 
   /// A step on the node's loop.
   @FunctionalInterface
@@ -266,7 +266,7 @@ final class Stage {
 
     @Override
     public @Nullable String regionOf(int brokerId) {
-      return regions.get(brokerId);
+      return regions.apply(brokerId);
     }
 
     @Override
