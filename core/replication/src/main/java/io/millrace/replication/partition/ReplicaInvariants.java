@@ -30,6 +30,10 @@ final class ReplicaInvariants {
   private ReplicaInvariants() {}
 
   static void afterStep(Replica replica) {
+    if (replica.suspended().any()) {
+      // That step may have made half of its changes. Its own end checks the result.
+      return;
+    }
     if (replica.isUsable()) {
       long end = replica.log().logEndOffset();
       check(replica.highWatermark() <= end, "O1: the high watermark is above the log end");
@@ -60,7 +64,9 @@ final class ReplicaInvariants {
   }
 
   private static void beforeCommit(Replica replica, LeaderReplica leader, long offset) {
-    check(replica.state().isr().length >= replica.effectiveMinInSyncReplicas(), "O3: a commit with too few in-sync replicas");
+    check(
+        replica.state().isr().length >= replica.effectiveMinInSyncReplicas(),
+        "O3: a commit with too few in-sync replicas");
     check(offset <= replica.acknowledgedEnd(), "O3: a commit that the leader lacks");
     for (FollowerProgress follower : leader.followers()) {
       check(

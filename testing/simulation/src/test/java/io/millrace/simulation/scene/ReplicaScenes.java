@@ -14,9 +14,12 @@ import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.DiskMonitor;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
@@ -71,6 +74,29 @@ public final class ReplicaScenes {
     check(partition.proposal() == null, "joins at 7, where the epoch began at 10");
     fetches(partition, OTHER, 10);
     check(partition.proposal() != null, "does not join at the log's end");
+  }
+
+  /// A replica that is still catching up after a crash marks its log as it stops. A hanging disk
+  /// suspends that step before the role has ended, and other steps run meanwhile.
+  public static void aRequestArrivesWhileAStopWaitsForTheDisk() {
+    Stage stage = new Stage(LogConfig.DEFAULTS);
+    stage.fill(1, 1);
+    stage.killAndStart();
+    Partition partition = stage.partition(0);
+    partition.comparison().require(false, false);
+    partition.apply(led(OTHER, 2, 1, OTHER, THIRD), settings(1));
+    Set<Errors> responses = EnumSet.noneOf(Errors.class);
+    stage.duringFileCalls(() -> {
+      if (partition.heldGuard() instanceof DiskMonitor.Guard guard) {
+        guard.onSuspend();
+        responses.add(partition.query(-1, (_, _) -> {}).error());
+        guard.onResume();
+      }
+    });
+
+    stage.step(partition::stopServing);
+
+    check(responses.equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER)), "responds with " + responses);
   }
 
   /// A replica counts for `min.insync.replicas` when the metadata has it in sync, not while the

@@ -191,6 +191,11 @@ final class Stage {
     };
   }
 
+  /// Runs `action` within each read, write and sync from now on.
+  void duringFileCalls(Runnable action) {
+    node().disk().witness((_, _, _) -> action.run());
+  }
+
   /// The process is killed, and another one opens the log.
   void killAndStart() {
     node().kill();
