@@ -100,7 +100,7 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
             .appendAsLeader(bytes, position, length, result.leaderEpoch, origin, produceVersion);
     replica.suspended().appendOn(null);
     if (outcome instanceof AppendOutcome.Appended appended) {
-      replica.onLeaderAppend(appended, bytes, position, length);
+      replica.onLeaderAppend(appended);
     }
     result.error = outcome.match(this, result);
     noteStorageRefusal(bytes, position, length, origin, result.error);

@@ -160,7 +160,7 @@ final class GuardedView implements GuardedReplica {
   public AppendOutcome appendUnchanged(ByteBuffer bytes, int position, int length) {
     AppendOutcome outcome = replica.log().appendAsFollower(bytes, position, length, leaderEpoch());
     if (outcome instanceof AppendOutcome.Appended appended) {
-      replica.onLeaderAppend(appended, bytes, position, length);
+      replica.onLeaderAppend(appended);
     } else if (outcome instanceof AppendOutcome.Failed failed) {
       failDisk(failed.cause());
     }

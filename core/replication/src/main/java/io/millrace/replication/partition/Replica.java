@@ -15,7 +15,6 @@ import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.AckQueue;
 import io.millrace.replication.waiting.Watchers;
 import io.millrace.runtime.Invariant;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -518,9 +517,7 @@ final class Replica {
   // Offsets and acknowledgements.
 
   /// Follows every append of a leader, or of an elected replica that completes its log.
-  ///
-  /// @param bytes lent; the batches as they were written
-  void onLeaderAppend(AppendOutcome.Appended appended, ByteBuffer bytes, int position, int length) {
+  void onLeaderAppend(AppendOutcome.Appended appended) {
     effects.onAppend(this);
     if (appended.flushDue()) {
       effects.flush();
