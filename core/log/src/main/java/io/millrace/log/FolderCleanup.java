@@ -77,11 +77,15 @@ final class FolderCleanup {
     return left;
   }
 
-  boolean foundDeletedSegmentBelow(long offset) {
+  /// The base offset of the last segment below `offset` that is marked as deleted; -1 for none.
+  long lastDeletedSegmentBelow(long offset) {
     return deleted.stream()
         .map(file -> String.valueOf(file.getFileName()))
-        .anyMatch(name ->
-            name.endsWith(LogFiles.LOG + LogFiles.DELETED) && LogFiles.offsetOf(name) < offset);
+        .filter(name -> name.endsWith(LogFiles.LOG + LogFiles.DELETED))
+        .mapToLong(LogFiles::offsetOf)
+        .filter(base -> base < offset)
+        .max()
+        .orElse(-1);
   }
 
   /// Whether the log relied on a journal that is damaged or gone.

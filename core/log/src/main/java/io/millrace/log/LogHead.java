@@ -50,7 +50,7 @@ public final class LogHead {
     long first = log.segments.first().baseOffset();
     if (log.inventory.listedStart() >= 0) {
       onDeletedBelow(log.inventory.listedStart());
-    } else if (log.config.delete() && cleanup.foundDeletedSegmentBelow(first)) {
+    } else if (log.config.delete() && cleanup.lastDeletedSegmentBelow(first) >= 0) {
       onDeletedBelow(first);
     } else {
       onDeletedBelow(log.epochs.earliestStartOffset());
@@ -61,13 +61,16 @@ public final class LogHead {
   /// do.
   private void findOrphanedIndexes(Set<String> names, FolderCleanup cleanup) throws IOException {
     long end = log.segments.first().baseOffset();
-    if (end <= deletedBelow || cleanup.foundDeletedSegmentBelow(end)) {
+    if (end <= deletedBelow) {
       return;
     }
+    // An interrupted deletion leaves indexes too, but none above the segment that it reached.
+    long lastDeleted = cleanup.lastDeletedSegmentBelow(end);
     long base =
         names.stream()
             .filter(name -> LogFiles.is(name, LogFiles.OFFSET_INDEX))
             .mapToLong(LogFiles::offsetOf)
+            .filter(offset -> offset > lastDeleted)
             .filter(offset -> offset >= Math.max(placeholderBase(end), log.snapshots.latestSpare()))
             .filter(offset -> names.contains(LogFiles.name(offset, LogFiles.TIME_INDEX)))
             .min()
