@@ -26,7 +26,11 @@ class FrameReplicationTest {
   private Site site;
 
   private void start() {
-    clusters = new LinkedClusters(1, 3, Map.of(), "east").start();
+    start(Map.of());
+  }
+
+  private void start(Map<String, String> settings) {
+    clusters = new LinkedClusters(1, 3, settings, "east").start();
     site = clusters.site("east");
     site.createTopic(PARTITION.topic(), 1, Map.of());
     awaitFrames(2);
@@ -68,6 +72,21 @@ class FrameReplicationTest {
 
     assertThat(site.cluster.nodes())
         .allSatisfy(node -> assertThat(replica(node).highWatermark()).isEqualTo(5));
+  }
+
+  /// The leader's idle timeout stands for that of a firewall.
+  @Test
+  void theConnectionForOrdinaryFetchesDoesNotBecomeIdle() {
+    start(Map.of("connections.max.idle.ms", "65000"));
+    var counters = site.leader(PARTITION).assembly().requestPath().counters();
+    clusters.world.runFor(10 * SECOND);
+    long opened = counters.connectionsOpened();
+
+    clusters.world.runFor(100 * SECOND);
+
+    assertThat(counters.connectionsOpened() - opened)
+        .as("new connections, of which each follower would need one")
+        .isLessThan(followers().size());
   }
 
   private void produce() {

@@ -4,11 +4,14 @@ import io.millrace.metadata.peer.OutgoingRequest;
 import io.millrace.metadata.peer.Patience;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,13 @@ import org.slf4j.LoggerFactory;
 final class LeaderConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderConnection.class);
+
+  /// Firewalls and load balancers drop idle connections after a few minutes, without a reset.
+  private static final long KEEP_ALIVE_NANOS = 60_000_000_000L;
+
+  private static final PeerRequest KEEP_ALIVE =
+      new PeerRequest(
+          ApiKeys.API_VERSIONS, (short) 0, (short) 2, _ -> new ApiVersionsRequestData());
 
   /// The user of the connection.
   interface Owner {
@@ -44,6 +54,7 @@ final class LeaderConnection {
 
   private @Nullable Handler current;
   private long nextRequestNumber;
+  private long lastSendNanos;
   private int failures;
   private boolean backingOff;
   private boolean pacing;
@@ -104,6 +115,16 @@ final class LeaderConnection {
     }
   }
 
+  /// Keeps an unused connection open. If it is broken, the next call replaces it.
+  void keepAlive() {
+    connect();
+    if (current != null && inFlight.isEmpty() && nanos() - lastSendNanos >= KEEP_ALIVE_NANOS) {
+      lastSendNanos = nanos();
+      current.peer.send(
+          KEEP_ALIVE, timeout, ResponseHandler.parsed(ApiKeys.API_VERSIONS, _ -> {}, _ -> {}));
+    }
+  }
+
   private @Nullable Handler open() {
     if (current == null) {
       FetcherHost.Address address = host.addressOf(leader);
@@ -131,7 +152,8 @@ final class LeaderConnection {
       return;
     }
     nextRequestNumber++;
-    inFlight.add(window.onRequest(nanos()));
+    lastSendNanos = nanos();
+    inFlight.add(window.onRequest(lastSendNanos));
     handler.peer.send(request, timeout, handler);
   }
 

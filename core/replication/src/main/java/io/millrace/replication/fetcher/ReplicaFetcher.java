@@ -235,8 +235,8 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       frames.maybeSend();
     }
     if (ticking && frames.isOpen()) {
-      // The leader closes an idle connection, and a failover must not wait for a new one.
-      connection.connect();
+      // A failover must not wait for a new connection.
+      connection.keepAlive();
     }
   }
 

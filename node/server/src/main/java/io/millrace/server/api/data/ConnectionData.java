@@ -20,7 +20,7 @@ final class ConnectionData {
   @Nullable DelayedFetch fetch;
 
   /// Null unless a follower requests frames on this connection.
-  @Nullable FrameAnswer frames;
+  @Nullable FrameResponder frames;
 
   AllowedTopics readable() {
     return readable;

@@ -77,10 +77,11 @@ public final class FetchHandler implements WireHandler {
     return data.fetch;
   }
 
-  private FrameAnswer frames(WireConnection connection, FetchRequest request) {
+  private FrameResponder frames(WireConnection connection, FetchRequest request) {
     ConnectionData data = ConnectionData.of(connection);
     if (data.frames == null) {
-      data.frames = new FrameAnswer(connection, request, topics, authorization, sessions.clock());
+      data.frames =
+          new FrameResponder(connection, request, topics, authorization, sessions.clock());
     }
     return data.frames;
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Responds to the frame requests of one connection, which come one at a time. A request is parked
 /// until a frame is due, its wait ends, or the next request arrives. Belongs to the connection's
 /// loop.
-final class FrameAnswer extends Answer {
+final class FrameResponder extends Answer {
 
   /// High watermarks that no consumer waits for get a frame of their own after so long without one.
   private static final long IDLE_NANOS = 20_000_000L;
@@ -51,7 +51,7 @@ final class FrameAnswer extends Answer {
   private boolean parked;
 
   /// @param first the stream's first request
-  FrameAnswer(
+  FrameResponder(
       WireConnection connection,
       FetchRequest first,
       ClusterTopics topics,
