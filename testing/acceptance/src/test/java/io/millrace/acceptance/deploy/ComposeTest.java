@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,6 +52,7 @@ class ComposeTest {
         .map(service -> Named.of(service.get("source").asText(), service));
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("publicFiles")
   void aPublicComposeFileRunsUnchanged(JsonNode service) {
