@@ -50,7 +50,8 @@ final class ProgramRun {
     program = Programs.of(seed, source).withoutOmittedSteps();
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
-    agenda = new Agenda(world, () -> each(ClusterRun::afterEvent));
+    agenda = new Agenda(world);
+    world.afterEvent(() -> each(ClusterRun::afterEvent));
     model = new Model(program, world::nanos);
     Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
     for (String name : program.topology().clusters()) {

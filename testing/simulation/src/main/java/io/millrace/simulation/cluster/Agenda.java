@@ -7,12 +7,9 @@ import io.millrace.runtime.virtual.VirtualWorld;
 public final class Agenda {
 
   private final VirtualWorld world;
-  private final Runnable afterEvent;
 
-  /// @param afterEvent looks at the world after each of its events, and changes nothing
-  public Agenda(VirtualWorld world, Runnable afterEvent) {
+  public Agenda(VirtualWorld world) {
     this.world = world;
-    this.afterEvent = afterEvent;
   }
 
   public void at(long nanos, Runnable action) {
@@ -25,6 +22,6 @@ public final class Agenda {
 
   /// Lets the world run until then.
   public void runUntil(long nanos) {
-    world.runFor(Math.max(0, nanos - world.nanos()), afterEvent);
+    world.runFor(Math.max(0, nanos - world.nanos()));
   }
 }

@@ -92,21 +92,16 @@ public final class VirtualWorld {
 
   /// Runs what happens in the next `nanos`.
   public void runFor(long nanos) {
-    runFor(nanos, () -> {});
-  }
-
-  /// The same, and something after each event, which looks and changes nothing.
-  public void runFor(long nanos, Runnable afterEvent) {
     long end = scheduler.now() + nanos;
-    scheduler.afterEvent(afterEvent);
-    try {
-      while (scheduler.nextNanos() <= end) {
-        scheduler.step();
-      }
-    } finally {
-      scheduler.afterEvent(() -> {});
+    while (scheduler.nextNanos() <= end) {
+      scheduler.step();
     }
     scheduler.advanceTo(end);
+  }
+
+  /// Runs the observer after each event from now on. It must change nothing.
+  public void afterEvent(Runnable observer) {
+    scheduler.afterEvent(observer);
   }
 
   /// Has something done to the world at that time, from outside: no process it belongs to. That may
