@@ -47,6 +47,12 @@ public record LinkStatus(
   /// Part of each problem that reports a second primary.
   public static final String TWO_PRIMARIES = "Two clusters are primaries.";
 
+  /// Part of each problem that reports an unreadable batch in this cluster. Followed by its offset.
+  public static final String UNREADABLE_OFFSET = "Cannot read offset ";
+
+  /// Part of each problem that reports an ACL which only the source still has.
+  public static final String REVOKED_ACL = "which was revoked here during an outage";
+
   /// @param failure why this topic is no longer mirrored; its data is kept
   /// @param partitions those whose leaders have reported
   public record LinkedTopicStatus(

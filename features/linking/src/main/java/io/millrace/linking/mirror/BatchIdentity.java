@@ -1,5 +1,6 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.Requests;
 import io.millrace.log.LogRead;
 import io.millrace.log.format.BatchHeader;
@@ -56,7 +57,7 @@ record BatchIdentity(
   /// @throws KafkaStorageException if the batch is unreadable, or is still being downloaded
   static @Nullable BatchIdentity read(Partition partition, long offset) {
     ReadResult answer = readLog(partition, offset, BatchHeader.SIZE);
-    String failure = "Cannot read offset " + offset + " of the mirror.";
+    String failure = LinkStatus.UNREADABLE_OFFSET + offset + " of the mirror.";
     if (answer.takeSlice() instanceof FileSlice batch) {
       var header = new FileSlice(batch.file(), batch.position(), BatchHeader.SIZE);
       try {

@@ -3,6 +3,7 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -101,8 +102,9 @@ public record AclSync(LinkHost host, Link link) {
         .filter(row -> row.getValue().equals(CopiedTables.REVOKED))
         .map(row -> ApiJson.read(Acl.class, row.getKey()))
         .map(acl ->
-            "The source still allows %s to %s %s %s, which was revoked here during an outage. Delete that ACL there, or create it here."
-                .formatted(acl.principal, acl.operation, acl.type, acl.name))
+            "The source still allows %s to %s %s %s, %s. Delete that ACL there, or create it here."
+                .formatted(
+                    acl.principal, acl.operation, acl.type, acl.name, LinkStatus.REVOKED_ACL))
         .toList();
   }
 

@@ -3,6 +3,7 @@ package io.millrace.linking.tail;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkReport;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.metadata.link.LinkUpdate;
@@ -148,7 +149,7 @@ record SideTopic(LinkHost host, String name, Uuid id, int partition) {
                   .batchIterator();
           if (!batches.hasNext()) {
             throw Errors.OFFSET_NOT_AVAILABLE.exception(
-                "Cannot read offset " + offset + " of " + name + ".");
+                LinkStatus.UNREADABLE_OFFSET + offset + " of " + name + ".");
           }
           return batches.next();
         });

@@ -31,7 +31,7 @@ final class ClustersConverge {
       view.links()
           .forEach(link ->
               require(
-                  !link.problems().toString().contains("Cannot read offset"),
+                  !link.problems().toString().contains(LinkStatus.UNREADABLE_OFFSET),
                   view,
                   link.problems()));
       if (regular) {
@@ -104,7 +104,7 @@ final class ClustersConverge {
   private static boolean awaitsRevocation(FinalState end, LinkStatus link) {
     return end.operator.any(it -> it.is("delete-acls"))
         && !link.problems().isEmpty()
-        && link.problems().stream().allMatch(it -> it.contains("was revoked here"));
+        && link.problems().stream().allMatch(it -> it.contains(LinkStatus.REVOKED_ACL));
   }
 
   private static void require(boolean condition, ClusterView view, Object evidence) {
