@@ -25,7 +25,7 @@ class ProgramTest {
 
   /// Of the records that the regression programs acknowledge. Other schedules move the share by
   /// about a point; a higher one means that the model excuses more.
-  private static final double MAX_EXCUSED_PERCENT = 24;
+  private static final double MAX_EXCUSED_PERCENT = 23;
 
   private static final Map<Path, RunResult> RESULTS = new HashMap<>();
 
@@ -77,7 +77,9 @@ class ProgramTest {
     assertThat(result.account()).containsOnlyKeys("KEPT", "SAVED");
   }
 
-  /// The first line of the file is a comment with the kind of failure.
+  /// The first line of the file is a comment with the kind of failure. Another schedule may hide
+  /// it.
+  @Tag("long")
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("knownFailures")
   void aKnownFailureRemains(Path file) throws IOException {
