@@ -129,7 +129,8 @@ final class ClusterRun {
         shared && scenario.workloads().isEmpty() && !scenario.spansRegions()
             ? 4 * PROBE_NANOS
             : PROBE_NANOS;
-    this.probe = new ReplicaProbe(explanations::mayTruncateMirror, explanations::uncleanElections);
+    this.probe =
+        new ReplicaProbe(explanations::mayFollowTruncation, explanations::uncleanElections);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;

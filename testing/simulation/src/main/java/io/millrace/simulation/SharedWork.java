@@ -48,6 +48,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -217,8 +218,21 @@ final class SharedWork {
       if (step.options().is("type", "unclean")) {
         reportReplicas(step);
       }
+      if (step.options().has("topic")) {
+        reportCopies(step);
+      }
       operator.execute(step);
     }
+  }
+
+  private void reportCopies(Step command) {
+    String name = program.topology().localName(command.cluster(), command.options().text("topic"));
+    Predicate<String> folders = Pattern.compile(Pattern.quote(name) + "-\\d+").asMatchPredicate();
+    model.trash.onCommand(
+        command,
+        clusters.site(command.cluster()).cluster.nodes().stream()
+            .map(node -> StoredLogs.values(node, folders))
+            .toList());
   }
 
   private void reportReplicas(Step election) {

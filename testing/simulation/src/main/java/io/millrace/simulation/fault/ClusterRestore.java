@@ -73,17 +73,22 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
     clientMachine().kill();
     Path path = fault.kind() == FaultKind.RESTORE_CLUSTER ? ROOT : METADATA_LOG;
     Copies before = Copies.on(cluster.nodes(), ROOT);
-    cluster
-        .faultLog()
-        .onRestored(
-            new FaultLog.Restore(
-                path.equals(ROOT), backupNanos, world.nanos(), StoredLogs.endOffsets(cluster)));
+    Map<String, Long> endOffsets = StoredLogs.endOffsets(cluster);
     backups.forEach((node, backup) -> {
       takeDown(node);
       node.machine().disk().restore(backup, path);
       node.onRollback();
       after(random.nextLong(SECOND, 2 * SECOND), node::release);
     });
+    cluster
+        .faultLog()
+        .onRestored(
+            new FaultLog.Restore(
+                path.equals(ROOT),
+                backupNanos,
+                world.nanos(),
+                endOffsets,
+                StoredLogs.commonValues(cluster)));
     Copies destroyed = before.minus(Copies.on(cluster.nodes(), ROOT));
     log(path + " of all nodes is restored, which destroys " + destroyed);
   }

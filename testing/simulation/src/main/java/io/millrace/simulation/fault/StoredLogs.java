@@ -5,31 +5,46 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 
 /// The contents of log folders, read from the disks without the product's code.
 public final class StoredLogs {
   private static final Pattern SEGMENT = Pattern.compile("/[^/.]+/([^/]+)/(\\d+)\\.log");
 
-  private record Segment(String folder, long baseOffset, List<RecordBatch> batches) {}
+  private record Segment(String folder, long baseOffset, List<RecordBatch> batches) {
+    Stream<Record> records() {
+      return batches.stream()
+          .filter(batch -> !batch.isControlBatch())
+          .flatMap(batch -> Utils.toList(batch).stream());
+    }
+
+    Stream<String> values() {
+      return records().filter(Record::hasValue).map(record -> Utils.utf8(record.value()));
+    }
+  }
 
   private StoredLogs() {}
 
   /// The records in the selected folders of a node, without transaction markers.
   public static List<Record> records(SimulatedNode node, Predicate<String> folders) {
-    List<Record> records = new ArrayList<>();
-    segments(node, folders).stream()
-        .flatMap(segment -> segment.batches.stream())
-        .filter(batch -> !batch.isControlBatch())
-        .forEach(batch -> batch.forEach(records::add));
-    return records;
+    return segments(node, folders).stream().flatMap(Segment::records).toList();
+  }
+
+  /// The same without tombstones.
+  public static Set<String> values(SimulatedNode node, Predicate<String> folders) {
+    return segments(node, folders).stream().flatMap(Segment::values).collect(Collectors.toSet());
   }
 
   /// By folder, the highest log end offset of any replica. Omits internal topics.
@@ -42,6 +57,20 @@ public final class StoredLogs {
       }
     }
     return ends;
+  }
+
+  /// The values that are in every folder of their partition. Omits internal topics.
+  static Set<String> commonValues(SimulatedCluster cluster) {
+    Map<String, Set<String>> common = new TreeMap<>();
+    for (SimulatedNode node : cluster.nodes()) {
+      Map<String, Set<String>> local = new TreeMap<>();
+      for (Segment it : segments(node, folder -> folder.matches("(?!__).+-\\d+"))) {
+        local.computeIfAbsent(it.folder, _ -> new HashSet<>()).addAll(it.values().toList());
+      }
+      local.forEach(
+          (folder, values) -> common.computeIfAbsent(folder, _ -> values).retainAll(values));
+    }
+    return common.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
   }
 
   private static List<Segment> segments(SimulatedNode node, Predicate<String> folders) {

@@ -99,6 +99,10 @@ public record ClusterView(
     return log(item.partition()).offsets.containsKey(item.value());
   }
 
+  boolean keepsAbove(Write.Item item, long offset) {
+    return log(item.partition()).offsets.getOrDefault(item.value(), -1L) > offset;
+  }
+
   boolean saved(Write.Item item) {
     return sideLog(item.partition()).offsets.containsKey(item.value());
   }

@@ -32,9 +32,17 @@ public record Explanations(Model model, String cluster) {
         .count();
   }
 
+  /// Whether the replicas of a mirror may still be following a truncation by their link.
+  ///
+  /// @param ledNanos when the next leader began; [Long#MAX_VALUE] if there is none yet
+  public boolean mayFollowTruncation(TopicPartition partition, long ledNanos) {
+    return model.nanos.getAsLong() < model.faults.propagatedNanos(ledNanos)
+        && mayTruncateMirror(partition);
+  }
+
   /// Whether a link may have replaced this copy of the partition, or a part of it: the roles or the
   /// source's log may have changed, or the source may have removed records that the mirror lacks.
-  public boolean mayTruncateMirror(TopicPartition partition) {
+  private boolean mayTruncateMirror(TopicPartition partition) {
     int index = model.program.topicNames().indexOf(Topology.sharedName(partition.topic()));
     if (index < 0 || !model.operator.mayMirror(cluster)) {
       return false;

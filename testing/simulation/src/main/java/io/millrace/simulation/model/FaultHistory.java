@@ -67,7 +67,7 @@ public final class FaultHistory {
   }
 
   /// Whether the record's cluster committed it after a backup of all disks, and then returned to
-  /// that backup.
+  /// that backup. A late acknowledgement does not excuse a record that all replicas still have.
   boolean undid(Write.Item item) {
     Write write = item.write();
     long sentNanos =
@@ -75,8 +75,10 @@ public final class FaultHistory {
             ? write.beganNanos
             : Math.max(write.beganNanos, item.placement().sentNanos());
     return diskRestores(write.cluster)
-        .anyMatch(
-            it -> write.acknowledgedNanos > it.backupNanos() && sentNanos < it.restoreNanos());
+        .anyMatch(it ->
+            write.acknowledgedNanos > it.backupNanos()
+                && sentNanos < it.restoreNanos()
+                && (write.isTransaction() || !it.survivors().contains(item.value())));
   }
 
   /// When a change that was committed at this time has reached every broker.

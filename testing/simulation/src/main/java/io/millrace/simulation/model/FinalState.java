@@ -69,6 +69,17 @@ final class FinalState {
     return applicable(item, view).filter(it -> names(it, item, view));
   }
 
+  /// Whether a trim in this cluster has covered the record at this offset. A leader may have
+  /// applied it, although its successor has the record.
+  boolean mayHaveBeenTrimmed(Write.Item item, long offset, ClusterView view) {
+    return applicable(item, view)
+        .anyMatch(it ->
+            it.isAt(view.name())
+                && it.cause() instanceof Removal.Trim(int partition, long belowOffset)
+                && partition == item.partition().partition()
+                && offset < belowOffset);
+  }
+
   /// The commands that may have removed the record from a side topic, where it has another offset.
   Stream<Removal> sideRemovals(Write.Item item) {
     String side = item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX;
@@ -110,7 +121,10 @@ final class FinalState {
       case Removal.Retention(long ms) -> hasExpired(item, view, ms, untilNanos);
       case Removal.Compaction() ->
           isReplaced(
-              item, untilNanos, later -> view.keeps(later) || isSavedWith(item, later), view);
+              item,
+              untilNanos,
+              later -> view.keepsAbove(later, item.offset()) || isSavedWith(item, later),
+              view);
       case Removal.UncleanElection(int partition, long fromOffset) ->
           partition == index && (item.offset() >= fromOffset || mayLoseMarker(item, fromOffset));
     };

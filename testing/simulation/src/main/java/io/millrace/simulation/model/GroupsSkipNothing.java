@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
@@ -73,14 +74,17 @@ final class GroupsSkipNothing {
     boolean regional = group.kind() == ClientKind.REGIONAL_CONSUMER;
     List<ClusterView> places =
         regional && keepsOwnOffsets(primary) ? List.of(primary) : end.views();
+    Predicate<String> isDelivered =
+        value ->
+            places.stream()
+                .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value));
     primary
         .log(input)
         .offsets()
         .forEach((value, offset) -> {
-          if (places.stream()
-                  .anyMatch(view -> end.clients.deliveredTo(group, view.name()).contains(value))
-              || new Explanations(end.model, primary.name()).mayBeTrimmed(input, offset)
-              || isSkippedAfterRestore(end.clients.item(value), primary)
+          if (isDelivered.test(value)
+              || end.mayHaveBeenTrimmed(end.clients.item(value), offset, primary)
+              || isSkippedAfterRestore(end.clients.item(value), primary, isDelivered)
               || mayHaveBeenCompacted(
                   end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {
             return;
@@ -106,14 +110,34 @@ final class GroupsSkipNothing {
 
   /// A running consumer, or the offsets that a link copies, may be beyond the end of a restored
   /// log. A consumer also stops at remote segments that are gone.
-  private boolean isSkippedAfterRestore(Write.Item item, ClusterView primary) {
+  private boolean isSkippedAfterRestore(
+      Write.Item item, ClusterView primary, Predicate<String> isProcessed) {
     boolean linked = end.operator.mayMirror(primary.name());
     return end.reusesOffset(item, primary)
         || (linked
             && end.faults
                 .restores()
-                .anyMatch(it -> item.write().acknowledgedNanos > it.backupNanos()))
+                .anyMatch(it -> item.write().acknowledgedNanos > it.backupNanos())
+            && precedesEndOfOtherLog(item, primary, isProcessed))
         || ClusterView.reports(primary.health(), ClusterView.REMOTE_UNREADABLE, input);
+  }
+
+  /// Whether a position in another version of the partition may lie beyond the record. Markers can
+  /// follow its last known record, so it may extend to the next record that the group has
+  /// processed.
+  private boolean precedesEndOfOtherLog(
+      Write.Item item, ClusterView primary, Predicate<String> isProcessed) {
+    ClusterView.Contents log = primary.log(input);
+    long lastOffset =
+        end.clients.items.values().stream()
+            .filter(it -> it.partition().equals(input) && !log.stored().containsKey(it.value()))
+            .mapToLong(Write.Item::offset)
+            .max()
+            .orElse(-1);
+    long offset = log.offsets().getOrDefault(item.value(), -1L);
+    return log.offsets().entrySet().stream()
+        .noneMatch(it ->
+            lastOffset < it.getValue() && it.getValue() < offset && isProcessed.test(it.getKey()));
   }
 
   /// Compaction explains no skip before the key was written again.
@@ -210,7 +234,9 @@ final class GroupsSkipNothing {
       }
     }
     end.items(primary, input)
-        .filter(item -> !copied.contains(item.value()) && !isSkippedAfterRestore(item, primary))
+        .filter(item ->
+            !copied.contains(item.value())
+                && !isSkippedAfterRestore(item, primary, copied::contains))
         .filter(item -> !mayHaveBeenCompacted(item, primary, () -> copiedLaterNanos(item, primary)))
         .forEach(item -> fail("did not copy " + item));
   }

@@ -3,16 +3,24 @@ package io.millrace.simulation.model;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
+import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A record that a command has removed from all clusters returns from the trash, at its offset.
 public final class RemovedRecordsReturn {
   private final Map<Write.Item, List<Removal>> expected = new LinkedHashMap<>();
+  private final Map<Step, List<Set<String>>> copies = new LinkedHashMap<>();
   private @Nullable FinalState state;
 
   /// [Fate#RESTORED], which [#check] has yet to confirm, unless an event names the trash's copy.
@@ -24,7 +32,7 @@ public final class RemovedRecordsReturn {
         .map(ClusterView::name)
         .filter(name ->
             name.equals(item.write().cluster) || removals.stream().anyMatch(it -> it.isAt(name)))
-        .anyMatch(name -> isDestroyed(end, item, name))) {
+        .anyMatch(name -> isDestroyed(end, item, removals, name))) {
       return Fate.TRASH_DESTROYED;
     }
     return removals.stream()
@@ -45,34 +53,64 @@ public final class RemovedRecordsReturn {
                     < end.operator.doneNanos(it));
   }
 
-  /// Each replica has its own trash, which is never copied again, and one replica may have missed
-  /// the record. Remote segments stay only while a replica with their entry leads.
-  private static boolean isDestroyed(FinalState end, Write.Item item, String cluster) {
+  /// Each replica has its own trash, which is never copied again. One replica may have missed the
+  /// record, unless its disk had it at the command. Trimmed remote segments stay only while a
+  /// replica with their entry leads.
+  private static boolean isDestroyed(
+      FinalState end, Write.Item item, List<Removal> removals, String cluster) {
     Write write = item.write();
     Scenario scenario = end.program.scenario();
-    long nodes =
+    Removal first = Collections.min(removals, Comparator.comparingLong(Removal::sentNanos));
+    Set<Integer> damaged =
         end.faults
             .in(cluster)
             .filter(it ->
                 it.kind().destroysFiles(scenario.durability())
-                    && write.beganNanos < it.untilNanos())
+                    && write.beganNanos < it.untilNanos()
+                    && first.sentNanos() < FaultHistory.recoveredNanos(it))
             .map(it -> it.fault().node())
-            .distinct()
-            .count();
-    if (end.isTiered(write.topic())) {
-      return nodes > 0
-          || end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos());
+            .collect(Collectors.toSet());
+    if (end.isTiered(write.topic())
+        && (end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos())
+            || (!damaged.isEmpty()
+                && removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))))) {
+      return true;
     }
-    int replicas =
+    List<Integer> reassignedSizes =
         end.operator
             .all("alter-partition-reassignments")
             .filter(it ->
                 it.isAt(cluster)
                     && it.has("topic", write.topic())
                     && it.step.options().integer("partition") == item.partition().partition())
-            .mapToInt(it -> it.step.options().text("replicas").split(",").length)
-            .reduce(scenario.replicas(), Math::min);
-    return nodes >= Math.max(1, replicas - 1);
+            .map(it -> it.step.options().text("replicas").split(",").length)
+            .toList();
+    boolean moved =
+        !reassignedSizes.isEmpty()
+            || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
+    int replicas = reassignedSizes.stream().reduce(scenario.replicas(), Math::min);
+    return damaged.size() >= Math.max(1, replicas - 1)
+        && (moved
+            || !first.isAt(cluster)
+            || damaged.containsAll(end.model.trash.holders(first, item)));
+  }
+
+  /// @param disks by node index, the values of the step's topic when the command is sent
+  public void onCommand(Step step, List<Set<String>> disks) {
+    copies.put(step, disks);
+  }
+
+  /// The nodes that are known to have had the record before the removal.
+  private List<Integer> holders(Removal removal, Write.Item item) {
+    List<Set<String>> disks =
+        removal.command() instanceof Attempt command
+                && item.write().completedNanos < command.sentNanos
+            ? copies.getOrDefault(command.step, List.of())
+            : List.of();
+    return IntStream.range(0, disks.size())
+        .filter(node -> disks.get(node).contains(item.value()))
+        .boxed()
+        .toList();
   }
 
   void expect(FinalState end, Map<Write.Item, List<Removal>> removed) {

@@ -1,10 +1,8 @@
 package io.millrace.simulation.replica;
 
 import io.millrace.simulation.audit.InvariantBroken;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -21,23 +19,22 @@ final class LeaderCompleteness {
   /// @param epoch in which the high watermark came there first
   private record Committed(int epoch, long offset) {}
 
-  /// By partition, the epochs whose leaders were allowed to lack committed records.
-  private final Map<TopicIdPartition, List<Integer>> uncleanEpochs = new HashMap<>();
+  /// By partition, the last epoch whose leader was allowed to lack committed records.
+  private final Map<TopicIdPartition, Integer> rewoundEpochs = new HashMap<>();
 
-  private final Predicate<TopicPartition> mayTruncateMirror;
+  private final Map<TopicIdPartition, Integer> uncleanLeaders = new HashMap<>();
+
+  private final Predicate<TopicPartition> isTruncating;
   private final ToLongFunction<TopicPartition> uncleanElections;
 
   LeaderCompleteness(
-      Predicate<TopicPartition> mayTruncateMirror,
-      ToLongFunction<TopicPartition> uncleanElections) {
-    this.mayTruncateMirror = mayTruncateMirror;
+      Predicate<TopicPartition> isTruncating, ToLongFunction<TopicPartition> uncleanElections) {
+    this.isTruncating = isTruncating;
     this.uncleanElections = uncleanElections;
   }
 
   void at(Reign reign, Object process, long highWatermark, long logEndOffset) {
-    List<Integer> unclean =
-        uncleanEpochs.computeIfAbsent(reign.partition(), _ -> new ArrayList<>());
-    if (!unclean.isEmpty() && reign.epoch() < unclean.getLast()) {
+    if (reign.epoch() < rewoundEpochs.getOrDefault(reign.partition(), 0)) {
       return;
     }
     Committed before = highest.get(reign.partition());
@@ -45,9 +42,10 @@ final class LeaderCompleteness {
       highest.put(reign.partition(), new Committed(reign.epoch(), highWatermark));
     } else if (before.epoch() < reign.epoch() && logEndOffset < before.offset()) {
       TopicPartition partition = reign.partition().topicPartition();
-      if (mayTruncateMirror.test(partition)
-          || unclean.size() < uncleanElections.applyAsLong(partition)) {
-        unclean.add(reign.epoch());
+      if (isTruncating.test(partition)
+          || uncleanLeaders.merge(reign.partition(), 1, Integer::sum)
+              <= uncleanElections.applyAsLong(partition)) {
+        rewoundEpochs.put(reign.partition(), reign.epoch());
         highest.put(reign.partition(), new Committed(reign.epoch(), highWatermark));
         return;
       }

@@ -7,8 +7,9 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 
@@ -20,13 +21,19 @@ public final class ReplicaProbe {
   private final GuardNeverWaits guardNeverWaits = new GuardNeverWaits();
   private final Map<TopicPartition, Integer> epochs = new HashMap<>();
   private final Map<Integer, Hosted> hosted = new HashMap<>();
-  private final Predicate<TopicPartition> mayTruncateMirror;
+  private final Map<TopicPartition, Resignation> resignations = new HashMap<>();
+  private final BiPredicate<TopicPartition, Long> mayFollowTruncation;
   private final ToLongFunction<TopicPartition> uncleanElections;
   private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private LeaderCompleteness leaderCompleteness;
   private int rollbacks;
 
   private record Hosted(TopicTable table, Watched[] replicas) {}
+
+  /// A leader has stopped leading within its epoch, as it does before a link truncates its log.
+  ///
+  /// @param ledNanos when the next leader began; the maximum until then
+  private record Resignation(int epoch, long ledNanos) {}
 
   /// A replica, and its state when it was last checked as a leader.
   private static final class Watched {
@@ -53,14 +60,15 @@ public final class ReplicaProbe {
     }
   }
 
-  /// @param mayTruncateMirror whether a link may have removed committed records by now
+  /// @param mayFollowTruncation whether a link explains the last [Resignation], and the replicas
+  ///   may still differ after its `ledNanos`
   /// @param uncleanElections how many an operator has requested by now
   public ReplicaProbe(
-      Predicate<TopicPartition> mayTruncateMirror,
+      BiPredicate<TopicPartition, Long> mayFollowTruncation,
       ToLongFunction<TopicPartition> uncleanElections) {
-    this.mayTruncateMirror = mayTruncateMirror;
+    this.mayFollowTruncation = mayFollowTruncation;
     this.uncleanElections = uncleanElections;
-    this.leaderCompleteness = new LeaderCompleteness(mayTruncateMirror, uncleanElections);
+    this.leaderCompleteness = new LeaderCompleteness(this::isTruncating, uncleanElections);
   }
 
   /// Reigns of leaders seen so far.
@@ -79,13 +87,26 @@ public final class ReplicaProbe {
     if (node.rollbacks() > rollbacks) {
       rollbacks = node.rollbacks();
       oneLeaderAnEpoch = new OneLeaderAnEpoch();
-      leaderCompleteness = new LeaderCompleteness(mayTruncateMirror, uncleanElections);
+      leaderCompleteness = new LeaderCompleteness(this::isTruncating, uncleanElections);
     }
     for (Watched replica : replicas(node, table)) {
-      if (replica.partition.isLeader() && replica.update()) {
-        check(node, replica);
+      if (replica.partition.isLeader()) {
+        if (replica.update()) {
+          check(node, replica);
+        }
+      } else if (replica.epoch >= 0) {
+        if (replica.partition.leaderEpoch() == replica.epoch) {
+          resignations.put(
+              replica.partition.topicPartition(), new Resignation(replica.epoch, Long.MAX_VALUE));
+        }
+        replica.epoch = -1;
       }
     }
+  }
+
+  private boolean isTruncating(TopicPartition partition) {
+    return resignations.get(partition) instanceof Resignation last
+        && mayFollowTruncation.test(partition, last.ledNanos);
   }
 
   private void check(SimulatedNode node, Watched led) {
@@ -112,9 +133,15 @@ public final class ReplicaProbe {
           if (led.isLeader()) {
             // An earlier leader may have committed more since this one last changed.
             check(node, replica);
+            if (node.isReady()
+                && resignations.get(led.topicPartition()) instanceof Resignation last
+                && last.epoch < replica.epoch
+                && last.ledNanos > nanos) {
+              resignations.put(led.topicPartition(), new Resignation(last.epoch, nanos));
+            }
             Reign reign = new Reign(led.id(), replica.epoch);
             passages.at(node.id(), reign, node.machine(), replica.highWatermark, nanos);
-            if (!mayTruncateMirror.test(led.topicPartition())) {
+            if (!isTruncating(led.topicPartition())) {
               minIsrHeld.at(reign, node.machine(), led.status());
               LeaderCandidateCompleteness.check(nodes, node, led, image);
             }
@@ -132,8 +159,19 @@ public final class ReplicaProbe {
   private Watched[] replicas(SimulatedNode node, TopicTable table) {
     Hosted last = hosted.get(node.id());
     if (last == null || last.table != table) {
+      Map<TopicPartition, Watched> known = new HashMap<>();
+      if (last != null) {
+        Stream.of(last.replicas).forEach(it -> known.put(it.partition.topicPartition(), it));
+      }
       last =
-          new Hosted(table, table.partitions().stream().map(Watched::new).toArray(Watched[]::new));
+          new Hosted(
+              table,
+              table.partitions().stream()
+                  .map(it ->
+                      known.get(it.topicPartition()) instanceof Watched old && old.partition == it
+                          ? old
+                          : new Watched(it))
+                  .toArray(Watched[]::new));
       hosted.put(node.id(), last);
     }
     return last.replicas;

@@ -3,6 +3,7 @@ package io.millrace.simulation.scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The faults that took effect in one cluster, recorded as they happen. A step that was refused or
 /// never injected leaves no entry.
@@ -20,8 +21,13 @@ public final class FaultLog {
   ///
   /// @param wholeDisks false if only the metadata logs have
   /// @param endOffsets of the logs just before the restore, by folder name
+  /// @param survivors the values that every replica of their partition has just after the restore
   public record Restore(
-      boolean wholeDisks, long backupNanos, long restoreNanos, Map<String, Long> endOffsets) {
+      boolean wholeDisks,
+      long backupNanos,
+      long restoreNanos,
+      Map<String, Long> endOffsets,
+      Set<String> survivors) {
     public boolean undoes(long nanos) {
       return backupNanos < nanos && nanos < restoreNanos;
     }

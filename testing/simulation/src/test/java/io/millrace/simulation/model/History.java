@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -102,15 +103,32 @@ final class History {
     backupEnd = endOffset;
   }
 
-  void restore() {
+  /// @param survivors the backup has these on all replicas
+  void restore(Record... survivors) {
     east.onRestored(
-        new FaultLog.Restore(true, backupNanos, tick(), Map.of(EVENTS.toString(), endOffset)));
+        new FaultLog.Restore(
+            true,
+            backupNanos,
+            tick(),
+            Map.of(partition.toString(), endOffset),
+            values(List.of(survivors))));
     endOffset = backupEnd;
   }
 
   /// Accepted in `east`.
   void command(String action, String options) {
-    accept(step("east", action, options), null);
+    command(action, options, List.of());
+  }
+
+  /// @param disks the records of each node
+  void command(String action, String options, List<List<Record>> disks) {
+    Step step = step("east", action, options);
+    model.trash.onCommand(step, disks.stream().map(History::values).toList());
+    accept(step, null);
+  }
+
+  private static Set<String> values(List<Record> records) {
+    return records.stream().map(ClientHistory::valueOf).collect(Collectors.toSet());
   }
 
   void electUncleanly(List<List<Record>> replicas) {

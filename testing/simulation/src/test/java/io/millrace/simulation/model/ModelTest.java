@@ -59,6 +59,26 @@ class ModelTest {
   }
 
   @Test
+  void anEarlierValueOfAPlainProducerDoesNotReplaceItsLatest() {
+    var history = new History("single", COMPACTED, "plain");
+    List<Record> records = history.write(4);
+
+    assertThat(history.judge(east(records, 1, 2, 3))).containsKey("REPLACED");
+    assertLost(() -> history.judge(east(records, 0, 1, 2)));
+  }
+
+  @Test
+  void aRestoreKeepsARecordThatAllReplicasHadBeforeItsAcknowledgement() {
+    var history = new History("single", "", "idempotent");
+    history.backUp();
+    List<Record> records = history.write(2);
+    history.restore(records.getFirst());
+
+    assertThat(history.judge(east(records, 0))).isEqualTo(Map.of("KEPT", 1L, "UNDONE", 1L));
+    assertLost(() -> history.judge(east(records)));
+  }
+
+  @Test
   void aRestoreUndoesOnlyTheWritesSinceItsBackup() {
     var history = new History("single", "", "idempotent");
     Record before = history.write();
@@ -143,6 +163,34 @@ class ModelTest {
     assertDoesNotReturn(() -> history.model.trash.check(List.of()));
     history.fault(FaultKind.DISK_FULL, 1);
     assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+  }
+
+  @Test
+  void theTrashSurvivesWhileOneDiskWithTheRecordDoes() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(2);
+    history.command("delete-topics", "topic=events", List.of(records, records, pick(records, 0)));
+    history.fault(FaultKind.DISK_LOSS, 0);
+    history.fault(FaultKind.DISK_FULL, 1);
+
+    assertThat(history.judge(east(List.of())))
+        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+  }
+
+  @Test
+  void oneFullDiskExcusesOnlyTieredRecordsThatWereTrimmedBefore() {
+    var history = new History("single", "remote.storage.enable=true", "idempotent");
+    history.write();
+    history.fault(FaultKind.DISK_FULL, 0);
+    IntStream.range(0, 11).forEach(_ -> history.tick());
+    history.command("delete-records", "topic=events partition=1 offset=1");
+    history.write();
+    history.command("delete-topics", "topic=events");
+
+    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("RESTORED", 2L));
+    history.fault(FaultKind.DISK_FULL, 1);
+    assertThat(history.judge(east(List.of())))
+        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
   }
 
   @Test
@@ -240,10 +288,47 @@ class ModelTest {
     assertThatThrownBy(() -> checkSkipOfFirstRecord(group, false)).hasMessageContaining("skipped");
   }
 
-  private static void checkSkipOfFirstRecord(String group, boolean replacedBeforeSkip) {
-    var history = new History("pair", COMPACTED, "idempotent", group);
+  @Test
+  void aTrimExplainsNoSkipOfALaterRecord() {
+    var history = withGroup("", "consumer");
+    Record before = history.write();
+    history.command(
+        "delete-records", "topic=events offset=-1 partition=" + history.partition.partition());
+    List<Record> records = List.of(before, history.write());
+
+    assertThatThrownBy(() -> checkGroup(history, records)).hasMessageContaining("at offset 1");
+    history.deliver(pick(records, 1));
+    checkGroup(history, records);
+  }
+
+  @Test
+  void aRestoreInALinkedClusterExplainsNoSkipBeyondTheUndoneOffsets() {
+    var history = withGroup("", "consumer");
+    history.failOver();
+    history.backUp();
+    history.deliver(history.write(1));
+    history.restore();
+    List<Record> records = history.write(3);
+    history.deliver(pick(records, 1));
+
+    assertThatThrownBy(() -> checkGroup(history, records)).hasMessageContaining("at offset 2");
+    history.deliver(pick(records, 2));
+    checkGroup(history, records);
+  }
+
+  private static History withGroup(String settings, String group) {
+    var history = new History("pair", settings, "idempotent", group);
     history.partition =
         new TopicPartition("events", history.program.clients().getLast().kind().input());
+    return history;
+  }
+
+  private static void checkGroup(History history, List<Record> records) {
+    GroupsSkipNothing.check(history.state(new View("east", records).as(history.partition)));
+  }
+
+  private static void checkSkipOfFirstRecord(String group, boolean replacedBeforeSkip) {
+    var history = withGroup(COMPACTED, group);
     List<Record> records = new ArrayList<>(history.write(3));
     if (!replacedBeforeSkip) {
       history.deliver(pick(records, 1));
@@ -253,7 +338,7 @@ class ModelTest {
     records.add(history.write());
     history.deliver(pick(records, 1, 2, 3));
     history.failOver();
-    GroupsSkipNothing.check(history.state(new View("east", records).as(history.partition)));
+    checkGroup(history, records);
   }
 
   private static List<Record> pick(List<Record> records, int... indexes) {

@@ -40,9 +40,9 @@ final class ObserverMutants {
                 edits.apply(EARLY_COMMIT))
             .caught(1, incomplete),
         Mutant.of(
-                "observers: commits early in a linked topic",
+                "observers: commits early in a mirror with retention",
                 "scenario nodes=3 seconds=4 topology=pair faults=delay\n"
-                    + EVENTS
+                    + EVENTS.replace("partitions=4", "partitions=4 retention.ms=15000")
                     + "step 0 at 1 west delay node=1 other=2 for=3 detail=149",
                 edits.apply(EARLY_COMMIT))
             .caught(1, incomplete),

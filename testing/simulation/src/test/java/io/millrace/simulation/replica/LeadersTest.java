@@ -4,6 +4,7 @@ import static io.millrace.simulation.program.Step.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,19 @@ class LeadersTest {
 
     assertThatThrownBy(() -> invariant.at(new Reign(PARTITION, 4), "n1#2", 4, 4))
         .hasMessageContaining("5 was committed in epoch 2");
+  }
+
+  @Test
+  void aTruncationByALinkExcusesOnlyTheLeadersThatFollowIt() {
+    var truncating = new AtomicBoolean(true);
+    var invariant = new LeaderCompleteness(_ -> truncating.get(), _ -> 1);
+    invariant.at(FIRST, "n1#1", 7, 12);
+    invariant.at(SECOND, "n1#1", 5, 5);
+    truncating.set(false);
+    invariant.at(new Reign(PARTITION, 3), "n2#1", 4, 4);
+
+    assertThatThrownBy(() -> invariant.at(new Reign(PARTITION, 4), "n3#1", 3, 3))
+        .hasMessageContaining("4 was committed in epoch 3");
   }
 
   @Test
