@@ -361,6 +361,27 @@ final class RestoreRun {
     if (restore.keepsEntry() || offsets().size() < restore.offsets().size()) {
       return CompletableFuture.completedFuture(null);
     }
+    if (restore.source().part() != Survey.Part.HEAD) {
+      return discardItems();
+    }
+    return calls
+        .survey(null)
+        .thenCompose(now ->
+            now.isComplete() && now.all(LocalTrash.Report::copies).noneMatch(this::hasGrown)
+                ? discardItems()
+                : CompletableFuture.completedFuture(null));
+  }
+
+  /// Whether a trim or retention has added records to the entry that the new topic lacks.
+  private boolean hasGrown(LogCopy copy) {
+    return copy.item() != null
+        && restore.source().itemsOf(copy.broker()).contains(copy.item())
+        && restore.partitions().stream()
+            .anyMatch(it ->
+                it.index() == copy.partition().partition() && it.end() < copy.extent().committed());
+  }
+
+  private CompletableFuture<Void> discardItems() {
     Survey.Found source = restore.source();
     boolean unused =
         source.part() == Survey.Part.WHOLE
