@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;

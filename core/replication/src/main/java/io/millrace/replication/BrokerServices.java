@@ -1,8 +1,8 @@
 package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
-import io.millrace.log.TruncationReason;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.Peers;

@@ -1,5 +1,6 @@
 package io.millrace.toolkit.tier;
 
+import io.millrace.log.history.EpochJumps;
 import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.tiering.store.Owner;
@@ -59,7 +60,7 @@ public record StoredTopic(List<Verification> partitions) {
             .reduce(owner().map(Owner::leaderEpoch).orElse(0), Math::max);
     return new TopicOrigin(
         manifests.getFirst().partition().topicId(),
-        lastEpoch + Owner.RESTORE_EPOCH_STEP,
+        lastEpoch + EpochJumps.TIER_RESTORE,
         manifests.stream().mapToLong(each -> highestProducerId(store, each)).max().orElseThrow());
   }
 

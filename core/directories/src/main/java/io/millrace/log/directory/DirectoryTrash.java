@@ -1,8 +1,8 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.LogOpenState;
-import io.millrace.log.TruncationReason;
 import io.millrace.log.budget.UnusedSpace;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.broker;
 
+import io.millrace.log.history.EpochJumps;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.metadata.controller.ControllerChannel;
@@ -32,7 +33,6 @@ import org.slf4j.LoggerFactory;
 /// once, on the loop `metadata`.
 public final class RestoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
-  private static final int EPOCH_GAP = 10_000;
   private static final int RECORDS_PER_UPDATE = 1_000;
   private static final long RETRY_NANOS = 100_000_000;
 
@@ -155,7 +155,7 @@ public final class RestoreCheck {
           topic.partitions().values().stream()
               .mapToInt(partition -> partition.leaderEpoch)
               .reduce(entry.getValue(), Math::max);
-      topics.add(LinkUpdate.TopicChange.atLeast(topic, 0, highest + EPOCH_GAP));
+      topics.add(LinkUpdate.TopicChange.atLeast(topic, 0, highest + EpochJumps.METADATA_RESTORE));
     }
     return topics;
   }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.recovery;
 
+import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.format.CheckpointBytes;
 import io.millrace.metadata.format.ClusterFormatter;
 import io.millrace.metadata.format.FirstVoters;
@@ -49,8 +50,6 @@ public record QuorumRecovery(
     NodeHistory history,
     SurvivingLog source,
     OffsetAndEpoch highest) {
-  /// Covers the elections that the source has missed.
-  private static final int EPOCH_GAP = 100_000;
 
   /// Selects the most recent log. Changes nothing.
   ///
@@ -203,7 +202,8 @@ public record QuorumRecovery(
       identity.write(disk, node.metadataDir());
       var start =
           new OffsetAndEpoch(
-              QuorumGeneration.nextStart(highest.offset()), highest.epoch() + EPOCH_GAP);
+              QuorumGeneration.nextStart(highest.offset()),
+              highest.epoch() + EpochJumps.QUORUM_RECOVERY);
       List<Path> superseded = SupersededLog.save(disk, folder, start.offset());
       VoterSet voters =
           FirstVoters.standalone(

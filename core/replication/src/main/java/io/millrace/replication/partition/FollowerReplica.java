@@ -2,9 +2,9 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.RecordRemoval;
 import io.millrace.log.StartReason;
-import io.millrace.log.TruncationReason;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;

@@ -143,7 +143,7 @@ public final class LogRewrites {
       truncation = new Truncation(follower, point);
     }
     try {
-      if (truncation.removal.reason().needsTrash()) {
+      if (truncation.removal.reason().needsSave()) {
         replica.host().saveTail(partition, truncation.target, truncation.removal.reason());
       }
       return truncation;

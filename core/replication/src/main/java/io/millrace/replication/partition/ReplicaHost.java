@@ -1,7 +1,7 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.TruncationReason;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;

@@ -1,7 +1,7 @@
 package io.millrace.replication.policy;
 
-import io.millrace.log.TruncationReason;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;

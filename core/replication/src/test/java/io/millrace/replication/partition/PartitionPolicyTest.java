@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.FlushTicket;
 import io.millrace.log.RecordRemoval;
-import io.millrace.log.TruncationReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.log.tier.RemoteRead;
 import io.millrace.replication.policy.AppendRules;

@@ -6,6 +6,7 @@ import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.LedgerInvariants;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
+import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
@@ -69,8 +70,8 @@ public record TopicModes(LinkHost host, Link link) {
     // The random part separates two mirrors of one source that both fail over.
     int step =
         mode == Mode.MIRROR
-            ? LeaderEpochSteps.MARGIN
-            : LeaderEpochSteps.JUMP + host.random(LeaderEpochSteps.JUMP);
+            ? EpochJumps.MIRROR_MARGIN
+            : EpochJumps.FAILOVER + host.random(EpochJumps.FAILOVER);
     int epoch =
         newEpoch
             ? Math.addExact(LeaderEpochSteps.of(topic).getMax(), step)

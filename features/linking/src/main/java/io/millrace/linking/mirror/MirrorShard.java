@@ -10,9 +10,9 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
-import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.log.StartReason;
+import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
 import io.millrace.runtime.EventLoop;
@@ -145,7 +145,7 @@ final class MirrorShard {
         || !(metadata.brokers().get(remote.leaderId()) instanceof Node leader)) {
       retry(partition, "The source has no leader for the partition.");
     } else if (remote.leaderEpoch() > position.leaderEpoch()) {
-      raiseEpoch(partition, remote.leaderEpoch() + LeaderEpochSteps.MARGIN);
+      raiseEpoch(partition, remote.leaderEpoch() + EpochJumps.MIRROR_MARGIN);
     } else if (position.isEmpty()
         && partition.link.mayBeCompacted()
         && !partition.link.isReplicated(position)) {

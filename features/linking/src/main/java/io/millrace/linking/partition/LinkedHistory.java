@@ -1,8 +1,8 @@
 package io.millrace.linking.partition;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.log.TruncationReason;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;

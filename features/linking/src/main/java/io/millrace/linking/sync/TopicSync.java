@@ -7,8 +7,8 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
-import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
+import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
@@ -99,7 +99,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
                 .mapToInt(MetadataResponsePartition::leaderEpoch)
                 .max()
                 .orElse(0)
-            + LeaderEpochSteps.MARGIN;
+            + EpochJumps.MIRROR_MARGIN;
     boolean tiers = !host.settings().tierStore().isEmpty();
     var definition =
         new TopicDefinition(

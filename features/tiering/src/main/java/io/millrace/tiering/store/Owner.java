@@ -6,10 +6,6 @@ package io.millrace.tiering.store;
 ///   distinguishes a restored cluster from a former owner with the same cluster id
 public record Owner(String clusterId, int leaderEpoch) {
 
-  /// A restore skips this many leader epochs. The former owner may have held elections after its
-  /// last manifest, and clients ignore a leader whose epoch is below one that they have seen.
-  public static final int RESTORE_EPOCH_STEP = 1_000;
-
   /// Whether a broker of this cluster, in this leader epoch, acts for the owner.
   public boolean admits(String cluster, int epoch) {
     return clusterId.equals(cluster) && epoch >= leaderEpoch;

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.log.history.EpochJumps;
 import io.millrace.runtime.ObjectStore;
 import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.NotOwnerException;
@@ -120,7 +121,7 @@ public final class OwnerRecords {
             keys.stream()
                 .filter(ObjectNames::isManifest)
                 .filter(
-                    key -> ObjectNames.numberOf(key) - leaderEpoch > Owner.RESTORE_EPOCH_STEP / 2)
+                    key -> ObjectNames.numberOf(key) - leaderEpoch > EpochJumps.TIER_RESTORE / 2)
                 .findFirst()
                 .map(key -> fenced("a restored cluster has written " + key, false))
                 .orElse(Call.of(Done.DONE)));

@@ -1,4 +1,4 @@
-package io.millrace.log;
+package io.millrace.log.history;
 
 /// Why a log loses its end.
 public enum TruncationReason {
@@ -14,8 +14,8 @@ public enum TruncationReason {
   /// them, and the leader has saved them in a side topic.
   LINK;
 
-  /// Whether the records go to the trash first.
-  public boolean needsTrash() {
+  /// Whether the records are saved first.
+  public boolean needsSave() {
     return this == UNCLEAN_ELECTION || this == CONFLICT;
   }
 }

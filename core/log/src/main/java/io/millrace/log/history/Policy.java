@@ -1,0 +1,130 @@
+package io.millrace.log.history;
+
+import io.millrace.log.history.Comparison.Diverged;
+import io.millrace.log.history.Comparison.Unknown;
+import io.millrace.log.history.Decision.Keep;
+import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.runtime.Invariant;
+
+/// Decides what each [Role] does with the result of a comparison.
+///
+/// The decisions use `instanceof` instead of pattern switches. Clients wait for a process's first
+/// truncation, and the JVM generates a class for each such switch when it is first reached.
+public final class Policy {
+
+  /// One column for each [Role]. Among the unknown results, only an accepted risk truncates.
+  static final String TABLE =
+      """
+                          FOLLOWER  ELECTED   REPAIR  MIRROR    TIERING
+      SAME                CONTINUE  CONTINUE  COPY    CONTINUE  CONTINUE
+      BEHIND              COPY      COPY      COPY    COPY      COPY
+      AHEAD               TRUNCATE  CONTINUE  WAIT    WAIT      CONTINUE
+      NEED_BATCHES        READ      READ      READ    READ      READ
+      NEED_EPOCH_END      TRUNCATE  CONTINUE  WAIT    READ      READ
+      EPOCHS_DIFFER       TRUNCATE  CONTINUE  WAIT    TRUNCATE  TRUNCATE
+      RECORDS_DIFFER      TRUNCATE  CONTINUE  WAIT    WAIT      TRUNCATE
+      TRIMMED             COPY      COPY      WAIT    COPY      CONTINUE
+      TRIMMED_FAILED_OVER COPY      CONTINUE  WAIT    TRUNCATE  CONTINUE
+      COMPACTED           CONTINUE  CONTINUE  WAIT    CONTINUE  COPY
+      UNREADABLE          WAIT      CONTINUE  WAIT    WAIT      COPY
+      UNREADABLE_ACCEPTED WAIT      CONTINUE  WAIT    CONTINUE  COPY
+      """;
+
+  private enum Row {
+    SAME,
+    BEHIND,
+    AHEAD,
+    NEED_BATCHES,
+    NEED_EPOCH_END,
+    EPOCHS_DIFFER,
+    RECORDS_DIFFER,
+    TRIMMED,
+    TRIMMED_FAILED_OVER,
+    COMPACTED,
+    UNREADABLE,
+    UNREADABLE_ACCEPTED
+  }
+
+  private static final String[][] CELLS = new String[Row.values().length][];
+
+  static {
+    String[] lines = TABLE.split("\n", -1);
+    for (Row row : Row.values()) {
+      CELLS[row.ordinal()] = lines[row.ordinal() + 1].split(" +", -1);
+      Invariant.check(CELLS[row.ordinal()][0].equals(row.name()), "the rows are in order");
+    }
+  }
+
+  private Policy() {}
+
+  public static Decision decide(Role role, Comparison comparison, Facts facts) {
+    if (comparison instanceof BatchSearch search
+        && search.divergence() instanceof Diverged found
+        && decide(role, found, facts) == Keep.WAIT) {
+      // The exact offset would not change the decision.
+      return Keep.WAIT;
+    }
+    String action = CELLS[rowOf(comparison, facts).ordinal()][role.ordinal() + 1];
+    return action.equals("TRUNCATE") ? truncation(comparison, facts) : Keep.valueOf(action);
+  }
+
+  private static Row rowOf(Comparison comparison, Facts facts) {
+    if (comparison instanceof Diverged diverged) {
+      return diverged.evidence() == Comparison.Evidence.EPOCHS
+          ? Row.EPOCHS_DIFFER
+          : Row.RECORDS_DIFFER;
+    }
+    if (comparison instanceof Unknown unknown) {
+      return switch (unknown.reason()) {
+        case TRIMMED -> facts.failedOver() ? Row.TRIMMED_FAILED_OVER : Row.TRIMMED;
+        case COMPACTED -> Row.COMPACTED;
+        case UNREADABLE -> facts.acceptsUnreadable() ? Row.UNREADABLE_ACCEPTED : Row.UNREADABLE;
+      };
+    }
+    if (comparison instanceof Comparison.NeedEpochEnd) {
+      return Row.NEED_EPOCH_END;
+    }
+    if (comparison instanceof Comparison.NeedBatches) {
+      return Row.NEED_BATCHES;
+    }
+    if (comparison instanceof Comparison.Ahead) {
+      return Row.AHEAD;
+    }
+    return comparison instanceof Comparison.Behind ? Row.BEHIND : Row.SAME;
+  }
+
+  private static SaveThenTruncate truncation(Comparison comparison, Facts facts) {
+    long offset = facts.endOffset();
+    long saveFrom = Long.MAX_VALUE;
+    if (comparison instanceof Diverged diverged) {
+      offset = diverged.offset();
+      saveFrom = Math.max(diverged.verifiedEnd(), facts.startOffset());
+    } else if (comparison instanceof Unknown unknown) {
+      offset = Math.max(unknown.verifiedEnd(), facts.startOffset());
+    } else if (comparison instanceof Comparison.NeedEpochEnd need) {
+      offset = need.offset();
+    } else if (comparison instanceof Comparison.Ahead ahead) {
+      offset = ahead.offset();
+    }
+    return new SaveThenTruncate(
+        Math.min(saveFrom, offset), offset, facts.endOffset(), reason(offset, facts));
+  }
+
+  private static TruncationReason reason(long offset, Facts facts) {
+    long first = Math.max(offset, facts.startOffset());
+    if (first >= facts.endOffset()) {
+      return TruncationReason.UNCOMMITTED;
+    }
+    if (first >= facts.discardedFrom()) {
+      return TruncationReason.LINK;
+    }
+    boolean committed = first < facts.highWatermark();
+    return switch (facts.election()) {
+      // After a crash the high watermark is outdated, so records above it may be committed.
+      case UNCLEAN -> TruncationReason.UNCLEAN_ELECTION;
+      case POSSIBLY_UNCLEAN ->
+          committed ? TruncationReason.UNCLEAN_ELECTION : TruncationReason.UNCOMMITTED;
+      case CLEAN -> committed ? TruncationReason.CONFLICT : TruncationReason.UNCOMMITTED;
+    };
+  }
+}
