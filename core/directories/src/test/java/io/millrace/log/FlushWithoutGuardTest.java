@@ -107,12 +107,13 @@ class FlushWithoutGuardTest {
     List<Path> synced = hosted.watchSyncs();
 
     hosted.append(ORDERS, 1);
-    hosted.runFor(61);
+    // One of six rounds is a full flush.
+    hosted.runFor(6 * 61);
 
     Path folder = hosted.log(ORDERS).dir();
     assertThat(synced)
         .filteredOn(path -> path.startsWith(folder))
-        .containsExactly(LogFiles.file(folder, 0, LogFiles.LOG));
+        .containsOnly(LogFiles.file(folder, 0, LogFiles.LOG));
     assertThat(hosted.log(ORDERS).checkpointOffset()).isEqualTo(2);
   }
 }

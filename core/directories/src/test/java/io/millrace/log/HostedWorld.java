@@ -80,6 +80,7 @@ final class HostedWorld {
       };
   LogConfig config = LogConfig.DEFAULTS;
   LogDirectories.Verdict verdict = (_, _, _) -> true;
+  long backgroundFlushMs = 60_000;
   ScrubSettings scrub = ScrubSettings.DEFAULTS;
   CompactorSettings compactor = CompactorSettings.DEFAULTS;
   JournalSettings journal = new JournalSettings(4 * Journal.MIN_BYTES);
@@ -203,7 +204,7 @@ final class HostedWorld {
               300_000,
               5_000,
               600_000,
-              60_000,
+              backgroundFlushMs,
               2,
               scrub,
               compactor,

@@ -215,13 +215,15 @@ final class LogFlush implements FlushTicket {
         lacksEpochs = true;
       }
     }
+    // Replacing the epochs has synced the folder.
+    boolean folderSynced = epochs != null && !lacksEpochs && !changesClaim();
     if (changesClaim() && formerClaim != null) {
       formerClaim.delete(disk);
     }
     if (changesClaim() && claim != null) {
       createClaim(claim);
     }
-    if (syncFolder || !smallFiles.isEmpty()) {
+    if ((syncFolder || !smallFiles.isEmpty()) && !folderSynced) {
       disk.syncDirectory(dir);
     }
     if (writes != null) {

@@ -578,6 +578,27 @@ public final class PartitionLog {
         || log.snapshots.hasUnsyncedSpare();
   }
 
+  /// Whether a full flush would only shorten recovery. The first one of a segment or a leader epoch
+  /// also records it, which retention and the detection of lost files rely on.
+  public boolean canDeferFullFlush() {
+    return log.indexedPoint > log.segments.active().baseOffset()
+        && !log.epochs.isDirty(log.nextOffset);
+  }
+
+  public long bytesSinceFullFlush() {
+    return log.bytesSinceFullFlush;
+  }
+
+  /// Whether the next flush has to sync the log directory, because the folder is new.
+  public boolean hasUnsyncedFolderEntry() {
+    return log.parentDirty;
+  }
+
+  /// The log directory was synced after this log was created.
+  public void onFolderEntrySynced() {
+    log.parentDirty = false;
+  }
+
   /// Whether there is nothing to flush, repair or close.
   public boolean isIdle() {
     return !needsFullFlush()

@@ -24,6 +24,10 @@ final class ActiveLogs {
     }
   }
 
+  synchronized int size() {
+    return active.size();
+  }
+
   synchronized List<LogEntry> list() {
     return List.copyOf(active);
   }

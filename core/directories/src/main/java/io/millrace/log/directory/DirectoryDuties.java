@@ -10,7 +10,6 @@ import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.PeriodicTask;
-import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +62,7 @@ final class DirectoryDuties {
   private final Supplier<List<LogEntry>> changedSinceCheckpoint = active.subscribe();
   private final List<PeriodicTask> tasks = new ArrayList<>();
   private final PeriodicTask dueFlush;
+  private final BackgroundFlush rounds;
   private final PeriodicTask backgroundFlush;
   private final PeriodicTask retention;
   private final PeriodicTask measurement;
@@ -91,7 +90,9 @@ final class DirectoryDuties {
     space.onOutdated(measurement::runSoon);
     dueFlush =
         every(() -> Math.min(config.flushSchedulerIntervalMs(), MAX_FLUSH_LOOK_MS), this::flushDue);
-    backgroundFlush = every(config::backgroundFlushIntervalMs, this::flushBehind);
+    rounds = new BackgroundFlush(world, owner, directory, active, this::each, this::checkpoint);
+    backgroundFlush =
+        every(() -> config.backgroundFlushIntervalMs() / BackgroundFlush.SLOTS, rounds::runSlot);
     long retentionMs = config.retentionCheckIntervalMs();
     retention =
         every(
@@ -215,41 +216,11 @@ final class DirectoryDuties {
           if (full.size() < BULK_FLUSH_LOGS) {
             each(full, entry -> FlushQueue.flush(entry, true), done);
           } else {
+            rounds.requestRound();
             backgroundFlush.runSoon();
             done.run();
           }
         });
-  }
-
-  private void flushBehind(Runnable done) {
-    List<LogEntry> logs = active.list();
-    List<LogEntry> behind = new ArrayList<>();
-    Step check =
-        entry -> {
-          List<DiskFile> idle = new ArrayList<>();
-          entry.guarded(log -> {
-            log.releaseIdleFiles(idle);
-            if (log.needsFullFlush() || log.fullFlushDue()) {
-              behind.add(entry);
-            } else if (log == entry.hosted.log()
-                && log.isIdle()
-                && entry.highWatermark() >= log.logEndOffset()) {
-              log.usage().markIdle();
-              active.remove(entry);
-            }
-          });
-          idle.forEach(DiskFile::release);
-        };
-    Consumer<List<LogEntry>> finish =
-        _ -> {
-          owner.journal(directory).onBackgroundFlush();
-          if (logs.isEmpty()) {
-            done.run();
-          } else {
-            checkpoint(done);
-          }
-        };
-    each(logs, check, () -> new FlushRound(world, owner, directory, behind, true, finish).run());
   }
 
   private void checkpointIfChanged(Runnable done) {

@@ -357,9 +357,15 @@ final class DirectoryJournal {
     Journal.Mark mark = journal().mark();
     FlushRound round =
         new FlushRound(
-            world, owner, directory, journaled, false, missed -> post(() -> endTrim(mark, missed)));
+            world,
+            owner,
+            directory,
+            journaled,
+            _ -> false,
+            missed -> post(() -> endTrim(mark, missed)));
+    int files = journaled.size();
     journaled.clear();
-    owner.workers(directory).execute(round::run);
+    owner.workers(directory).execute(() -> round.run(files));
   }
 
   /// @param missed logs that could not be synced just now; the next trim tries again (J4)

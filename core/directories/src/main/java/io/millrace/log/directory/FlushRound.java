@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.log.VolumeFlush;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Volume;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Flushes logs of one directory in the background, on one worker at a time. Used once.
 ///
@@ -22,24 +24,22 @@ final class FlushRound {
 
   private static final int MOST_PASSES = 4;
 
-  /// A segment and its two indexes.
-  private static final int FILES_PER_FULL_FLUSH = 3;
-
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
-  private final boolean full;
+  private final Predicate<LogEntry> full;
   private final Consumer<List<LogEntry>> done;
   private final Set<LogEntry> left;
   private final Map<LogEntry, VolumeFlush> shared = new LinkedHashMap<>();
 
+  /// @param full selects the logs that get a full flush
   /// @param done gets the logs that are neither flushed nor gone
   FlushRound(
       World world,
       LogDirectories owner,
       LogDirectory directory,
       Collection<LogEntry> logs,
-      boolean full,
+      Predicate<LogEntry> full,
       Consumer<List<LogEntry>> done) {
     this.world = world;
     this.owner = owner;
@@ -50,9 +50,10 @@ final class FlushRound {
   }
 
   /// On a worker.
-  void run() {
-    int files = left.size() * (full ? FILES_PER_FULL_FLUSH : 1);
-    Volume volume = world.disk().volumeToSync(directory.path(), files);
+  ///
+  /// @param files the number of syncs that a sync of the volume would save
+  void run(int files) {
+    Volume volume = left.isEmpty() ? null : world.disk().volumeToSync(directory.path(), files);
     if (volume == null) {
       flushOneByOne();
     } else {
@@ -103,7 +104,7 @@ final class FlushRound {
 
   private void prepare(LogEntry entry, Volume volume) throws IOException {
     if (entry.owner != null && volume.holds(entry.hosted.log().dir())) {
-      entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full)));
+      entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full.test(entry))));
       VolumeFlush flush = shared.get(entry);
       if (flush != null) {
         flush.write();
@@ -135,11 +136,35 @@ final class FlushRound {
   }
 
   private void flushOneByOne() {
-    each(left, this::flush, () -> done.accept(List.copyOf(left)));
+    syncNewFolders(() -> each(left, this::flush, () -> done.accept(List.copyOf(left))));
+  }
+
+  /// One sync of the directory makes the entries of all new folders durable. The logs of this round
+  /// were created before it.
+  private void syncNewFolders(Runnable then) {
+    if (left.size() < 2) {
+      then.run();
+      return;
+    }
+    boolean[] synced = new boolean[1];
+    each(
+        left,
+        entry -> {
+          boolean[] isNew = new boolean[1];
+          entry.guarded(log -> isNew[0] = log.hasUnsyncedFolderEntry());
+          if (isNew[0]) {
+            if (!synced[0]) {
+              world.disk().syncDirectory(directory.path());
+              synced[0] = true;
+            }
+            entry.guarded(PartitionLog::onFolderEntrySynced);
+          }
+        },
+        then);
   }
 
   private void flush(LogEntry entry) throws IOException {
-    if (FlushQueue.flush(entry, full)) {
+    if (FlushQueue.flush(entry, full.test(entry))) {
       left.remove(entry);
     }
   }
