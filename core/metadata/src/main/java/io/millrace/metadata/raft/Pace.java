@@ -36,6 +36,8 @@ final class Pace implements ControllerLinks {
   private final Clock clock;
   private final Map<Integer, Link> links = new LinkedHashMap<>();
 
+  private boolean anyNoticed;
+
   Pace(Clock clock) {
     this.clock = clock;
   }
@@ -48,6 +50,10 @@ final class Pace implements ControllerLinks {
     Link link = links.computeIfAbsent(nodeId, _ -> new Link());
     link.heardNanos = clock.nanos();
     link.usualNanos = usualNanos;
+    anyNoticed = false;
+    for (Link each : links.values()) {
+      anyNoticed |= each.usualNanos > UNNOTICED_NANOS;
+    }
     boolean slow = usualNanos > (link.slow ? UNNOTICED_NANOS / 2 : UNNOTICED_NANOS);
     if (nodeId >= 0 && slow != link.slow && mayTell(link)) {
       link.slow = slow;
@@ -69,6 +75,11 @@ final class Pace implements ControllerLinks {
 
   private static boolean mayTell(Link link) {
     return link.toldNanos == 0 || link.heardNanos - link.toldNanos >= LINE_NANOS;
+  }
+
+  /// Whether every factor is 1.
+  boolean isNormal() {
+    return !anyNoticed;
   }
 
   /// Of what hangs on one node: the leader that is followed.

@@ -15,6 +15,7 @@ import org.apache.kafka.raft.QuorumStateStore;
 import org.apache.kafka.raft.generated.QuorumStateData;
 import org.apache.kafka.raft.generated.QuorumStateDataJsonConverter;
 import org.apache.kafka.server.common.KRaftVersion;
+import org.jspecify.annotations.Nullable;
 
 /// The file `quorum-state`: this voter's epoch and vote, as one line of JSON in the format of
 /// Kafka's `FileQuorumStateStore`. Replaced durably before any vote leaves the node. Used on the
@@ -30,6 +31,8 @@ public final class QuorumStateFile implements QuorumStateStore {
   private final Disk disk;
   private final Path file;
   private final Reserve reserve;
+  private boolean polling;
+  private @Nullable ObjectNode deferred;
 
   /// What a full disk has for a vote.
   @FunctionalInterface
@@ -104,8 +107,32 @@ public final class QuorumStateFile implements QuorumStateStore {
     ObjectNode state =
         (ObjectNode) QuorumStateDataJsonConverter.write(latest.toQuorumStateData(version), version);
     state.put(VERSION, version);
+    deferred = state;
+    if (!polling || latest.hasLeader() || latest.hasVoted()) {
+      writeDeferred();
+    }
+  }
+
+  /// Runs a poll of the client. A voter enters a new epoch and votes in the same poll, and an epoch
+  /// without a vote or a leader promises nothing. So that state is written at the end of the poll,
+  /// unless the vote has replaced it, which saves each election two syncs.
+  void during(Runnable poll) {
+    polling = true;
     try {
-      write(JsonText.write(state));
+      poll.run();
+    } finally {
+      polling = false;
+    }
+    writeDeferred();
+  }
+
+  private void writeDeferred() {
+    ObjectNode state = deferred;
+    deferred = null;
+    try {
+      if (state != null) {
+        write(JsonText.write(state));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -409,7 +409,7 @@ public final class RaftHost {
           return;
         }
         route.choose(listener -> RaftClients.reachesPeers(client, listener));
-        client.poll();
+        voteFile.during(client::poll);
         committed.advance(RaftClients.leads(client));
         membership = Membership.of(client);
       } catch (Throwable t) {
@@ -526,7 +526,7 @@ public final class RaftHost {
 
   /// By how much longer the client's timers last than configured.
   private double pace() {
-    if (state != State.RUNNING) {
+    if (state != State.RUNNING || pace.isNormal()) {
       return 1;
     }
     if (RaftClients.isFollower(client)) {

@@ -84,7 +84,14 @@ final class RaftQueue implements RaftMessageQueue {
   @Override
   public void wakeup() {
     if (woken.compareAndSet(false, true)) {
-      loop.execute(pump);
+      loop.execute(this::pumpIfWoken);
+    }
+  }
+
+  /// A poll that began meanwhile has done the work.
+  private void pumpIfWoken() {
+    if (woken.get()) {
+      pump.run();
     }
   }
 

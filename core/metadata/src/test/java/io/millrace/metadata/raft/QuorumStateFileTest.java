@@ -51,6 +51,25 @@ class QuorumStateFileTest {
   }
 
   @Test
+  void duringAPollAVoteIsWrittenAtOnceAndAnEpochAtTheEnd() {
+    ElectionState vote =
+        ElectionState.withVotedCandidate(7, ReplicaKey.of(2, new Uuid(3, 4)), Set.of());
+    ElectionState next = ElectionState.withUnknownLeader(8, Set.of());
+
+    file.during(() -> {
+      file.writeElectionState(
+          ElectionState.withUnknownLeader(7, Set.of()), KRaftVersion.KRAFT_VERSION_1);
+      assertThat(file.readElectionState()).isEmpty();
+      file.writeElectionState(vote, KRaftVersion.KRAFT_VERSION_1);
+      assertThat(file.readElectionState()).contains(vote);
+    });
+    assertThat(file.readElectionState()).contains(vote);
+
+    file.during(() -> file.writeElectionState(next, KRaftVersion.KRAFT_VERSION_1));
+    assertThat(file.readElectionState()).contains(next);
+  }
+
+  @Test
   void aFullDiskHasRoomForAVote() {
     ElectionState vote =
         ElectionState.withVotedCandidate(7, ReplicaKey.of(2, new Uuid(3, 4)), Set.of());
