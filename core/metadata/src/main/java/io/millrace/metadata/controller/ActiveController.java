@@ -53,6 +53,9 @@ public final class ActiveController
   private static final int PATIENCE_MS = 5_000;
   private static final int RETRY_MS = 20;
 
+  /// A new leader's controller is active a few milliseconds after its election.
+  private static final int FIRST_RETRY_MS = 1;
+
   private final EventLoop loop;
   private final Clock clock;
   private final int nodeId;
@@ -89,6 +92,7 @@ public final class ActiveController
     private final Timer patience;
     private @Nullable Timer retry;
     private String lastFailure = "no active controller";
+    private int retryMs = FIRST_RETRY_MS;
     private boolean done;
 
     Pending(
@@ -150,18 +154,20 @@ public final class ActiveController
       remote.send(
           new PeerRequest(api, api.oldestVersion(), version, _ -> request),
           timeoutMs,
-          ResponseHandler.parsed(api, this::onAnswer, failure -> retryAfter(failure.toString())));
+          ResponseHandler.parsed(
+              api, this::onAnswer, failure -> retryAfter(RETRY_MS, failure.toString())));
     }
 
     private void onAnswer(ApiMessage answer) {
       if (isNotController(answer)) {
-        retryAfter("node " + leaderId + " leads the quorum, but is not active yet");
+        retryAfter(retryMs, "node " + leaderId + " leads the quorum, but is not active yet");
+        retryMs = Math.min(RETRY_MS, 2 * retryMs);
       } else {
         end(new ControllerReply.Answered(answer));
       }
     }
 
-    private void retryAfter(String failure) {
+    private void retryAfter(int delayMs, String failure) {
       if (done) {
         return;
       }
@@ -172,7 +178,7 @@ public final class ActiveController
       }
       waiting.add(this);
       cancelRetry();
-      retry = loop.schedule(RETRY_MS * 1_000_000L, this::ask);
+      retry = loop.schedule(delayMs * 1_000_000L, this::ask);
     }
   }
 
