@@ -84,6 +84,8 @@ public final class Partitions implements ImageListener {
   /// On the metadata loop.
   private final ReplicaFetchers fetchers;
 
+  private final DeferredJoins joins;
+
   private volatile MetadataImage lastImage = MetadataImage.EMPTY;
 
   // On the metadata loop.
@@ -148,6 +150,7 @@ public final class Partitions implements ImageListener {
             partition -> table.partition(partition),
             () -> table.partitions().forEach(Partition::onBrokers));
     this.fetchers = new ReplicaFetchers(services);
+    this.joins = new DeferredJoins(fetchers);
     this.placements = new PlacementReports(brokerId, reports);
     this.missing = new MissingReplicas(brokerId, directories, placements);
     this.logs =
@@ -209,6 +212,10 @@ public final class Partitions implements ImageListener {
   /// What went through all partitions that this broker has hosted. Any thread.
   public TrafficBook traffic() {
     return traffic;
+  }
+
+  public DeferredJoins deferredJoins() {
+    return joins;
   }
 
   public MissingReplicas missing() {
@@ -285,6 +292,7 @@ public final class Partitions implements ImageListener {
     }
     lastImage = image;
     apply(delta, image);
+    joins.onImage(delta.image().cluster(), image.cluster());
     if (delta.clusterDelta() != null) {
       // Whoever was waited for may be fenced now, whoever was fenced may join.
       table.partitions().forEach(Partition::onBrokers);
@@ -404,6 +412,7 @@ public final class Partitions implements ImageListener {
     }
     LeaderState state = LeaderState.of(registration);
     partition.apply(state, topicSettings);
+    joins.onChange(partition);
     boolean leaves = departing && !state.isInSync(brokerId);
     if (!leaves) {
       fetchers.prepare(partition, registration.replicas);
@@ -446,6 +455,7 @@ public final class Partitions implements ImageListener {
     partition.retire();
     traffic.onLeft(partition.id().topic(), partition);
     placements.forget(partition);
+    joins.forget(partition);
     fetchers.unfollow(partition);
     moves.cancel(partition.topicPartition());
     logs.delete(partition, reason);
@@ -492,6 +502,7 @@ public final class Partitions implements ImageListener {
       try {
         directories.admit(topicSettings.log());
         partition.configure(topicSettings);
+        joins.onChange(partition);
         fetchers.reconsider(partition);
       } catch (IOException e) {
         LOG.error("{} cannot be configured", partition.topicPartition(), e);

@@ -28,6 +28,7 @@ import io.millrace.server.feature.BrokerContext;
 import io.millrace.server.feature.FeatureInstance;
 import io.millrace.server.feature.builtin.Features;
 import io.millrace.server.hot.HotPartitions;
+import io.millrace.server.rejoin.Rejoin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,6 +175,7 @@ final class BrokerAssembly {
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
     features.add(new DiskSupervisor(context, configs.node().metadataLogDir(), metadataDisk));
+    features.add(new Rejoin(context));
     features.addAll(extensions);
     directories.cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {

@@ -12,6 +12,7 @@ import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
+import io.millrace.simulation.scene.RejoinScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
@@ -34,6 +35,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> throttles() {
     return SharedLoader.scenes(ThrottleScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> rejoining() {
+    return SharedLoader.scenes(RejoinScenes.class);
   }
 
   @TestFactory

@@ -100,10 +100,12 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private boolean cordonsSupported;
   private List<DirectoryCondition> conditions = List.of();
   private List<TopicIdPartition> claims = List.of();
+  private List<TopicIdPartition> preferredClaims = List.of();
   private Consumer<List<DirectoryCondition>> onDecision = _ -> {};
   private volatile BrokerState state = BrokerState.NOT_RUNNING;
   private volatile long brokerEpoch = -1;
   private long imageOffset = -1;
+  private volatile long runningOffset = -1;
   private boolean registered;
   private boolean ready;
   private boolean caughtUp;
@@ -260,9 +262,21 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     });
   }
 
-  /// Sets the [LeadershipClaims] that heartbeats carry.
+  /// Sets the [LeadershipClaims#AFTER_IMPAIRMENT] that heartbeats carry.
   public void claimLeaderships(List<TopicIdPartition> partitions) {
     loop.execute(() -> claims = partitions);
+  }
+
+  /// Sets the [LeadershipClaims#AFTER_RESTART] that heartbeats carry.
+  ///
+  /// @param urgent whether to send a heartbeat at once
+  public void claimPreferredLeaderships(List<TopicIdPartition> partitions, boolean urgent) {
+    loop.execute(() -> {
+      preferredClaims = partitions;
+      if (urgent && registered) {
+        communicateAfter(0);
+      }
+    });
   }
 
   /// Replaces the set of directories that take no new replicas.
@@ -281,7 +295,12 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     long offset = image.highestOffsetAndEpoch().offset();
     boolean cordons =
         image.features().metadataVersion().map(v -> v.isCordonedLogDirsSupported()).orElse(false);
-    loop.execute(() -> onOffset(offset, cordons));
+    if (state == BrokerState.RUNNING && delta.featuresDelta() == null) {
+      // Only the next heartbeat needs it, so the loop is not woken.
+      runningOffset = offset;
+    } else {
+      loop.execute(() -> onOffset(offset, cordons));
+    }
   }
 
   /// A controller that has just become active hears of this broker at once.
@@ -459,12 +478,13 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
         new BrokerHeartbeatRequestData()
             .setBrokerId(identity.brokerId())
             .setBrokerEpoch(brokerEpoch)
-            .setCurrentMetadataOffset(imageOffset)
+            .setCurrentMetadataOffset(Math.max(imageOffset, runningOffset))
             .setWantFence(!ready)
             .setWantShutDown(state == BrokerState.PENDING_CONTROLLED_SHUTDOWN)
             .setOfflineLogDirs(new ArrayList<>(failedDirs.keySet()));
     DirectoryCondition.attach(conditions, request);
-    LeadershipClaims.attach(claims, request);
+    LeadershipClaims.AFTER_IMPAIRMENT.attach(claims, request);
+    LeadershipClaims.AFTER_RESTART.attach(preferredClaims, request);
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);

@@ -95,6 +95,7 @@ public final class ControllerHost implements AutoCloseable {
   private final ClusterConditions conditions = new ClusterConditions();
   private final IsrRequirements requirements;
   private final ImpairedReplicas impaired;
+  private final boolean rebalancesLeaders;
   private final IdleRecords idleRecords;
   private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
@@ -122,11 +123,13 @@ public final class ControllerHost implements AutoCloseable {
       long sessionTimeoutNanos,
       boolean sessionIsFixed,
       boolean standalone,
+      boolean rebalancesLeaders,
       Supplier<MetadataImage> image,
       MetricsRegistry metrics,
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
+    this.rebalancesLeaders = rebalancesLeaders;
     this.requirements = new IsrRequirements(controller, staticProperties);
     this.impaired = new ImpairedReplicas(controller, conditions, requirements);
     this.idleRecords =
@@ -236,6 +239,7 @@ public final class ControllerHost implements AutoCloseable {
               settings.isSessionFixed(),
               config.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG)
                   == QuorumSettings.MAX_IDLE_ALONE_MS,
+              config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
               image,
               registry,
               tokens);
@@ -395,10 +399,11 @@ public final class ControllerHost implements AutoCloseable {
                     .filter(peer -> !peer.fenced() && peer.id() != broker)
                     .map(BrokerRegistration::id)
                     .toList());
-    impaired.onHeartbeat(
-        broker,
-        decided.stream().anyMatch(DirectoryCondition::isImpaired),
-        LeadershipClaims.in(request));
+    var claims = LeadershipClaims.AFTER_IMPAIRMENT.in(request);
+    if (rebalancesLeaders) {
+      claims.addAll(LeadershipClaims.AFTER_RESTART.in(request));
+    }
+    impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired), claims);
     var response = toResponse(reply);
     DirectoryCondition.attach(decided, response);
     return response;

@@ -68,7 +68,7 @@ public final class BrokerEvidence implements ImageListener {
   private final Map<Integer, Long> exempt = new LinkedHashMap<>();
 
   private Map<Integer, Broker> brokers = new TreeMap<>();
-  private long imageOffset;
+  private volatile long imageOffset;
   private boolean active;
   private boolean stopped;
 
@@ -98,9 +98,8 @@ public final class BrokerEvidence implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
-    long offset = image.highestOffsetAndEpoch().offset();
+    imageOffset = image.highestOffsetAndEpoch().offset();
     if (delta.clusterDelta() == null) {
-      loop.execute(() -> imageOffset = offset);
       return;
     }
     Map<Integer, Broker> seen = new TreeMap<>();
@@ -118,7 +117,6 @@ public final class BrokerEvidence implements ImageListener {
       }
     }
     loop.execute(() -> {
-      imageOffset = offset;
       brokers = seen;
       follow();
     });

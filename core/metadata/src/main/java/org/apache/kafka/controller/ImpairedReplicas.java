@@ -42,21 +42,29 @@ public final class ImpairedReplicas {
 
   /// The next heartbeat repeats a change that fails. Any thread.
   ///
-  /// @param claims the partitions that the broker led before an impairment
+  /// @param claims the partitions that the broker wants to lead again, after an impairment or a
+  ///   restart
   public void onHeartbeat(int broker, boolean impaired, Set<TopicIdPartition> claims) {
     if (impaired || !claims.isEmpty()) {
       var _ =
           controller.appendWriteEvent(
               "moveImpairedReplicas",
               OptionalLong.empty(),
-              () -> ControllerResult.of(decide(broker, claims), null));
+              () -> ControllerResult.of(decide(broker, impaired, claims), null));
     }
   }
 
-  private List<ApiMessageAndVersion> decide(int broker, Set<TopicIdPartition> claims) {
+  private List<ApiMessageAndVersion> decide(
+      int broker, boolean impaired, Set<TopicIdPartition> claims) {
     ReplicationControlManager replication = controller.replicationControl();
     Set<TopicIdPartition> partitions = new TreeSet<>(ORDER);
-    replication.brokersToIsrs().partitionsWithBrokerInIsr(broker).forEachRemaining(partitions::add);
+    partitions.addAll(claims);
+    if (impaired) {
+      replication
+          .brokersToIsrs()
+          .partitionsWithBrokerInIsr(broker)
+          .forEachRemaining(partitions::add);
+    }
     List<ApiMessageAndVersion> records = new ArrayList<>();
     for (TopicIdPartition id : partitions) {
       PartitionRegistration now = replication.getPartition(id.topicId(), id.partitionId());

@@ -5,6 +5,8 @@ package io.millrace.replication.follower;
 ///
 /// Such a follower still gets records, but joins the ISR only if the ISR needs it. One that cannot
 /// store records *pauses*: outside the ISR it gets only offsets, so that its retention continues.
+///
+/// A restarted broker uses the same mark until it is ready to join.
 public final class ImpairedFetch {
   /// The byte limit of a paused partition.
   public static final int PAUSED_BYTES = 0;

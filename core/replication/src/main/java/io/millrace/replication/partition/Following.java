@@ -24,6 +24,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
 
   private final Partition partition;
   private final Replica replica;
+  private boolean joinDeferred;
 
   Following(Partition partition, Replica replica) {
     this.partition = partition;
@@ -48,6 +49,8 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (partition.hosted().directory().isImpaired()) {
         into.paused = mustPause(partition.hosted().directory(), into.inSync);
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
+      } else if (joinDeferred && mayDeferJoin()) {
+        into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
       }
       // The fetcher's other partitions would wait for this sync too.
       return readiness == FollowerPosition.Readiness.SYNCING
@@ -55,6 +58,24 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
           ? FollowerPosition.Readiness.LATER
           : readiness;
     }
+  }
+
+  /// Under the guard.
+  boolean isCatchingUp() {
+    return !replica.isStopped()
+        && replica.state().leader() >= 0
+        && !replica.state().isInSync(replica.brokerId());
+  }
+
+  /// Only while the ISR takes writes, and keeps them if one broker, rack or region fails. Under the
+  /// guard.
+  boolean mayDeferJoin() {
+    return isCatchingUp() && !replica.needsReplicas();
+  }
+
+  /// Under the guard.
+  void setJoinDeferred(boolean deferred) {
+    joinDeferred = deferred;
   }
 
   /// A slow replica never pauses. A hanging or nearly full one does if the ISR survives a failure

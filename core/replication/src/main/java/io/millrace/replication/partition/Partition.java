@@ -179,6 +179,27 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     }
   }
 
+  /// Whether this replica follows a leader, and is not in sync.
+  public boolean isCatchingUp() {
+    synchronized (replica) {
+      return following.isCatchingUp();
+    }
+  }
+
+  /// Whether this replica is catching up, and the partition can do without it for a few seconds.
+  public boolean mayDeferJoin() {
+    synchronized (replica) {
+      return following.mayDeferJoin();
+    }
+  }
+
+  /// While it is set, fetches do not ask to join the ISR. The fetcher must send the position again.
+  public void setJoinDeferred(boolean deferred) {
+    synchronized (replica) {
+      following.setJoinDeferred(deferred);
+    }
+  }
+
   /// Applies a metadata record. Called in the order of records.
   public void apply(LeaderState next, TopicSettings settings) {
     transitions.apply(next, settings);

@@ -32,7 +32,11 @@ class S3Test {
   @BeforeAll
   void start() throws IOException {
     s3 = new S3Server();
-    cluster = new LocalCluster(directory.resolve("three"), settings("three"));
+    cluster =
+        new LocalCluster(
+            directory.resolve("three"),
+            // The tests kill the leader that they have looked up.
+            settings("three", "auto.leader.rebalance.enable=false"));
     cluster.start();
     clients = new Clients(cluster.bootstrap());
   }

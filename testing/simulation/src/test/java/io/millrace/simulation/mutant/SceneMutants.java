@@ -110,6 +110,16 @@ final class SceneMutants {
             "NodeScenes.isUnfencedWhenItIsReady",
             in("metadata.broker.BrokerLifecycle", "heartbeat").passes(false, "setWantFence")),
         of(
+            "a restarted broker ignores the delay of its loops",
+            "RejoinScenes.anOverloadedBrokerReturnsSlowlyButInBoundedTime",
+            in("server.rejoin.Rejoin", "isPrompt").returns(true)),
+        of(
+            "a deferred join ignores that the partition needs it",
+            "RejoinScenes.theFailureOfAnotherBrokerEndsTheWait",
+            in("replication.DeferredJoins", "isLeaving").returns(false),
+            in("replication.partition.Following", "mayDeferJoin").takes("needsReplicas", false),
+            in("replication.partition.LeaderReplica", "isStable").takes("needsReplicas", false)),
+        of(
             "counts a replica that is about to join",
             "ReplicaScenes.countsWhenTheMetadataSaysSo",
             in("replication.partition.Replica", "underMinInSync")

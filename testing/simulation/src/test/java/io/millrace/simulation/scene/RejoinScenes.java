@@ -1,0 +1,156 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.SteadyCluster.SECOND;
+
+import io.millrace.runtime.virtual.VirtualNode;
+import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.producer.SteadyClient;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+
+/// Node 3 restarts, with default timers.
+public final class RejoinScenes {
+  private static final int PARTITIONS = 24;
+  private static final int PREFERRED = PARTITIONS / 3;
+
+  private final SteadyCluster stage;
+  private final SimulatedCluster cluster;
+  private final SimulatedNode node;
+
+  /// Three replicas, of which two must be in sync.
+  private RejoinScenes(Map<String, String> settings, boolean written) {
+    stage = new SteadyCluster(2, 3, settings).start();
+    cluster = stage.cluster;
+    VirtualNode clients = stage.makeTopic(PARTITIONS);
+    if (written) {
+      new SteadyClient(clients, cluster.bootstrap(), SteadyCluster.TOPIC, 0, 3_000).start();
+    }
+    node = cluster.nodes().getLast();
+    stage.world.runFor(SECOND);
+    node.stop();
+    stage.await("the stop", () -> !node.isUp());
+  }
+
+  private static RejoinScenes idle() {
+    return new RejoinScenes(Map.of(), false);
+  }
+
+  public static void anIdleBrokerReturnsWithinASecond() {
+    var scene = idle();
+    scene.start();
+
+    scene.run(1);
+
+    Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
+  public static void aBusyBrokerReturnsInSteps() {
+    var scene = new RejoinScenes(Map.of(), true);
+    scene.start();
+    long start = scene.stage.world.nanos();
+
+    int joinSteps = scene.countSteps(scene::inSync, PARTITIONS);
+    Stage.check(scene.leads() == 0, "it leads before it has joined");
+    int leadSteps = scene.countSteps(scene::leads, PREFERRED);
+
+    Stage.check(joinSteps >= 4, "it joins in " + joinSteps + " steps");
+    Stage.check(leadSteps >= 3, "it leads after " + leadSteps + " steps");
+    Stage.check(scene.stage.world.nanos() - start < 4 * SECOND, "it returns late");
+  }
+
+  public static void anOverloadedBrokerReturnsSlowlyButInBoundedTime() {
+    var scene = idle();
+    scene.startOverloaded();
+
+    scene.run(5);
+    Stage.check(scene.inSync() <= 2 * PARTITIONS / 3, "it joins although it is overloaded");
+    scene.run(6);
+    Stage.check(scene.inSync() == PARTITIONS, "it has not joined in time");
+    scene.run(10);
+    Stage.check(scene.leads() <= PREFERRED / 2, "it leads although it is overloaded");
+    scene.run(21);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead in time");
+  }
+
+  public static void aPartitionBelowItsMinimumGetsTheBrokerAtOnce() {
+    var scene = new RejoinScenes(Map.of("min.insync.replicas", "3"), false);
+    scene.startOverloaded();
+
+    scene.run(1);
+
+    Stage.check(scene.inSync() == PARTITIONS, "a join is deferred");
+    Stage.check(scene.leads() == 0, "it leads although it is overloaded");
+  }
+
+  public static void theFailureOfAnotherBrokerEndsTheWait() {
+    var scene = idle();
+    scene.startOverloaded();
+    scene.run(1);
+    Stage.check(scene.inSync() < PARTITIONS / 2, "no join is deferred");
+
+    scene.cluster.nodes().getFirst().kill();
+    scene.run(2);
+
+    Stage.check(scene.inSync() == PARTITIONS, "a join is still deferred");
+  }
+
+  public static void leadershipStaysWithoutAutomaticRebalancing() {
+    var scene = new RejoinScenes(Map.of("auto.leader.rebalance.enable", "false"), false);
+    scene.start();
+
+    scene.run(5);
+
+    Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
+    Stage.check(scene.leads() == 0, "it leads");
+  }
+
+  private void start() {
+    node.start();
+    stage.await("the start", node::isReady);
+  }
+
+  /// Its loops stand still for 30 of every 35 ms, which is not slow enough for an impairment.
+  private void startOverloaded() {
+    node.start();
+    node.machine().starve(SECOND / 200, 7 * SECOND / 200);
+    stage.await("the start", node::isReady);
+  }
+
+  private void run(int seconds) {
+    stage.world.runFor(seconds * SECOND);
+  }
+
+  private int countSteps(IntSupplier value, int target) {
+    var seen = new TreeSet<Integer>();
+    for (int i = 0; i < 100 && !seen.contains(target); i++) {
+      stage.world.runFor(SECOND / 10);
+      seen.add(value.getAsInt());
+    }
+    Stage.check(seen.contains(target), "it has only reached " + seen);
+    return seen.tailSet(1).size();
+  }
+
+  private int inSync() {
+    return (int) partitions().stream().filter(it -> Replicas.contains(it.isr, node.id())).count();
+  }
+
+  private int leads() {
+    return cluster.leads(node);
+  }
+
+  private Collection<PartitionRegistration> partitions() {
+    return Objects.requireNonNull(cluster.image())
+        .topics()
+        .getTopic(SteadyCluster.TOPIC)
+        .partitions()
+        .values();
+  }
+}
