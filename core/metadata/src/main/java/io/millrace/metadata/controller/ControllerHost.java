@@ -95,7 +95,7 @@ public final class ControllerHost implements AutoCloseable {
   private final ClusterConditions conditions = new ClusterConditions();
   private final IsrRequirements requirements;
   private final ImpairedReplicas impaired;
-  private final boolean rebalancesLeaders;
+  private final RestartClaims restartClaims;
   private final IdleRecords idleRecords;
   private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
@@ -123,13 +123,13 @@ public final class ControllerHost implements AutoCloseable {
       long sessionTimeoutNanos,
       boolean sessionIsFixed,
       boolean standalone,
-      boolean rebalancesLeaders,
+      RestartClaims restartClaims,
       Supplier<MetadataImage> image,
       MetricsRegistry metrics,
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
-    this.rebalancesLeaders = rebalancesLeaders;
+    this.restartClaims = restartClaims;
     this.requirements = new IsrRequirements(controller, staticProperties);
     this.impaired = new ImpairedReplicas(controller, conditions, requirements);
     this.idleRecords =
@@ -239,7 +239,7 @@ public final class ControllerHost implements AutoCloseable {
               settings.isSessionFixed(),
               config.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG)
                   == QuorumSettings.MAX_IDLE_ALONE_MS,
-              config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
+              new RestartClaims(config),
               image,
               registry,
               tokens);
@@ -400,9 +400,7 @@ public final class ControllerHost implements AutoCloseable {
                     .map(BrokerRegistration::id)
                     .toList());
     var claims = LeadershipClaims.AFTER_IMPAIRMENT.in(request);
-    if (rebalancesLeaders) {
-      claims.addAll(LeadershipClaims.AFTER_RESTART.in(request));
-    }
+    claims.addAll(restartClaims.allowed(request, latestImage.get()));
     impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired), claims);
     var response = toResponse(reply);
     DirectoryCondition.attach(decided, response);

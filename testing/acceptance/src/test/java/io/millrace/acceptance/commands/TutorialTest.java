@@ -3,10 +3,12 @@ package io.millrace.acceptance.commands;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.MetadataBarrier;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -59,10 +61,21 @@ class TutorialTest {
             .assertThat(ended.out() + ended.err())
             .as(step.group(1))
             .containsPattern(pattern(step.group(2)));
+        if (step.group(1).contains("cluster restart")) {
+          awaitLeaders(export.substring(EXPORT.length()));
+        }
         MetadataBarrier.await(ports);
       }
     }
     outputs.assertAll();
+  }
+
+  /// A reader types the next commands later than the coordinators need to move back and load.
+  private static void awaitLeaders(String bootstrap) {
+    try (Clients clients = new Clients(bootstrap)) {
+      PreferredLeaders.await(clients.admin());
+      Clients.get(clients.admin().listConsumerGroupOffsets("billing").all());
+    }
   }
 
   private Program.Ended run(Commands commands, String line) {

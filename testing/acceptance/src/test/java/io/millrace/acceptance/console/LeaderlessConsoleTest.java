@@ -33,7 +33,8 @@ class LeaderlessConsoleTest {
   private static final int KEYS = 20;
 
   @RegisterExtension
-  static final LocalCluster CLUSTER = new LocalCluster(Suite.scratchDirectory("leaderless"));
+  static final LocalCluster CLUSTER =
+      new LocalCluster(Suite.scratchDirectory("leaderless"), "auto.leader.rebalance.enable=false");
 
   private static String lostKey = "";
   private static String keptKey = "";

@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.migration.Contents;
 import java.io.Closeable;
 import java.io.IOException;
@@ -94,6 +95,9 @@ final class Cluster implements AutoCloseable {
   void open(Release release, String name) throws IOException {
     Archive.unpack(release.file(name + ".zip"), logDirs());
     with("log.cleaner.backoff.ms", "3600000").start();
+    if (nodes.size() > 1) {
+      PreferredLeaders.await(clients().admin());
+    }
     Contents.same(
         "today's build", lasting(Contents.of(clients())), lasting(release.contents(name)));
   }

@@ -53,6 +53,8 @@ public final class LinkedClusters {
     timeline = new Timeline(world::nanos);
     for (String name : names) {
       Map<String, String> all = remotes(names, scenario.nodes());
+      // Scenes decide which broker leads.
+      all.put("auto.leader.rebalance.enable", "false");
       all.putAll(properties.apply(name));
       var cluster = new SimulatedCluster(world, scenario, timeline, _ -> false, all, name);
       sites.put(name, new Site(name, cluster, this));
