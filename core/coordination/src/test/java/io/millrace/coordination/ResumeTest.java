@@ -55,7 +55,6 @@ class ResumeTest {
               false),
           new Peers(node, "PLAINTEXT"),
           NoRoutes.create(),
-          () -> false,
           node.loops(),
           _ -> log,
           () -> 8,

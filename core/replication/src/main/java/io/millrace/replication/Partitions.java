@@ -348,11 +348,6 @@ public final class Partitions implements ImageListener {
     fetchers.begin();
   }
 
-  /// Whether other regions may have replaced this broker's leaders and coordinators. Any thread.
-  public boolean mayBeReplaced() {
-    return services.links().isActive() && !services.hasCurrentMetadata();
-  }
-
   /// Whether the metadata has the registration of this incarnation. For followers of images.
   public boolean isRegistered() {
     return services.isRegistered();

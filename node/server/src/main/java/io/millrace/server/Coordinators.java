@@ -106,7 +106,6 @@ record Coordinators(
             configs.node().values(),
             brokers,
             routes,
-            partitions::mayBeReplaced,
             world.loops(),
             logs,
             producerIds,

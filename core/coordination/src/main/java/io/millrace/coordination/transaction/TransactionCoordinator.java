@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -80,7 +79,6 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final ShardHosting hosting;
   private final ShardLeadership leadership;
   private final LongSupplier producerIds;
-  private final StaleStateGuard guard;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
   private final SpreadConnections links;
@@ -99,7 +97,6 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /// @param config the node's, with Kafka's keys
   /// @param peers the way to other brokers
-  /// @param mayBeReplaced whether this node may have missed the election of another coordinator
   /// @param producerIds gives one that no producer has had, −1 while there is none
   /// @param local writes markers to the partitions of this broker
   public TransactionCoordinator(
@@ -108,7 +105,6 @@ public final class TransactionCoordinator implements AutoCloseable {
       AbstractConfig config,
       Peers peers,
       RegionRoutes routes,
-      BooleanSupplier mayBeReplaced,
       List<EventLoop> shardLoops,
       CoordinatorLogs logs,
       LongSupplier producerIds,
@@ -119,7 +115,6 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
-    this.guard = new StaleStateGuard(mayBeReplaced);
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
@@ -345,7 +340,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 "begin",
                 shardOf(transactionalId),
                 shard ->
-                    guard.checkRejection(
+                    shard.confirmIfFinal(
+                        transactionalId,
                         shard.begin(transactionalId, timeoutMs, producerId, epoch),
                         ProducerIdentity::error),
                 (error, _) -> ProducerIdentity.refused(error)),
@@ -373,7 +369,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 "add",
                 shardOf(transactionalId),
                 shard ->
-                    guard.checkRejection(
+                    shard.confirmIfFinal(
+                        transactionalId,
                         shard.add(transactionalId, producerId, epoch, partitions, version),
                         error -> error),
                 (error, _) -> error),
@@ -383,17 +380,25 @@ public final class TransactionCoordinator implements AutoCloseable {
   /// Which of the partitions do not take part in the producer's transaction, and why.
   public CompletableFuture<Map<TopicPartition, Errors>> verify(
       String transactionalId, long producerId, short epoch, Collection<TopicPartition> partitions) {
-    return read(
-        "verify",
-        shardOf(transactionalId),
-        (shard, offset) ->
-            guard.checkVerification(
-                shard.verify(transactionalId, producerId, epoch, partitions, offset)),
+    Function<Errors, Map<TopicPartition, Errors>> refusal =
         error -> {
           Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
           partitions.forEach(partition -> errors.put(partition, error));
           return errors;
-        });
+        };
+    return read(
+            "verify",
+            shardOf(transactionalId),
+            (shard, offset) -> shard.verify(transactionalId, producerId, epoch, partitions, offset),
+            refusal)
+        .thenCompose(errors ->
+            errors.values().stream().noneMatch(TransactionShard::isFinal)
+                ? CompletableFuture.completedFuture(errors)
+                : decide(
+                    "verify",
+                    shardOf(transactionalId),
+                    shard -> shard.verifyAndConfirm(transactionalId, producerId, epoch, partitions),
+                    (error, _) -> refusal.apply(error)));
   }
 
   /// EndTxn.
@@ -412,10 +417,15 @@ public final class TransactionCoordinator implements AutoCloseable {
         "end",
         shardOf(transactionalId),
         shard ->
-            guard.checkEnd(
-                version.supportsEpochBump()
-                    ? shard.endAndBump(transactionalId, producerId, epoch, commit)
-                    : countTimeout(shard.end(transactionalId, producerId, epoch, commit))),
+            version.supportsEpochBump()
+                ? shard.confirmIfFinal(
+                    transactionalId,
+                    shard.endAndBump(transactionalId, producerId, epoch, commit),
+                    ProducerIdentity::error)
+                // A success needs it too: the end of a later transaction looks like a retry.
+                : shard.confirm(
+                    transactionalId,
+                    countTimeout(shard.end(transactionalId, producerId, epoch, commit))),
         (error, _) -> ProducerIdentity.refused(error));
   }
 

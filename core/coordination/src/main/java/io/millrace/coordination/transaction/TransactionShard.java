@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -92,6 +94,36 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     return new CoordinatorResult<>(
         List.of(next.record(transactionalId, surroundings.valueVersion())),
         new Decision<>(answer, List.of()));
+  }
+
+  /// Makes the response wait for a commit, by writing the id's state again if nothing else is
+  /// written. This coordinator may have been replaced without knowing it, and then its old state
+  /// would fence a valid producer. A replaced leader commits nothing, so the client retries.
+  <T> CoordinatorResult<Decision<T>, CoordinatorRecord> confirm(
+      String transactionalId, CoordinatorResult<Decision<T>, CoordinatorRecord> result) {
+    if (!result.records().isEmpty()) {
+      return result;
+    }
+    Transaction known = find(transactionalId);
+    CoordinatorRecord unchanged =
+        known == null
+            ? Transaction.tombstone(transactionalId)
+            : known.record(transactionalId, surroundings.valueVersion());
+    return new CoordinatorResult<>(List.of(unchanged), result.response());
+  }
+
+  /// Whether a producer gives up after this error.
+  static boolean isFinal(Errors error) {
+    return error != Errors.NONE && !(error.exception() instanceof RetriableException);
+  }
+
+  <T> CoordinatorResult<Decision<T>, CoordinatorRecord> confirmIfFinal(
+      String transactionalId,
+      CoordinatorResult<Decision<T>, CoordinatorRecord> result,
+      Function<T, Errors> errorOf) {
+    return isFinal(errorOf.apply(result.response().answer()))
+        ? confirm(transactionalId, result)
+        : result;
   }
 
   /// @param ending in PREPARE_*
@@ -256,6 +288,15 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       }
     }
     return errors;
+  }
+
+  /// [#verify] with the latest state, for a response with a final error.
+  CoordinatorResult<Decision<Map<TopicPartition, Errors>>, CoordinatorRecord> verifyAndConfirm(
+      String transactionalId, long producerId, short epoch, Collection<TopicPartition> partitions) {
+    return confirm(
+        transactionalId,
+        answer(
+            verify(transactionalId, producerId, epoch, partitions, SnapshotRegistry.LATEST_EPOCH)));
   }
 
   // ---- the end ----

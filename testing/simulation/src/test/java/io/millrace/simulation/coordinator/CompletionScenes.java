@@ -1,6 +1,7 @@
 package io.millrace.simulation.coordinator;
 
 import static io.millrace.simulation.coordinator.CoordinatorCluster.DATA;
+import static io.millrace.simulation.coordinator.CoordinatorCluster.TRANSACTIONS;
 import static io.millrace.simulation.coordinator.CoordinatorCluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,11 +9,29 @@ import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.Map;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Errors between the decision of a transaction and its completion.
 public final class CompletionScenes {
   private CompletionScenes() {}
+
+  /// The transaction begins at the new coordinator, and the client sends its commit to the old one.
+  public static void aReplacedCoordinatorDoesNotFailACommit() {
+    var cluster = new CoordinatorCluster(3, Map.of());
+    SimulatedNode old = cluster.leader(TRANSACTIONS);
+    assertThat(cluster.end(old, cluster.beginTransaction("id"))).isEqualTo(Errors.NONE);
+    cluster.pass(1);
+    cluster.isolate(old);
+    cluster.pass(5);
+    assertThat(replica(old, TRANSACTIONS).isLeader()).isTrue();
+
+    var commit = cluster.beginTransaction("id");
+
+    assertThat(cluster.end(old, commit).exception()).isInstanceOf(RetriableException.class);
+    assertThat(cluster.end(cluster.leader(TRANSACTIONS), commit)).isEqualTo(Errors.NONE);
+  }
 
   /// The storage error appears as NOT_COORDINATOR, although the shard does not move.
   public static void aCommitCompletesAfterTheDiskWasFull() {

@@ -13,6 +13,7 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -81,8 +83,24 @@ final class CoordinatorCluster {
   SimulatedNode leader(TopicPartition partition) {
     return nodes().stream()
         .filter(node -> node.isReady() && replica(node, partition).isLeader())
-        .findFirst()
+        .max(Comparator.comparing(node -> replica(node, partition).leaderEpoch()))
         .orElseThrow();
+  }
+
+  /// Cuts the node off from the other nodes, but not from clients.
+  void isolate(SimulatedNode node) {
+    for (SimulatedNode other : others(node)) {
+      stage
+          .world
+          .network()
+          .link(stage.cluster.host(node.id()), stage.cluster.host(other.id()))
+          .cut();
+      stage
+          .world
+          .network()
+          .link(stage.cluster.host(other.id()), stage.cluster.host(node.id()))
+          .cut();
+    }
   }
 
   List<SimulatedNode> others(SimulatedNode node) {
@@ -174,6 +192,10 @@ final class CoordinatorCluster {
         .setProducerId(producer.producerId())
         .setProducerEpoch(producer.producerEpoch())
         .setCommitted(true);
+  }
+
+  Errors end(SimulatedNode coordinator, EndTxnRequestData request) {
+    return Errors.forCode(((EndTxnResponseData) call(coordinator, request)).errorCode());
   }
 
   /// Empty for an unknown id.

@@ -147,8 +147,8 @@ public final class IsolationScenes {
     scene.stage.world.runFor(5 * SECOND);
     for (ApiMessage request : requests) {
       scene.stage.await(
-          "NOT_COORDINATOR for " + request,
-          () -> scene.returns(old, request, Errors.NOT_COORDINATOR));
+          "COORDINATOR_NOT_AVAILABLE for " + request,
+          () -> scene.returns(old, request, Errors.COORDINATOR_NOT_AVAILABLE));
     }
   }
 
