@@ -59,6 +59,7 @@ class CommandTimeoutTest {
           consume d --share-group s -n 1
           txn list; txn describe t; txn abort --hanging; tier status
           trash list; trash restore d --execute; trash purge d --execute; scrub status; scrub start
+          load --producers 1 --partitions 1 --rate 10 --duration 1s
           """
               .strip()
               .split("; |\n", -1));

@@ -19,6 +19,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /// Continuous load on a [RollingCluster]. An idempotent producer writes numbers, and a consumer
 /// group copies them to another topic in transactions. Every fifth transaction is aborted.
@@ -39,6 +43,9 @@ public final class Pipeline implements AutoCloseable {
   private final Future<?> copying;
   private volatile boolean finishing;
   private volatile boolean closed;
+
+  /// Whether all brokers ran the distribution under test when the last transaction began.
+  private boolean beganOnCurrent;
 
   /// Returns when the first records have been copied.
   public Pipeline(RollingCluster cluster) {
@@ -75,6 +82,30 @@ public final class Pipeline implements AutoCloseable {
   }
 
   private void copy() {
+    while (!closed) {
+      try {
+        copyWithNewClients();
+      } catch (KafkaException e) {
+        // Kafka and earlier releases can fail a transaction when a leader moves: a replaced
+        // coordinator responds from its old state, or a new leader has lost the verification.
+        // An application then starts again. Records must still be copied exactly once.
+        if ((beganOnCurrent && cluster.hasOnlyCurrentBrokers()) || !isStaleState(e)) {
+          throw e;
+        }
+        System.out.println("copying again after " + e);
+      }
+    }
+  }
+
+  private static boolean isStaleState(Throwable e) {
+    return e instanceof InvalidTxnStateException
+        || e instanceof ProducerFencedException
+        || e instanceof InvalidProducerEpochException
+        || e instanceof TransactionAbortableException
+        || (e.getCause() != null && isStaleState(e.getCause()));
+  }
+
+  private void copyWithNewClients() {
     try (var consumer =
             cluster.clients().consumer("group.id", "copy", "isolation.level", "read_committed");
         var producer =
@@ -97,21 +128,16 @@ public final class Pipeline implements AutoCloseable {
         if (records.isEmpty()) {
           continue;
         }
-        try {
-          producer.beginTransaction();
-          records.forEach(
-              it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
-          producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
-          producer.flush();
-          if (++transactions % 5 != 0) {
-            producer.commitTransaction();
-            copied.addAndGet(records.count());
-            continue;
-          }
-        } catch (KafkaException e) {
-          // Earlier releases reject a batch that arrives just as they become the leader.
-          // The current build returns a retriable error with another message.
-          assertThat(e).hasStackTraceContaining("Record was not part of an ongoing transaction");
+        beganOnCurrent = cluster.hasOnlyCurrentBrokers();
+        producer.beginTransaction();
+        records.forEach(
+            it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
+        producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+        producer.flush();
+        if (++transactions % 5 != 0) {
+          producer.commitTransaction();
+          copied.addAndGet(records.count());
+          continue;
         }
         producer.abortTransaction();
         consumer

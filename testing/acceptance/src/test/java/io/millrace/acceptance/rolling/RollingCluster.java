@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -63,6 +65,7 @@ public final class RollingCluster implements AutoCloseable {
   private final Path directory = Suite.scratchDirectory("rolling");
   private final List<Integer> ports = FreePorts.choose(6);
   private final Map<Integer, Program.Running> processes = new TreeMap<>();
+  private final Set<Integer> current = ConcurrentHashMap.newKeySet();
   private final List<Integer> voters;
   private final Clients clients;
 
@@ -79,7 +82,7 @@ public final class RollingCluster implements AutoCloseable {
         clientSecurity.entrySet().stream().map(Object::toString).toList());
     for (int id = 1; id <= voters.getLast(); id++) {
       Files.writeString(properties(id), COMMON + nodeSecurity + identity(id));
-      processes.put(id, software.node(properties(id)).start());
+      launch(id, software);
     }
   }
 
@@ -124,6 +127,20 @@ public final class RollingCluster implements AutoCloseable {
         "log.dirs=" + directory.resolve("data-" + id));
   }
 
+  private void launch(int id, Software software) {
+    if (software == Software.CURRENT) {
+      current.add(id);
+    } else {
+      current.remove(id);
+    }
+    processes.put(id, software.node(properties(id)).start());
+  }
+
+  /// Whether all brokers run the distribution under test. Any thread.
+  boolean hasOnlyCurrentBrokers() {
+    return current.containsAll(BROKERS);
+  }
+
   public Clients clients() {
     return clients;
   }
@@ -143,7 +160,7 @@ public final class RollingCluster implements AutoCloseable {
   /// Starts a stopped node, and waits until it has caught up.
   public void start(int id, Software software) {
     long startedMs = System.currentTimeMillis();
-    processes.put(id, software.node(properties(id)).start());
+    launch(id, software);
     if (voters.contains(id)) {
       await(
           "voter " + id + " fetches",
