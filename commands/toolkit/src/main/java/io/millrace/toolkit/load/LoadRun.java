@@ -60,6 +60,10 @@ public final class LoadRun implements AutoCloseable {
         ClientConsent.accepting(
             String.valueOf(config.getOrDefault("client.id", "")),
             List.of("loses-records", "unknown")));
+    // The load's time-out also limits the requests that create and delete its topic.
+    int timeoutMs = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
+    consenting.put("default.api.timeout.ms", timeoutMs);
+    consenting.put("request.timeout.ms", timeoutMs);
     admin = Failures.call("client properties", () -> Admin.create(consenting));
     topic = new LoadTopic(admin, topicPrefix);
   }
