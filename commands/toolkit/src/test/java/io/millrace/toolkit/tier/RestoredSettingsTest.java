@@ -29,7 +29,9 @@ class RestoredSettingsTest {
         new TreeMap<>(Map.of("remote.storage.enable", "true")),
         new TreeMap<>(defaults),
         0,
-        List.of(segment(0, 0), segment(10, 30 * DAY_MS)));
+        List.of(segment(0, 0), segment(10, 30 * DAY_MS)),
+        List.of(),
+        0);
   }
 
   private static RemoteLogSegmentMetadata segment(long offset, long timestampMs) {

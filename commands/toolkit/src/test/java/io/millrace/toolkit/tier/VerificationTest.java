@@ -66,7 +66,9 @@ class VerificationTest {
                 new TreeMap<>(Map.of("remote.storage.enable", "true")),
                 new TreeMap<>(Map.of("retention.ms", "-1")),
                 0,
-                List.of(segment));
+                List.of(segment),
+                List.of(),
+                0);
         OpenStore.<Done>await(then -> writer.metadata().claim(id, "cluster", 0, false, then));
         OpenStore.<Done>await(then ->
             writer.upload(segment, content, then.after(_ -> writer.writeManifest(manifest, then))));

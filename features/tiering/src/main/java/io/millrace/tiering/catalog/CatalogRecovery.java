@@ -277,11 +277,18 @@ public final class CatalogRecovery {
         RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
   }
 
-  /// A later recovery could restore an undone upload for offsets that have left the disk.
+  /// Trimmed segments return even if the trash no longer needs them, so that they are deleted.
   private void finish(RecoveryPlan plan) {
+    store.complete(
+        stored.trimmed(pending, plan),
+        step((trimmed, now) -> write(announce(trimmed), now, this::findUndonePending)));
+  }
+
+  /// A later recovery could restore an undone upload for offsets that have left the disk.
+  private void findUndonePending(RecoveryPlan plan) {
     List<RemoteLogSegmentMetadata> unknown =
         pending.stream()
-            .filter(each -> plan.catalog().get(each.remoteLogSegmentId().id()) == null)
+            .filter(plan::isUnknown)
             .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::endOffset))
             .toList();
     log.comparison()

@@ -36,6 +36,10 @@ record RecoveryPlan(
     return known == null || !(known.isLive() || known.isDiscarded());
   }
 
+  boolean isUnknown(RemoteLogSegmentMetadata segment) {
+    return catalog.get(segment.remoteLogSegmentId().id()) == null;
+  }
+
   /// The start of the last listed segment that is live, or 0. Manifest and catalog have the same
   /// history below it.
   long lastLiveStart() {
@@ -203,9 +207,7 @@ record RecoveryPlan(
   /// A deleted local file proves a commit. Without a log, the catalog's record of the upload
   /// counts.
   private boolean mayBeCommitted(RemoteLogSegmentMetadata segment, long localStartOffset) {
-    return localStartOffset == Long.MAX_VALUE
-        ? catalog.get(segment.remoteLogSegmentId().id()) == null
-        : isLost(segment);
+    return localStartOffset == Long.MAX_VALUE ? isUnknown(segment) : isLost(segment);
   }
 
   /// The first offset from this one on that no live segment has.

@@ -5,6 +5,7 @@ import io.millrace.tiering.store.PartitionManifest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// Relates a partition's stored segments to its leader's log, for a [CatalogRecovery].
@@ -15,6 +16,21 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
     return manifest.stream()
         .flatMap(found -> found.segments().stream())
         .filter(segment -> segment.endOffset() >= log.logStartOffset())
+        .toList();
+  }
+
+  /// The lost segments that cannot serve the log, but may belong to an entry in the trash.
+  List<RemoteLogSegmentMetadata> trimmed(
+      List<RemoteLogSegmentMetadata> pending, RecoveryPlan plan) {
+    // A deleted topic has no leader epoch, and its log starts where the entry does.
+    long below =
+        leaderEpoch < 0 ? Math.max(log.logStartOffset(), deletedBelow()) : log.logStartOffset();
+    return Stream.concat(
+            manifest.stream()
+                .flatMap(it -> Stream.concat(it.trimmed().stream(), it.segments().stream()))
+                .filter(plan::isLost),
+            pending.stream().filter(plan::isUnknown))
+        .filter(each -> each.endOffset() < below)
         .toList();
   }
 
@@ -45,9 +61,14 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
 
   boolean isCompacted() {
     return log.compacted()
+        || compactedBelow() > (log.isEmpty() ? 0 : log.localStartOffset())
         || manifest
             .filter(it -> LogConfig.of(it.defaults()).with(it.settings()).compact())
             .isPresent();
+  }
+
+  private long compactedBelow() {
+    return manifest.map(PartitionManifest::compactedBelow).orElse(0L);
   }
 
   boolean hasRemoteOffsets(RecoveryPlan plan) {

@@ -11,7 +11,6 @@ import io.millrace.tiering.store.SegmentStore.Done;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -46,9 +45,7 @@ final class Disposal {
         view.isStartSettled()
             && (tiered || view.log().logStartOffset() == view.log().localStartOffset());
     boolean dropsAll = !tiered && allReplicasAreInSync(view);
-    long trashedFrom =
-        Objects.requireNonNullElse(
-            TierView.ask(view.partition(), log -> log.removal().listener().keepsRemoteFrom()), 0L);
+    long trashedFrom = view.trashedFrom();
     // No upload of this leader is under way now, so one that is neither live nor staged has failed.
     // The newest go first: if tiering is enabled again halfway, the rest has no gap.
     List<RemoteSegment> unused =

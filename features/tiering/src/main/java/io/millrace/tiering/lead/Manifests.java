@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -47,7 +48,8 @@ final class Manifests implements Duty {
       Map<String, String> settings,
       Map<String, String> defaults,
       long logStartOffset,
-      List<Chain.Link> links) {}
+      List<Chain.Link> links,
+      List<RemoteSegment> trimmed) {}
 
   Manifests(Reign reign, Gaps gaps, LeaderCheck leader) {
     this.reign = reign;
@@ -94,7 +96,8 @@ final class Manifests implements Duty {
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
             reign.host().settings().topicDefaults(),
             view.log().logStartOffset(),
-            view.chain().links());
+            view.chain().links(),
+            view.trimmed());
     if (gaps.isManifestDivergent()) {
       return then -> replace(view, now, then);
     }
@@ -155,16 +158,17 @@ final class Manifests implements Duty {
   }
 
   /// A view: Kafka's class takes four times the memory of a segment in the catalog.
-  private static List<RemoteLogSegmentMetadata> metadataOf(List<Chain.Link> links) {
+  private static <T> List<RemoteLogSegmentMetadata> metadataOf(
+      List<T> all, Function<T, RemoteSegment> segment) {
     return new AbstractList<>() {
       @Override
       public RemoteLogSegmentMetadata get(int index) {
-        return links.get(index).segment().metadata();
+        return segment.apply(all.get(index)).metadata();
       }
 
       @Override
       public int size() {
-        return links.size();
+        return all.size();
       }
     };
   }
@@ -188,7 +192,9 @@ final class Manifests implements Duty {
             new TreeMap<>(content.settings),
             new TreeMap<>(content.defaults),
             content.logStartOffset,
-            metadataOf(content.links));
+            metadataOf(content.links, Chain.Link::segment),
+            metadataOf(content.trimmed, it -> it),
+            view.chain().compactedBelow());
     written = null;
     reign
         .host()

@@ -13,6 +13,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// @param settings the topic's own
 /// @param defaults the leader's defaults for topic settings; empty in a manifest of version 1
 /// @param segments those that readers are served from, in ascending order. They may overlap
+/// @param trimmed those below the log start that the trash keeps
+/// @param compactedBelow how far compaction has read the segments; -1 if that is not recorded
 public record PartitionManifest(
     TopicIdPartition partition,
     int leaderEpoch,
@@ -21,11 +23,22 @@ public record PartitionManifest(
     SortedMap<String, String> settings,
     SortedMap<String, String> defaults,
     long logStartOffset,
-    List<RemoteLogSegmentMetadata> segments) {
+    List<RemoteLogSegmentMetadata> segments,
+    List<RemoteLogSegmentMetadata> trimmed,
+    long compactedBelow) {
 
   public PartitionManifest withSegments(long startOffset, List<RemoteLogSegmentMetadata> others) {
     return new PartitionManifest(
-        partition, leaderEpoch, partitions, replicas, settings, defaults, startOffset, others);
+        partition,
+        leaderEpoch,
+        partitions,
+        replicas,
+        settings,
+        defaults,
+        startOffset,
+        others,
+        List.of(),
+        compactedBelow);
   }
 
   /// Stands in for a manifest that is lost.
@@ -38,6 +51,8 @@ public record PartitionManifest(
         new TreeMap<>(),
         new TreeMap<>(),
         0,
-        List.of());
+        List.of(),
+        List.of(),
+        0);
   }
 }

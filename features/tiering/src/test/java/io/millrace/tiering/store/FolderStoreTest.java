@@ -229,7 +229,16 @@ class FolderStoreTest {
     var settings = new TreeMap<>(Map.of("note", "\"]} \u00fc"));
     var manifest =
         new PartitionManifest(
-            PARTITION, 1, 1, 3, settings, new TreeMap<>(Map.of("retention.ms", "-1")), 0, segments);
+            PARTITION,
+            1,
+            1,
+            3,
+            settings,
+            new TreeMap<>(Map.of("retention.ms", "-1")),
+            0,
+            segments,
+            segments.subList(0, 2),
+            7);
     SegmentStore store = open(OLD_KEY);
 
     done(then -> store.writeManifest(manifest, then));
@@ -247,7 +256,9 @@ class FolderStoreTest {
         new TreeMap<>(Map.of("retention.ms", "-1")),
         new TreeMap<>(),
         4,
-        List.of(segment));
+        List.of(segment),
+        List.of(),
+        0);
   }
 
   private SegmentStore open(String keys) throws IOException {

@@ -56,6 +56,22 @@ public final class MissingKeyScenes {
         .contains("latest");
   }
 
+  public static void theTrashHasTheValueIfTheTopicWasCompactedOnlyAfterTheSnapshot() {
+    var c = tiered(Map.of("local.retention.bytes", "1", "min.cleanable.dirty.ratio", "0"));
+    write(c, "account", "old");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
+    overwrite(c);
+    c.admin.set("orders", "cleanup.policy", "delete").maybeThrow();
+    c.run(3);
+
+    restore(c, snapshot);
+    c.run(5);
+
+    assertThat(health(c)).contains("keys_missing");
+    assertThat(c.causes()).containsExactly("remote_conflict");
+  }
+
   public static void aRestoreKeepsSegmentsThatAwaitTheirDeletion() {
     var c = compacted("3600000");
     List<String> values = c.site.values(ORDERS);

@@ -113,6 +113,40 @@ public final class TierRecoveryScenes {
     assertThat(c.site.leaderReplica(ORDERS).logStartOffset()).isEqualTo(localStart);
   }
 
+  public static void trimmedSegmentsOutliveTheCatalogAndTheirTopic() {
+    var c = tiered(Map.of("local.retention.bytes", "1", "trash.enable", "true"));
+    List<String> records = trimAll(c);
+    c.delete("orders");
+    loseCatalog(c);
+    c.powerCycle();
+
+    var entries = TrashCluster.list(c.site).entries().stream();
+    c.restore(
+        entries.filter(it -> it.cause().equals("trim")).findFirst().orElseThrow().id(), "copy");
+    c.expect(TrashCluster.COPY, records);
+  }
+
+  public static void aPurgeDeletesTrimmedSegmentsThatTheCatalogHadLost() {
+    var c = tiered(Map.of("local.retention.bytes", "1", "trash.enable", "true"));
+    trimAll(c);
+    loseCatalog(c);
+    c.powerCycle();
+    c.run(3);
+    assertThat(c.objects()).anyMatch(it -> it.endsWith(".log"));
+
+    c.purge("orders", "loses-records");
+    c.clusters.await(
+        "the deletion", () -> c.objects().stream().noneMatch(it -> it.endsWith(".log")));
+  }
+
+  private static List<String> trimAll(TrashCluster c) {
+    writeDistinctKeys(c, "trimmed");
+    List<String> records = read(c.site, ORDERS);
+    c.admin.deleteRecords(ORDERS, records.size()).maybeThrow();
+    c.run(3);
+    return records;
+  }
+
   static void restore(TrashCluster c, DiskSnapshot snapshot) {
     SimulatedNode node = c.site.leader(ORDERS);
     node.powerOff();

@@ -1,5 +1,7 @@
 package io.millrace.tiering.store.objects;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.store.PartitionManifest;
@@ -14,7 +16,8 @@ import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteL
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// The content of a manifest: the JSON of [Stored].
+/// The content of a manifest: the JSON of [Stored], followed by that of [Extension]. Releases up to
+/// `4f83d41e` refuse unknown fields and versions, but stop reading after the first value.
 final class ManifestFormat {
   private static final int VERSION = 2;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -34,36 +37,46 @@ final class ManifestFormat {
       long logStartOffset,
       List<byte[]> segments) {}
 
+  /// Readers ignore the fields that they do not know.
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Extension(long compactedBelow, List<byte[]> trimmed) {}
+
   private ManifestFormat() {}
 
-  /// Ends with the empty list of segments, which [ManifestBytes] fills.
-  static byte[] withoutSegments(PartitionManifest manifest) {
+  /// Both values. Each ends with an empty list of segments, which [ManifestBytes] fills.
+  static List<byte[]> withoutSegments(PartitionManifest manifest) {
     TopicIdPartition id = manifest.partition();
     try {
-      return JSON.writeValueAsBytes(
-          new Stored(
-              VERSION,
-              id.topic(),
-              id.topicId().toString(),
-              id.partition(),
-              manifest.leaderEpoch(),
-              manifest.partitions(),
-              manifest.replicas(),
-              manifest.settings(),
-              manifest.defaults(),
-              manifest.logStartOffset(),
-              List.of()));
+      return List.of(
+          JSON.writeValueAsBytes(
+              new Stored(
+                  VERSION,
+                  id.topic(),
+                  id.topicId().toString(),
+                  id.partition(),
+                  manifest.leaderEpoch(),
+                  manifest.partitions(),
+                  manifest.replicas(),
+                  manifest.settings(),
+                  manifest.defaults(),
+                  manifest.logStartOffset(),
+                  List.of())),
+          JSON.writeValueAsBytes(new Extension(manifest.compactedBelow(), List.of())));
     } catch (IOException e) {
       throw Invariant.broken("a manifest is text and numbers", e);
     }
   }
 
   static PartitionManifest read(String key, byte[] content) throws IOException {
-    try {
-      Stored stored = JSON.readValue(content, Stored.class);
+    try (JsonParser values = JSON.createParser(content)) {
+      Stored stored = JSON.readValue(values, Stored.class);
       if (stored.version() < 1 || stored.version() > VERSION) {
         throw new IOException("it has version " + stored.version());
       }
+      Extension extension =
+          values.nextToken() == null
+              ? new Extension(-1, List.of())
+              : JSON.readValue(values, Extension.class);
       return new PartitionManifest(
           new TopicIdPartition(
               Uuid.fromString(stored.topicId()), stored.partition(), stored.topic()),
@@ -73,13 +86,19 @@ final class ManifestFormat {
           stored.settings(),
           Objects.requireNonNullElseGet(stored.defaults(), TreeMap::new),
           stored.logStartOffset(),
-          stored.segments().stream()
-              .map(new RemoteLogMetadataSerde()::deserialize)
-              .map(RemoteLogSegmentMetadata.class::cast)
-              .toList());
+          segments(stored.segments()),
+          segments(extension.trimmed()),
+          extension.compactedBelow());
     } catch (IOException | RuntimeException e) {
       throw new IOException(
           key + " is not a manifest that this version can read: " + e.getMessage(), e);
     }
+  }
+
+  private static List<RemoteLogSegmentMetadata> segments(List<byte[]> records) {
+    return records.stream()
+        .map(new RemoteLogMetadataSerde()::deserialize)
+        .map(RemoteLogSegmentMetadata.class::cast)
+        .toList();
   }
 }

@@ -167,7 +167,7 @@ public final class ObjectSegmentStore implements SegmentStore {
                 (ObjectNames.isManifest(other.replaceFirst("\\.tmp$", ""))
                         || other.endsWith(ObjectNames.DELETED))
                     && other.compareTo(key) < 0),
-        manifest.segments().stream()
+        Stream.concat(manifest.trimmed().stream(), manifest.segments().stream())
             .map(ObjectNames::pending)
             .filter(new HashSet<>(found)::contains));
   }
