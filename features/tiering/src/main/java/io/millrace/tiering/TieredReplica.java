@@ -7,6 +7,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.tiering.catalog.Catalog;
+import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
@@ -20,6 +21,7 @@ import io.millrace.tiering.read.ChainReader;
 import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.read.TierView;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class TieredReplica implements RemoteLog {
   private boolean checking;
 
   private int failedPrefixes;
+  private boolean markingTail;
 
   TieredReplica(
       TierHost host,
@@ -83,6 +86,7 @@ final class TieredReplica implements RemoteLog {
   /// @param expire whether retention is due
   void look(boolean expire) {
     maybeCheck();
+    maybeAllowCopy();
     maybeLeaveTier();
     scanner.maybeScan();
     if (leadership != null && !leadership.reign().lasts()) {
@@ -172,6 +176,35 @@ final class TieredReplica implements RemoteLog {
           () -> leadBehind(null, epoch),
           host.control().then(prefix -> leadBehind(prefix, epoch), retry));
     }
+  }
+
+  /// Invariant 13. Each truncation of a mirror ends its leader epoch, so one check per epoch is
+  /// enough, and needs no knowledge of the truncation, which a crash would lose.
+  private void maybeAllowCopy() {
+    var tier = new PartitionTier(partition);
+    int epoch = tier.delayedCopyEpoch();
+    if (epoch < 0 || markingTail || !(keeper.refresh() instanceof TierView view)) {
+      return;
+    }
+    List<Change> changes = Change.unverifying(host, view.segments(), view.log().logEndOffset());
+    if (changes.isEmpty()) {
+      tier.allowCopy(epoch);
+      return;
+    }
+    markingTail = true;
+    Runnable again =
+        () -> {
+          markingTail = false;
+          maybeAllowCopy();
+        };
+    catalog.write(
+        partition.id(),
+        epoch,
+        changes,
+        host.control()
+            .then(
+                _ -> again.run(),
+                _ -> host.control().after(host.settings().firstBackoffMs(), again)));
   }
 
   private void leadBehind(@Nullable LogPrefix prefix, int epoch) {

@@ -34,6 +34,8 @@
 ///     manifest that fails the comparison is replaced before the next upload.
 /// 12. If compaction may have removed a value because of a record that the log has lost, that
 ///     record is in the trash before the leader adds or deletes the segments concerned.
+/// 13. A mirror appends only when all live segments beyond its log end are unverified. A restored
+///     source may reuse their leader epochs for other records.
 @NullMarked
 package io.millrace.tiering;
 

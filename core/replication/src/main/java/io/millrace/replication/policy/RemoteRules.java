@@ -18,4 +18,10 @@ public interface RemoteRules {
   default boolean delaysLeader(GuardedReplica replica) {
     return false;
   }
+
+  /// Whether the leader of a mirror must not append yet, because remote segments beyond its log end
+  /// would pass for copies of the new records.
+  default boolean delaysCopy(GuardedReplica replica) {
+    return false;
+  }
 }

@@ -18,6 +18,7 @@ record PartitionResponse(
     FetchedPartition fetched,
     ByteBuffer records,
     long sentNanos) {
+  private static final long CATALOG_WAIT_NANOS = 100_000_000;
 
   /// Whether the source has the offsets of the batch to compare, but has not sent them.
   boolean lacksOverlap() {
@@ -128,7 +129,7 @@ record PartitionResponse(
     switch (partition.link.append(
         partition.leaderEpoch, offset, records.clear(), fetched.recordsAt, fetched.recordsLength)) {
       case TAKEN -> fetcher.onAppended(partition, fetched, sentNanos);
-      case STALE -> shard.delay(partition, 0);
+      case STALE -> shard.delay(partition, partition.link.awaitsCatalog() ? CATALOG_WAIT_NANOS : 0);
       case SPANS_START -> {
         CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
         shard.repair(partition, truncation -> truncation.cut(within));

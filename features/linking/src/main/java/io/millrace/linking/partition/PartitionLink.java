@@ -99,6 +99,11 @@ public record PartitionLink(Partition partition) {
     return partition.inspect(GuardedReplica::mayBeCompacted);
   }
 
+  /// Whether [#append] waits for the catalog of tiered storage.
+  public boolean awaitsCatalog() {
+    return partition.inspect(replica -> replica.policy().remote().delaysCopy(replica));
+  }
+
   /// Appends batches that the source has read from `fetchOffset`.
   public FetchedOutcome append(
       int leaderEpoch, long fetchOffset, ByteBuffer bytes, int position, int length) {
@@ -108,6 +113,9 @@ public record PartitionLink(Partition partition) {
       }
       if (length == 0) {
         return FetchedOutcome.TAKEN;
+      }
+      if (replica.policy().remote().delaysCopy(replica)) {
+        return FetchedOutcome.STALE;
       }
       PartitionLog log = replica.log();
       if (lowersEpoch(log, bytes, position, length)) {

@@ -40,6 +40,32 @@ public record Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
             null));
   }
 
+  /// The records that give a live segment other metadata, since an update cannot. They must be in
+  /// one batch.
+  static List<Change> replacing(TierHost host, RemoteSegment old, RemoteLogSegmentMetadata next) {
+    List<Change> announced = announcing(next);
+    return List.of(
+        of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED),
+        of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED),
+        announced.getFirst(),
+        new Change(announced.getLast().record, old.compacted()));
+  }
+
+  /// The next batch that keeps the segments beyond a log's end from ever counting as copies of its
+  /// records; empty if none is left. Live ones still serve offsets that have left the disk.
+  public static List<Change> unverifying(
+      TierHost host, PartitionSegments segments, long logEndOffset) {
+    return segments.all().stream()
+        .filter(it -> it.endOffset() > logEndOffset && !it.isDiscarded() && it.isVerified())
+        .limit(Catalog.MOST_CHANGES / 4)
+        .map(it ->
+            it.isLive()
+                ? replacing(host, it, RemoteSegment.unverified(it.metadata(), logEndOffset))
+                : List.of(of(host, it, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)))
+        .flatMap(List::stream)
+        .toList();
+  }
+
   /// A segment goes into another state.
   public static Change of(TierHost host, RemoteSegment segment, RemoteLogSegmentState state) {
     return new Change(

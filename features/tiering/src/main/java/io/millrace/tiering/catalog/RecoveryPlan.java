@@ -61,24 +61,8 @@ record RecoveryPlan(
             !isLost(each)
                 || Math.max(each.startOffset(), logStartOffset) < commonEnd
                 || each.endOffset() < commonEnd)
-        .map(each -> isLost(each) ? unverifiedFrom(commonEnd, each) : each)
+        .map(each -> isLost(each) ? RemoteSegment.unverifiedFrom(commonEnd, each) : each)
         .toList();
-  }
-
-  private static RemoteLogSegmentMetadata unverifiedFrom(
-      long offset, RemoteLogSegmentMetadata segment) {
-    return new RemoteLogSegmentMetadata(
-        segment.remoteLogSegmentId(),
-        segment.startOffset(),
-        segment.endOffset(),
-        segment.maxTimestampMs(),
-        segment.brokerId(),
-        segment.eventTimestampMs(),
-        segment.segmentSizeInBytes(),
-        segment.customMetadata(),
-        segment.state(),
-        RemoteSegment.unverifiedFrom(offset, segment.segmentLeaderEpochs()),
-        segment.isTxnIdxEmpty());
   }
 
   /// The live segments that neither the manifest nor its continuation has, and whose offsets

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
@@ -119,18 +118,53 @@ public record RemoteSegment(
   /// Whether it holds the records of a log with these epochs. Two logs with the same epoch at an
   /// offset are equal up to there, so the last offset decides.
   public boolean belongsTo(LeaderEpochs history) {
-    return !isUnverified(0) && Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch;
+    return isVerified() && Math.max(0, history.epochForOffset(endOffset - 1)) == lastEpoch;
   }
 
   /// Marks the epochs that begin at or above the offset as unverified, except for the first. A
   /// restored log may reuse them for other records, or lack them, so the segment then [belongs
   /// to][#belongsTo] no log. They are stored as their complements, which Kafka's format permits.
-  static Map<Integer, Long> unverifiedFrom(long offset, NavigableMap<Integer, Long> epochs) {
-    int first = epochs.tailMap(0).firstKey();
+  static RemoteLogSegmentMetadata unverifiedFrom(long offset, RemoteLogSegmentMetadata segment) {
+    int first = segment.segmentLeaderEpochs().tailMap(0).firstKey();
     Map<Integer, Long> marked = new TreeMap<>();
-    epochs.forEach(
-        (epoch, start) -> marked.put(epoch > first && start >= offset ? ~epoch : epoch, start));
-    return marked;
+    segment
+        .segmentLeaderEpochs()
+        .forEach(
+            (epoch, start) -> marked.put(epoch > first && start >= offset ? ~epoch : epoch, start));
+    return copy(segment, segment.startOffset(), segment.segmentSizeInBytes(), marked);
+  }
+
+  /// The segment belongs to no log, but is [servable][#servableEnd] as before: no log has an epoch
+  /// below the 0 that is added as unverified.
+  static RemoteLogSegmentMetadata unverified(RemoteLogSegmentMetadata segment, long offset) {
+    return withEpoch(segment, ~0, Math.max(offset, segment.startOffset()));
+  }
+
+  private static RemoteLogSegmentMetadata withEpoch(
+      RemoteLogSegmentMetadata segment, int epoch, long start) {
+    Map<Integer, Long> epochs = new TreeMap<>(segment.segmentLeaderEpochs());
+    epochs.put(epoch, start);
+    return copy(segment, segment.startOffset(), segment.segmentSizeInBytes(), epochs);
+  }
+
+  private static RemoteLogSegmentMetadata copy(
+      RemoteLogSegmentMetadata segment, long startOffset, int size, Map<Integer, Long> epochs) {
+    return new RemoteLogSegmentMetadata(
+        segment.remoteLogSegmentId(),
+        startOffset,
+        segment.endOffset(),
+        segment.maxTimestampMs(),
+        segment.brokerId(),
+        segment.eventTimestampMs(),
+        size,
+        segment.customMetadata(),
+        segment.state(),
+        epochs,
+        segment.isTxnIdxEmpty());
+  }
+
+  boolean isVerified() {
+    return !isUnverified(0);
   }
 
   private boolean isUnverified(int index) {

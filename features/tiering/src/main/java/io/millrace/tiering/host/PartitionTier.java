@@ -24,6 +24,9 @@ public record PartitionTier(Partition partition) {
     /// In this leader epoch, remote storage was found to have nothing that the log lacks.
     volatile int checkedEpoch;
 
+    /// In this leader epoch, a mirror may append.
+    volatile int copyEpoch = -1;
+
     /// See [PartitionTier#setTakenOver].
     volatile boolean takenOver;
 
@@ -56,6 +59,21 @@ public record PartitionTier(Partition partition) {
   /// The leader epoch in which this replica waits for [#leadBehind], or -1.
   public int waitingEpoch() {
     return partition.inspect(GuardedReplica::delayedEpoch);
+  }
+
+  /// The leader epoch in which this mirror waits for [#allowCopy], or -1.
+  public int delayedCopyEpoch() {
+    return partition.inspect(replica ->
+        replica.isLeader()
+                && replica.isUsable()
+                && replica.policy().history().copiesUpstream()
+                && replica.policy().remote().delaysCopy(replica)
+            ? replica.leaderEpoch()
+            : -1);
+  }
+
+  public void allowCopy(int leaderEpoch) {
+    partition.inspect(State::of).copyEpoch = leaderEpoch;
   }
 
   /// Lets the replica lead. Blocks for the disk if there is a prefix.

@@ -51,6 +51,12 @@ public record TierPolicy(Function<Partition, RemoteLog> remoteLogs)
         && replica.log().tierable().mayNeedPrefix();
   }
 
+  @Override
+  public boolean delaysCopy(GuardedReplica replica) {
+    return replica.leaderEpoch() > PartitionTier.State.of(replica).copyEpoch
+        && remoteLog(replica) != null;
+  }
+
   /// A truncated mirror must not get its records back from remote storage.
   private static boolean hasJustTruncated(GuardedReplica replica) {
     return replica.resignation() instanceof Resignation resignation

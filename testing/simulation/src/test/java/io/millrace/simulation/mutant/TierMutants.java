@@ -59,6 +59,23 @@ final class TierMutants {
             3,
             "KeptOrReported",
             in("tiering.catalog.RemoteSegment", "isUnverified").returns(false)),
+        of(
+            "takes the segments of a mirror's truncated tail for copies of new records",
+            """
+            scenario nodes=1 seconds=15 faults=restore-cluster,kill workloads=none topology=pair
+            topic events partitions=4 local.retention.bytes=1 remote.storage.enable=true segment.ms=500
+            client idempotent events
+            step 0 at 0 east restore-cluster node=1 other=2 for=3 detail=0
+            step 1 at 4.5 east stop-client group=events-idempotent for=6
+            step 2 at 1.15 east kill node=1 other=2 for=0.1 detail=0
+            """,
+            1,
+            "MirrorsStopAtDivergence",
+            in("tiering.host.TierPolicy", "delaysCopy").returns(false)),
+        inScene(
+            "forgets the trimmed segments with the catalog",
+            "TierRecoveryScenes.trimmedSegmentsOutliveTheCatalogAndTheirTopic",
+            in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE)),
         inScene(
             "lets a deposed leader delete its successor's manifest",
             "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
