@@ -1,5 +1,6 @@
 package io.millrace.tiering;
 
+import io.millrace.log.history.Comparison;
 import io.millrace.tiering.catalog.Catalog;
 import io.millrace.tiering.catalog.CatalogRecovery;
 import io.millrace.tiering.catalog.Change;
@@ -72,7 +73,7 @@ record RemoteRestore(
         Long.MAX_VALUE,
         log.epochs(),
         false,
-        (_, done) -> done.onDone(Long.MAX_VALUE),
+        (_, done) -> done.onDone(Comparison.SAME),
         (_, _, _) -> Call.of(Done.DONE));
   }
 

@@ -10,6 +10,11 @@ import org.apache.kafka.common.record.internal.Records;
 public sealed interface Comparison {
   Comparison SAME = new Same();
 
+  /// The maximum unless the copies differ, or cannot be compared.
+  default long verifiedEnd() {
+    return Long.MAX_VALUE;
+  }
+
   /// The copies have one history, and end at the same offset.
   record Same() implements Comparison {}
 
@@ -20,7 +25,8 @@ public sealed interface Comparison {
   record Behind(long offset) implements Comparison {}
 
   /// The histories differ at `offset`, and may differ from `verifiedEnd` on.
-  record Diverged(long offset, long verifiedEnd, Evidence evidence) implements Comparison {
+  record Diverged(long offset, @Override long verifiedEnd, Evidence evidence)
+      implements Comparison {
 
     /// Leader epochs, or a recorded switch, locate the divergence.
     public static Diverged byEpochs(long offset) {
@@ -29,7 +35,7 @@ public sealed interface Comparison {
   }
 
   /// The records from `verifiedEnd` on cannot be compared.
-  record Unknown(Reason reason, long verifiedEnd) implements Comparison {}
+  record Unknown(Reason reason, @Override long verifiedEnd) implements Comparison {}
 
   /// The histories differ at `offset`, and perhaps earlier. The end of `epoch` in the other copy
   /// shows that.

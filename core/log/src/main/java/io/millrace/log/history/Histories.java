@@ -121,6 +121,22 @@ public final class Histories {
     return new Diverged(local.baseOffset(), 0, evidence);
   }
 
+  /// The result for two ranges of the local copy, neither of which has verified a record. A
+  /// difference outweighs an unknown result.
+  public static Comparison join(Comparison earlier, Comparison later) {
+    return earlier instanceof Diverged || later instanceof Comparison.Same ? earlier : later;
+  }
+
+  /// Completes the result of a [#join], once the records below `end` are known to be the same.
+  public static Comparison verifiedBelow(long end, Comparison rest) {
+    return switch (rest) {
+      case Diverged it -> new Diverged(Math.max(end, it.offset()), end, it.evidence());
+      case Comparison.Ahead it -> new Diverged(it.offset(), end, Evidence.RECORDS);
+      case Unknown it -> new Unknown(it.reason(), end);
+      default -> rest;
+    };
+  }
+
   /// For copies that are known to have one history.
   public static Comparison compareEnds(long localEnd, long otherEnd) {
     if (localEnd == otherEnd) {

@@ -2,6 +2,14 @@ package io.millrace.tiering.catalog;
 
 import static java.util.function.Predicate.not;
 
+import io.millrace.log.history.Comparison;
+import io.millrace.log.history.Comparison.Diverged;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Decision.Keep;
+import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.Role;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.PartitionManifest;
@@ -65,7 +73,8 @@ public final class CatalogRecovery {
   /// Below this offset the manifest has the history of the log.
   private long commonEnd = Long.MAX_VALUE;
 
-  private boolean diverges;
+  /// Unless it is to continue, the listed segments from there on stay out of the catalog.
+  private Decision decision = Keep.CONTINUE;
 
   /// Lost segments are restored only for offsets below this one.
   private long neededBelow = Long.MAX_VALUE;
@@ -114,31 +123,39 @@ public final class CatalogRecovery {
 
   private void compareListed(RecoveryPlan plan) {
     long known = plan.lastLiveStart();
-    List<RemoteLogSegmentMetadata> unknown =
-        plan.lost().stream().filter(each -> each.endOffset() >= known).toList();
-    log.comparison()
-        .findCommonEnd(
-            unknown,
-            step((end, now) -> {
-              commonEnd = Math.max(known, end);
+    log.comparer()
+        .compare(
+            plan.lost().stream().filter(each -> each.endOffset() >= known).toList(),
+            step((byRecords, now) -> {
+              commonEnd = Math.max(known, byRecords.verifiedEnd());
               long rewritten = stored.firstRewritten(now);
-              diverges =
-                  rewritten < Long.MAX_VALUE
-                      || unknown.stream().anyMatch(each -> each.endOffset() >= commonEnd);
-              if (diverges) {
-                LOG.warn(
-                    "The remote segments of {} do not match its log from offset {} on, as after a restore of all disks. The local records are kept, and those segments stay in the store",
-                    partition.topicPartition(),
-                    Math.min(rewritten, commonEnd));
-              }
-              boolean mayMissDeletions =
-                  damagedEpoch >= 0 || stored.deletedBelow() > log.logStartOffset();
-              if (diverges || (mayMissDeletions && !log.isEmpty())) {
-                findDeletedCopies(now);
-              } else {
-                findExisting(plan(now.catalog()));
-              }
+              decide(
+                  rewritten < Long.MAX_VALUE ? Diverged.byEpochs(rewritten) : byRecords,
+                  now.catalog());
             }));
+  }
+
+  private void decide(Comparison comparison, PartitionSegments segments) {
+    decision =
+        Policy.decide(
+            Role.TIERING, comparison, Facts.ofCommitted(log.logStartOffset(), Long.MAX_VALUE));
+    if (isUnverified()) {
+      LOG.warn(
+          "The remote segments of {} {} its log from offset {} on. The local records are kept, and those segments stay in the store",
+          partition.topicPartition(),
+          decision == Keep.COPY ? "cannot be compared with" : "do not match",
+          comparison.verifiedEnd());
+    }
+    boolean mayMissDeletions = damagedEpoch >= 0 || stored.deletedBelow() > log.logStartOffset();
+    if (isUnverified() || (mayMissDeletions && !log.isEmpty())) {
+      findDeletedCopies(segments);
+    } else {
+      findExisting(plan(segments));
+    }
+  }
+
+  private boolean isUnverified() {
+    return decision != Keep.CONTINUE;
   }
 
   /// Compaction may have merged live segments into one that is not restored. Copies of local
@@ -146,10 +163,10 @@ public final class CatalogRecovery {
   ///
   /// A lost segment may also lack values that only undone records have replaced. It is therefore
   /// restored only if neither the disk nor the catalog's own segments have its offsets.
-  private void findDeletedCopies(RecoveryPlan plan) {
+  private void findDeletedCopies(PartitionSegments segments) {
     // The predecessor of a damaged manifest may list deleted segments.
-    RecoveryPlan current =
-        damagedEpoch < 0 ? plan : new RecoveryPlan(plan.catalog(), List.of(), log.epochs());
+    var current =
+        new RecoveryPlan(segments, damagedEpoch < 0 ? stored.listed() : List.of(), log.epochs());
     List<RemoteLogSegmentMetadata> unlisted = current.unlisted(log.logStartOffset());
     store.complete(
         unlisted,
@@ -161,7 +178,7 @@ public final class CatalogRecovery {
               deleted.stream()
                   .filter(each -> !stored.isLocal(each) && each.endOffset() >= expiredEnd)
                   .toList();
-          if (diverges && stored.isCompacted()) {
+          if (isUnverified() && stored.isCompacted()) {
             neededBelow =
                 remoteOnly.isEmpty() && stored.hasRemoteOffsets(now) ? 0 : log.localStartOffset();
           }
@@ -208,7 +225,11 @@ public final class CatalogRecovery {
       return;
     }
     // Matching records may belong to a transaction whose commit was undone.
-    long from = diverges ? Math.max(plan.lastLiveStart(), log.localStartOffset()) : commonEnd;
+    long from =
+        decision instanceof SaveThenTruncate
+                || (isUnverified() && stored.mayHaveCompactedLocalOffsets())
+            ? Math.max(plan.lastLiveStart(), log.localStartOffset())
+            : Long.MAX_VALUE;
     PartitionManifest listed = stored.undoneFrom(from, plan);
     var undone = new UndoneRecords(store, plan.catalog(), log);
     boolean missesCompaction = !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty();
@@ -241,11 +262,14 @@ public final class CatalogRecovery {
       List<RemoteLogSegmentMetadata> existing,
       List<RemoteLogSegmentMetadata> copies,
       RecoveryPlan plan) {
-    log.comparison()
-        .findCommonEnd(
+    log.comparer()
+        .compare(
             copies.stream().filter(plan::isLost).toList(),
-            step((end, now) ->
-                restore(existing, now.limitedTo(copies, log.logStartOffset(), end), now)));
+            step((found, now) ->
+                restore(
+                    existing,
+                    now.limitedTo(copies, log.logStartOffset(), found.verifiedEnd()),
+                    now)));
   }
 
   /// Outdated segments are discarded first: after an interruption, the next attempt must still find
@@ -262,7 +286,7 @@ public final class CatalogRecovery {
     plan.replacedBy(copies, log.logStartOffset()).stream()
         .filter(each -> !plan.isLost(each) || existing.contains(each))
         .forEach(each -> changes.add(discard(each)));
-    write(changes, plan, diverges ? this::finishDivergent : this::finish);
+    write(changes, plan, isUnverified() ? this::finishDivergent : this::finish);
   }
 
   /// A restored segment with undone records looks like the result of an unclean election.
@@ -291,10 +315,10 @@ public final class CatalogRecovery {
             .filter(plan::isUnknown)
             .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::endOffset))
             .toList();
-    log.comparison()
-        .findCommonEnd(
+    log.comparer()
+        .compare(
             unknown,
-            step((end, now) ->
+            step((found, now) ->
                 then.onDone(
                     new Result(
                         generation,
@@ -303,13 +327,14 @@ public final class CatalogRecovery {
                         stored.deletedBelow(),
                         now.lost(),
                         unknown.stream()
-                            .filter(each -> each.endOffset() >= end || stored.isRewritten(each))
+                            .filter(each ->
+                                each.endOffset() >= found.verifiedEnd() || stored.isRewritten(each))
                             .toList()))));
   }
 
   private int divergentEpoch() {
     int epoch = stored.manifest().map(PartitionManifest::leaderEpoch).orElse(-1);
-    return Math.max(damagedEpoch, diverges || epoch > leaderEpoch ? epoch : -1);
+    return Math.max(damagedEpoch, isUnverified() || epoch > leaderEpoch ? epoch : -1);
   }
 
   private List<Change> announce(List<RemoteLogSegmentMetadata> segments) {

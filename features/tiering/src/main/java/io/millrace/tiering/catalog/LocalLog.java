@@ -1,6 +1,7 @@
 package io.millrace.tiering.catalog;
 
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.history.Comparison;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.transfer.Call;
@@ -19,15 +20,15 @@ public record LocalLog(
     long firstOpenOffset,
     LeaderEpochs epochs,
     boolean compacted,
-    Comparison comparison,
+    Comparer comparer,
     Saver saver) {
 
   /// Compares stored records with local ones.
   @FunctionalInterface
-  public interface Comparison {
-    /// @param then gets an offset below which the segments have this log's history; at least the
-    ///   local start
-    void findCommonEnd(List<RemoteLogSegmentMetadata> ascending, Completion<Long> then);
+  public interface Comparer {
+    /// @param then gets `Same`, `Diverged` or `Unknown`. Offsets that have left the disk count as
+    ///   verified
+    void compare(List<RemoteLogSegmentMetadata> ascending, Completion<Comparison> then);
   }
 
   /// Saves remote records that the log lacks, and has `health` report them.
@@ -47,7 +48,7 @@ public record LocalLog(
         Long.MAX_VALUE,
         new LeaderEpochs(),
         false,
-        (_, then) -> then.onDone(Long.MAX_VALUE),
+        (_, then) -> then.onDone(Comparison.SAME),
         saver);
   }
 

@@ -67,6 +67,11 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
             .isPresent();
   }
 
+  /// If not, no key can depend on a segment whose offsets the disk has too.
+  boolean mayHaveCompactedLocalOffsets() {
+    return compactedBelow() < 0 || compactedBelow() > log.localStartOffset();
+  }
+
   private long compactedBelow() {
     return manifest.map(PartitionManifest::compactedBelow).orElse(0L);
   }

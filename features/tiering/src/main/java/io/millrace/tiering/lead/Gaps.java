@@ -107,7 +107,7 @@ final class Gaps implements Duty {
                 firstOpenOffset(view),
                 log.epochs(),
                 view.config().compact(),
-                new RecordComparison(reign, log),
+                new LastBatches(reign, log),
                 saver),
             reign.then(result -> onRecovered(result, then), then))
         .begin();

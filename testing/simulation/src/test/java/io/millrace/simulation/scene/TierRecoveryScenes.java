@@ -4,6 +4,7 @@ import static io.millrace.simulation.scene.TrashCluster.ORDERS;
 import static io.millrace.simulation.scene.TrashCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.health.HealthReport;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -111,6 +112,34 @@ public final class TierRecoveryScenes {
 
     c.expect(ORDERS, records);
     assertThat(c.site.leaderReplica(ORDERS).logStartOffset()).isEqualTo(localStart);
+  }
+
+  public static void aMissingCopyOfLocalRecordsIsUploadedAgainAndNotReportedAsUndone() {
+    var c =
+        tiered(
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "min.compaction.lag.ms",
+                "3600000",
+                "trash.enable",
+                "true"));
+    writeDistinctKeys(c, "before");
+    List<String> records = read(c.site, ORDERS);
+    String last = c.objects().stream().filter(it -> it.endsWith(".log")).toList().getLast();
+    loseCatalog(c);
+    c.bucket.delete(last, c.clusters.world.nanos());
+    c.powerCycle();
+    c.run(10);
+
+    assertThat(c.problems())
+        .extracting(HealthReport.Entry::kind)
+        .doesNotContain("keys_missing", "remote_unreadable", "store_failing");
+    c.admin.set("orders", "local.retention.bytes", "1").maybeThrow();
+    c.clusters.await(
+        "local retention",
+        () -> c.site.leaderReplica(ORDERS).hosted().log().localStartOffset() == 3);
+    c.expect(ORDERS, records);
   }
 
   public static void trimmedSegmentsOutliveTheCatalogAndTheirTopic() {
