@@ -19,6 +19,7 @@ import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
 import io.millrace.simulation.scene.TrashTransactionScenes;
+import io.millrace.simulation.scene.UndoneElectionScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class ClusterScenesTest {
 
   @TestFactory
   Stream<DynamicTest> tiering() {
-    return SharedLoader.scenes(TierRecoveryScenes.class);
+    return SharedLoader.scenes(TierRecoveryScenes.class, UndoneElectionScenes.class);
   }
 
   @TestFactory

@@ -18,13 +18,16 @@ import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -96,14 +99,14 @@ public final class CatalogRecovery {
     this.generation = catalog.generation(partition);
     this.log = log;
     this.then = then;
-    this.stored = new StoredSegments(Optional.empty(), log, leaderEpoch);
+    this.stored = new StoredSegments(Optional.empty(), log, leaderEpoch, Long.MAX_VALUE);
   }
 
   public void begin() {
     store.readManifest(
         partition,
         step((found, _) -> {
-          stored = new StoredSegments(found.intact(), log, leaderEpoch);
+          stored = new StoredSegments(found.intact(), log, leaderEpoch, Long.MAX_VALUE);
           damagedEpoch = found.damagedEpoch();
           catalog.confirm(partition, step((_, plan) -> saveTruncated(plan)));
         }));
@@ -128,7 +131,8 @@ public final class CatalogRecovery {
             plan.lost().stream().filter(each -> each.endOffset() >= known).toList(),
             step((byRecords, now) -> {
               commonEnd = Math.max(known, byRecords.verifiedEnd());
-              long rewritten = stored.firstRewritten(now);
+              stored = stored.comparedByEpochs(now);
+              long rewritten = stored.rewrittenFrom();
               decide(
                   rewritten < Long.MAX_VALUE ? Diverged.byEpochs(rewritten) : byRecords,
                   now.catalog());
@@ -197,7 +201,7 @@ public final class CatalogRecovery {
   /// A damaged manifest may be the only list of the replacements, and be readable later.
   private void requireReplacements(List<RemoteLogSegmentMetadata> deleted, RecoveryPlan plan) {
     if (damagedEpoch < 0) {
-      findExisting(plan);
+      write(shorten(deleted), plan, this::findExisting);
       return;
     }
     store.complete(
@@ -212,6 +216,16 @@ public final class CatalogRecovery {
                     "the store lacks segments, and its latest manifest is damaged. Put the objects back, or give the offsets up with millrace topic trim"));
           }
         }));
+  }
+
+  /// A deleted segment that spans the divergence would hide the stored records below it.
+  private List<Change> shorten(List<RemoteLogSegmentMetadata> deleted) {
+    return deleted.stream()
+        .filter(stored::spansDivergence)
+        .map(each -> RemoteSegment.of(partition, each, 0))
+        .flatMap(
+            each -> Change.replacing(host, each, each.remainder(stored.rewrittenFrom())).stream())
+        .toList();
   }
 
   /// The manifest may have been outdated, so only segments that still exist are restored.
@@ -359,7 +373,7 @@ public final class CatalogRecovery {
         leaderEpoch,
         batch,
         step((_, now) -> {
-          if (batch.stream().allMatch(change -> isApplied(change, now.catalog()))) {
+          if (isApplied(batch, now.catalog())) {
             write(changes.subList(batch.size(), changes.size()), now, next);
           } else {
             then.onFailed(new IOException("another broker has written to " + Catalog.TOPIC));
@@ -367,10 +381,22 @@ public final class CatalogRecovery {
         }));
   }
 
-  private static boolean isApplied(Change change, PartitionSegments segments) {
-    return !(change.record() instanceof RemoteLogSegmentMetadataUpdate update)
-        || (segments.get(update.remoteLogSegmentId().id()) instanceof RemoteSegment segment
-            && segment.state().id() >= update.state().id());
+  /// A batch counts whole or not at all, so its last records about each segment show that.
+  private static boolean isApplied(List<Change> batch, PartitionSegments segments) {
+    Map<Uuid, RemoteLogSegmentState> states = new HashMap<>();
+    for (Change change : batch) {
+      if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
+        states.put(update.remoteLogSegmentId().id(), update.state());
+      } else if (change.record() instanceof RemoteLogSegmentMetadata begun
+          && segments.get(begun.remoteLogSegmentId().id()) instanceof RemoteSegment known
+          && known.startOffset() != begun.startOffset()) {
+        return false;
+      }
+    }
+    return states.entrySet().stream()
+        .allMatch(it ->
+            segments.get(it.getKey()) instanceof RemoteSegment segment
+                && segment.state().id() >= it.getValue().id());
   }
 
   /// Continues with the catalog as it is by then, unless it has lost records again.

@@ -60,7 +60,7 @@ public record Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
         .limit(Catalog.MOST_CHANGES / 4)
         .map(it ->
             it.isLive()
-                ? replacing(host, it, RemoteSegment.unverified(it.metadata(), logEndOffset))
+                ? replacing(host, it, RemoteSegment.unverified(logEndOffset, it.metadata()))
                 : List.of(of(host, it, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)))
         .flatMap(List::stream)
         .toList();

@@ -96,14 +96,16 @@ record RecoveryPlan(
     return listed.stream().filter(coveredBy(continuation, logStartOffset)).toList();
   }
 
-  private static Predicate<RemoteLogSegmentMetadata> coveredBy(
+  private Predicate<RemoteLogSegmentMetadata> coveredBy(
       List<RemoteLogSegmentMetadata> ascending, long logStartOffset) {
     NavigableMap<Long, Long> ranges = new TreeMap<>();
     for (RemoteLogSegmentMetadata segment : ascending) {
       Map.Entry<Long, Long> last = ranges.lastEntry();
       boolean joins = last != null && segment.startOffset() <= last.getValue();
       ranges.merge(
-          joins ? ranges.lastKey() : segment.startOffset(), segment.endOffset() + 1, Math::max);
+          joins ? ranges.lastKey() : segment.startOffset(),
+          RemoteSegment.of(catalog.partition(), segment, 0).servableEnd(epochs),
+          Math::max);
     }
     return segment -> {
       Map.Entry<Long, Long> range =

@@ -136,8 +136,24 @@ public record RemoteSegment(
 
   /// The segment belongs to no log, but is [servable][#servableEnd] as before: no log has an epoch
   /// below the 0 that is added as unverified.
-  static RemoteLogSegmentMetadata unverified(RemoteLogSegmentMetadata segment, long offset) {
+  static RemoteLogSegmentMetadata unverified(long offset, RemoteLogSegmentMetadata segment) {
     return withEpoch(segment, ~0, Math.max(offset, segment.startOffset()));
+  }
+
+  /// The segment is [servable][#servableEnd] only below the offset: every log has a lower epoch
+  /// there than the one that is added as unverified.
+  static RemoteLogSegmentMetadata divergedAt(long offset, RemoteLogSegmentMetadata segment) {
+    return withEpoch(unverifiedFrom(offset, segment), ~Integer.MAX_VALUE, offset);
+  }
+
+  /// Stands for the offsets from this one on, of a segment whose objects are deleted. Reads of them
+  /// keep failing, where a gap could be skipped.
+  RemoteLogSegmentMetadata remainder(long offset) {
+    Map<Integer, Long> starts =
+        new TreeMap<>(metadata().segmentLeaderEpochs().tailMap(epochAt(offset)));
+    starts.put(epochAt(offset), offset);
+    long bytes = Math.ceilDiv(size * (endOffset - offset), endOffset - startOffset);
+    return copy(metadata(), offset, (int) bytes, starts);
   }
 
   private static RemoteLogSegmentMetadata withEpoch(

@@ -1,6 +1,10 @@
 package io.millrace.tiering.catalog;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.history.Comparison;
+import io.millrace.log.history.Comparison.NeedEpochEnd;
+import io.millrace.log.history.Histories;
 import io.millrace.tiering.store.PartitionManifest;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +15,35 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// Relates a partition's stored segments to its leader's log, for a [CatalogRecovery].
 ///
 /// @param manifest the latest intact one
-record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int leaderEpoch) {
+/// @param rewrittenFrom see [#comparedByEpochs]; otherwise [Long#MAX_VALUE]
+record StoredSegments(
+    Optional<PartitionManifest> manifest, LocalLog log, int leaderEpoch, long rewrittenFrom) {
+
+  /// Locates the divergence if a lost segment [is rewritten][#isRewritten].
+  StoredSegments comparedByEpochs(RecoveryPlan plan) {
+    if (listed().stream().noneMatch(each -> plan.isLost(each) && isRewritten(each))) {
+      return this;
+    }
+    var epochs = new LeaderEpochs();
+    listed().forEach(each -> each.segmentLeaderEpochs().tailMap(0).forEach(epochs::assign));
+    Comparison found =
+        new NeedEpochEnd(
+            log.epochs().epochForOffset(log.localStartOffset()), log.localStartOffset());
+    while (found instanceof NeedEpochEnd need) {
+      found =
+          Histories.compareEpochs(
+              epochs, Long.MAX_VALUE, log.epochs().endOffsetFor(need.epoch(), log.logEndOffset()));
+    }
+    return new StoredSegments(
+        manifest, log, leaderEpoch, Math.min(found.verifiedEnd(), log.localStartOffset()));
+  }
+
+  /// Whether the segment has offsets of the log on both sides of [#rewrittenFrom].
+  boolean spansDivergence(RemoteLogSegmentMetadata segment) {
+    return Math.max(segment.startOffset(), log.logStartOffset()) < rewrittenFrom
+        && rewrittenFrom <= segment.endOffset();
+  }
+
   List<RemoteLogSegmentMetadata> listed() {
     return manifest.stream()
         .flatMap(found -> found.segments().stream())
@@ -81,7 +113,13 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
   }
 
   List<RemoteLogSegmentMetadata> usable(List<RemoteLogSegmentMetadata> stored, RecoveryPlan plan) {
-    return stored.stream().filter(each -> isUsable(each, plan)).toList();
+    return stored.stream()
+        .map(each ->
+            plan.isLost(each) && spansDivergence(each)
+                ? RemoteSegment.divergedAt(rewrittenFrom, each)
+                : each)
+        .filter(each -> isUsable(each, plan))
+        .toList();
   }
 
   /// An empty log continues after the segments of earlier leader epochs. Other segments would pass
@@ -92,7 +130,8 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
     }
     return log.isEmpty()
         ? segment.segmentLeaderEpochs().lastKey() < leaderEpoch
-        : !isRewritten(segment);
+        : !isRewritten(segment)
+            && (segment.endOffset() < rewrittenFrom || spansDivergence(segment));
   }
 
   /// Whether the segment has other records at offsets that have left the disk: the log was
@@ -107,22 +146,17 @@ record StoredSegments(Optional<PartitionManifest> manifest, LocalLog log, int le
     return localEpoch >= 0 && later != null && later.getValue() < log.localStartOffset();
   }
 
-  /// The start of the first lost segment that [is rewritten][#isRewritten], or [Long#MAX_VALUE].
-  long firstRewritten(RecoveryPlan plan) {
-    return listed().stream()
-        .filter(each -> plan.isLost(each) && isRewritten(each))
-        .mapToLong(RemoteLogSegmentMetadata::startOffset)
-        .reduce(Long.MAX_VALUE, Math::min);
-  }
-
   /// The manifest with only those lost segments that reach the offset or cannot serve the log.
   PartitionManifest undoneFrom(long offset, RecoveryPlan plan) {
     List<RemoteLogSegmentMetadata> segments =
         listed().stream()
-            .filter(
-                each -> plan.isLost(each) && (each.endOffset() >= offset || !isUsable(each, plan)))
+            .filter(each ->
+                plan.isLost(each)
+                    && (each.endOffset() >= Math.min(offset, rewrittenFrom)
+                        || !isUsable(each, plan)))
             .toList();
-    long start = log.isEmpty() ? 0 : Math.min(offset, firstRewritten(plan));
+    // An undone commit may belong to earlier records, so a rewritten segment is saved whole.
+    long start = log.isEmpty() || rewrittenFrom < offset ? 0 : offset;
     return manifest.orElseThrow().withSegments(start, segments);
   }
 }

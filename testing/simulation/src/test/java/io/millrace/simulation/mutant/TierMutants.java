@@ -77,6 +77,10 @@ final class TierMutants {
             "TierRecoveryScenes.trimmedSegmentsOutliveTheCatalogAndTheirTopic",
             in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE)),
         inScene(
+            "rejects the whole segment that spans an undone election",
+            "UndoneElectionScenes.theRecordsBelowTheDivergenceAreServedAndTheOthersReported",
+            in("tiering.catalog.StoredSegments", "spansDivergence").returns(false)),
+        inScene(
             "lets a deposed leader delete its successor's manifest",
             "TierRecoveryScenes.aDeposedLeaderKeepsItsSuccessorsManifest",
             in("tiering.lead.Manifests", "confirmLeader").assumesDone("LeaderCheck.confirm")),

@@ -131,7 +131,11 @@ final class TrashCluster {
     clusters.start();
     clusters.await("all replicas are in sync", site.cluster::isWhole);
     run(1);
-    // The first request finds the old connection broken.
+    reconnect();
+  }
+
+  /// The first request after a restart finds the old connection broken.
+  void reconnect() {
     site.cluster
         .nodes()
         .forEach(node -> {
