@@ -260,7 +260,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
         .host()
         .files()
         .submit(
-            () -> Parcel.pack(export, group.segment().baseOffset(), _ -> {}),
+            () -> Parcel.pack(export, group.segment().baseOffset(), reign.host().nowMs(), _ -> {}),
             reign.then(
                 parcel ->
                     new Upload(reign, parcel, group.sources(), group.compacted(), then).begin(),

@@ -135,7 +135,8 @@ final class Copies implements Duty {
         .uploads()
         .of(reign.partition().hosted().directory())
         .submit(
-            () -> Parcel.pack(export, startOffset, reign.partition()::suspect),
+            () ->
+                Parcel.pack(export, startOffset, reign.host().nowMs(), reign.partition()::suspect),
             reign.then(
                 parcel -> start.accept(new Upload(reign, parcel, List.of(), null, end)), end));
   }

@@ -1,7 +1,11 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.codec.LargeBatches;
+import io.millrace.log.codec.RecordStream;
+import io.millrace.log.codec.UnreadableBatchException;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.AbortedTransaction;
@@ -34,15 +38,16 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
   /// Reads the whole segment. Blocks.
   ///
   /// @param startOffset from where on the remote segment is to serve
+  /// @param nowMs no record counts as newer unless its batch header says so
   /// @param onRot gets an offset shortly before the damage
   /// @throws DamagedBatchException where a batch is not what was written
-  static Parcel pack(SegmentExport export, long startOffset, LongConsumer onRot)
+  static Parcel pack(SegmentExport export, long startOffset, long nowMs, LongConsumer onRot)
       throws IOException {
     SealedSegment local = export.segment();
     int most = local.size() / INDEX_INTERVAL_BYTES + 1;
     ByteBuffer offsets = ByteBuffer.allocate(8 * most);
     ByteBuffer times = ByteBuffer.allocate(12 * most);
-    long timestampMs = index(export, startOffset, offsets, times, onRot);
+    long timestampMs = index(export, startOffset, nowMs, offsets, times, onRot);
     ByteBuffer aborted = ByteBuffer.allocate(AbortedTransaction.BYTES * export.aborted().size());
     export.aborted().forEach(transaction -> transaction.write(aborted));
 
@@ -66,6 +71,7 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
   private static long index(
       SegmentExport export,
       long startOffset,
+      long nowMs,
       ByteBuffer offsets,
       ByteBuffer times,
       LongConsumer onRot)
@@ -77,12 +83,16 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
     long indexedMs = -1;
     long largestMs = -1;
     int largestAt = 0;
+    long hiddenMs = -1;
     while (batches.next() && batches.baseOffset() >= next && isInPlace(batches, export)) {
       next = batches.lastOffset() + 1;
       int relative = (int) (batches.lastOffset() - startOffset);
       if (batches.maxTimestamp() > largestMs) {
         largestMs = batches.maxTimestamp();
         largestAt = relative;
+      }
+      if (BatchHeader.mayLackMaxTimestamp(batches.header(), batches.at())) {
+        hiddenMs = Math.max(hiddenMs, Math.min(nowMs, newestRecordMs(batches)));
       }
       boolean due = batches.position() - indexedAt >= INDEX_INTERVAL_BYTES;
       if (due) {
@@ -98,7 +108,20 @@ record Parcel(SealedSegment segment, Map<Integer, Long> epochs, SegmentContent c
       onRot.accept(Math.max(next - 1, export.segment().baseOffset()));
       throw new DamagedBatchException(export.batches().path(), batches.position());
     }
-    return largestMs;
+    return Math.max(largestMs, hiddenMs);
+  }
+
+  /// Earlier releases stored compressed batches with too low a max timestamp, by which retention
+  /// would delete the segment early.
+  private static long newestRecordMs(BatchScanner batch) throws IOException {
+    try (LargeBatches.Turn _ = LargeBatches.await(batch.size());
+        RecordStream records =
+            RecordStream.openStored(
+                batch.whole().duplicate().clear().slice(batch.at(), batch.size()))) {
+      return records.maxTimestamp();
+    } catch (UnreadableBatchException _) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /// No checksum covers a batch's offset and leader epoch.

@@ -126,7 +126,7 @@ final class FolderTier implements AutoCloseable {
             new EndTransactionMarker(ControlRecordType.ABORT, 0)));
   }
 
-  private void append(MemoryRecords batch) {
+  void append(MemoryRecords batch) {
     assertThat(log.appendAsFollower(batch.buffer(), 0, batch.sizeInBytes(), 0))
         .isInstanceOf(AppendOutcome.Appended.class);
   }
@@ -146,7 +146,7 @@ final class FolderTier implements AutoCloseable {
   }
 
   void upload(SegmentExport export, @Nullable Compacted compacted) throws IOException {
-    Parcel parcel = Parcel.pack(export, export.segment().baseOffset(), _ -> {});
+    Parcel parcel = Parcel.pack(export, export.segment().baseOffset(), Long.MAX_VALUE, _ -> {});
     SealedSegment packed = parcel.segment();
     RemoteSegment segment =
         new RemoteSegment(

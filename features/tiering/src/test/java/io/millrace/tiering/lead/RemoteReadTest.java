@@ -8,6 +8,7 @@ import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.tier.RemoteRead;
+import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.store.SegmentStore;
 import io.millrace.tiering.store.StoreBench;
@@ -16,6 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +54,19 @@ class RemoteReadTest {
           record(timeOfOffset.applyAsLong(offset + 1), "" + (offset + 1), value));
     }
     tier.copy();
+  }
+
+  @Test
+  void aSegmentIsAsNewAsItsRecordsIfAHeaderUnderstatesThem() throws IOException {
+    MemoryRecords batch =
+        MemoryRecords.withRecords(
+            0, Compression.gzip().build(), 0, record(100, "a", "1"), record(900, "b", "2"));
+    batch.batches().forEach(it -> it.setMaxTimestamp(TimestampType.CREATE_TIME, 100));
+    tier.append(batch);
+    tier.write(record(200, "c", "3"));
+    tier.copy();
+
+    assertThat(tier.segments).extracting(RemoteSegment::timestampMs).containsExactly(900L);
   }
 
   private long downloadedBytes() {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -40,12 +39,12 @@ public final class UndoneElectionScenes {
     Map<SimulatedNode, DiskSnapshot> snapshots = new LinkedHashMap<>();
     c.site.cluster.nodes().forEach(node -> snapshots.put(node, node.machine().disk().snapshot()));
     first.stop();
- c.run(3);
- c.admin.set("orders", "unclean.leader.election.enable", "true").maybeThrow();
+    c.run(3);
+    c.admin.set("orders", "unclean.leader.election.enable", "true").maybeThrow();
     second.start();
 
     c.clusters.await("the election", () -> c.site.leader(ORDERS) == second);
- c.reconnect();
+    c.reconnect();
     uploadSegment("undone");
     first.start();
     c.clusters.await("all replicas are in sync", c.site.cluster::isWhole);
@@ -57,13 +56,14 @@ public final class UndoneElectionScenes {
       node.onRollback();
     });
     start(c);
- }
+  }
 
- public static void theRecordsBelowTheDivergenceAreServedAndTheOthersReported() {
+  public static void theRecordsBelowTheDivergenceAreServedAndTheOthersReported() {
     TrashCluster c = new UndoneElectionScenes("100").c;
     expectOnlyCommon(c);
 
-    c.site.leader(ORDERS).kill(); start(c);
+    c.site.leader(ORDERS).kill();
+    start(c);
     expectOnlyCommon(c);
   }
 
@@ -88,7 +88,8 @@ public final class UndoneElectionScenes {
 
   private static List<String> valuesAt(TrashCluster c, long offset) {
     return c.site.fetch(ORDERS, offset, IsolationLevel.READ_COMMITTED).committedRecords().stream()
-          .map(it -> Utils.utf8(it.value())).toList();
+        .map(it -> Utils.utf8(it.value()))
+        .toList();
   }
 
   /// The value joins the segment of the common record, which then leaves the disk.
