@@ -14,6 +14,7 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.tier.OpenStore;
+import io.millrace.toolkit.tier.RestoreOwnership;
 import io.millrace.toolkit.tier.RestorePlan;
 import io.millrace.toolkit.tier.RestoreTarget;
 import io.millrace.toolkit.tier.SegmentAnnouncer;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
 
 /// Restores topics from a store. A run that was cut short can be repeated.
 ///
-/// 1. The former owner is fenced, unless this is a drill.
+/// 1. The former owner is fenced, unless this is a drill. Of overlapping restores, one does that.
 /// 2. The segments are announced, so that no leader ever finds the topic without them.
 /// 3. The controller creates the topic under its old id. Each leader begins behind its last
 ///    segment.
@@ -81,6 +82,9 @@ abstract class RestoreCommand extends AdminCommand {
 
   private Review review = Review.SAFE;
 
+  /// Null for a plan or a drill.
+  private @Nullable RestoreOwnership ownership;
+
   RestoreCommand(Console console) {
     super(console);
   }
@@ -100,14 +104,11 @@ abstract class RestoreCommand extends AdminCommand {
 
     Set<String> existing = Failures.await("topics", admin.listTopics().names());
     progress = "checking whether the store's owner is running";
+    List<TopicIdPartition> missing =
+        restorable(store, topics).stream().filter(it -> !existing.contains(it.topic())).toList();
+    ownership = execute && !drill ? new RestoreOwnership(store, missing) : null;
     return target.review(
-        store,
-        restorable(store, topics).stream()
-            .filter(it -> !existing.contains(it.topic()))
-            .map(it -> it.topicId().toString())
-            .distinct()
-            .toList(),
-        drill);
+        store, missing.stream().map(it -> it.topicId().toString()).distinct().toList(), drill);
   }
 
   private static List<TopicIdPartition> restorable(
@@ -226,17 +227,23 @@ abstract class RestoreCommand extends AdminCommand {
     }
     List<PartitionManifest> manifests = topic.manifests();
     if (execute) {
-      if (!drill) {
-        Owner owner = new Owner(target.clusterId(), plan.origin().leaderEpoch());
-        manifests =
-            manifests.stream().map(each -> store.takeOver(each.partition(), owner)).toList();
+      Owner owner = new Owner(target.clusterId(), plan.origin().leaderEpoch());
+      if (ownership != null) {
+        manifests = ownership.takeOver(manifests, owner);
       }
       try (var announcer =
           new SegmentAnnouncer(target.admin(), client.connect(), source.settings())) {
         announcer.announce(manifests.stream().flatMap(each -> each.segments().stream()).toList());
       }
-      target.create(plan.newTopic());
+      if (!target.create(plan.newTopic())) {
+        throw ownership == null
+            ? RestoreOwnership.topicExists(name)
+            : ownership.onTopicExists(manifests, owner);
+      }
       manifests.forEach(each -> target.finish(StoredPartition.of(each)));
+      if (ownership != null) {
+        ownership.confirm(manifests, owner);
+      }
     }
     manifests.forEach(
         each -> print(each, execute ? "restored" : "planned", plan.toJson(each, nowMs)));

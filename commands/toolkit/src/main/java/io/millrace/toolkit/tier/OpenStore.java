@@ -14,6 +14,7 @@ import io.millrace.tiering.store.objects.BackupObjects;
 import io.millrace.tiering.store.objects.Inventory;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.objects.ProbeObjects;
+import io.millrace.tiering.store.objects.Takeovers.Ownership;
 import io.millrace.tiering.store.open.SegmentStores;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.toolkit.CommandFailure;
@@ -82,10 +83,22 @@ public final class OpenStore implements AutoCloseable {
     await(store.owners().verify(partition));
   }
 
+  Ownership ownership(TopicIdPartition partition) {
+    return await(store.takeovers(world.loops().getFirst()).ownership(partition));
+  }
+
+  boolean takeOverFrom(TopicIdPartition partition, Ownership expected, Owner owner) {
+    return await(store.takeovers(world.loops().getFirst()).takeOver(partition, expected, owner));
+  }
+
+  void giveBack(TopicIdPartition partition, Owner owner, Owner former) {
+    await(store.owners().giveBack(partition, owner, former));
+  }
+
   /// Fences the former owner.
   ///
   /// @return the manifest as the former owner has left it; a new, empty one if it is lost
-  public PartitionManifest takeOver(TopicIdPartition partition, Owner owner) {
+  PartitionManifest takeOver(TopicIdPartition partition, Owner owner) {
     await(store.owners().takeOver(partition, owner));
     return ask(it -> it.intactManifest(partition))
         .orElseGet(() -> {

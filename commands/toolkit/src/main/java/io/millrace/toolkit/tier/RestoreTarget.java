@@ -33,6 +33,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster that topics are restored into.
@@ -155,8 +156,14 @@ public record RestoreTarget(Admin admin, String clusterId) {
     Failures.await("topic " + topic.name(), create(topic, true).all());
   }
 
-  public void create(NewTopic topic) {
-    Failures.await("topic " + topic.name(), create(topic, false).all());
+  /// @return false if the cluster has the topic already
+  public boolean create(NewTopic topic) {
+    var created = create(topic, false).values();
+    if (Failures.failedWith(TopicExistsException.class, created, topic.name())) {
+      return false;
+    }
+    Failures.await("topic " + topic.name(), created, topic.name());
+    return true;
   }
 
   private CreateTopicsResult create(NewTopic topic, boolean validateOnly) {

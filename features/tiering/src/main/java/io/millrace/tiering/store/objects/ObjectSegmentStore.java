@@ -2,6 +2,7 @@ package io.millrace.tiering.store.objects;
 
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.World;
 import io.millrace.tiering.store.Completion;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -64,6 +66,16 @@ public final class ObjectSegmentStore implements SegmentStore {
 
   public OwnerRecords owners() {
     return new OwnerRecords(objects, lanes.chores());
+  }
+
+  /// @param timer ends the pauses between attempts
+  public Takeovers takeovers(EventLoop timer) {
+    return new Takeovers(
+        objects,
+        lanes.chores(),
+        ms ->
+            then ->
+                timer.schedule(TimeUnit.MILLISECONDS.toNanos(ms), () -> then.onDone(Done.DONE)));
   }
 
   @Override

@@ -71,6 +71,11 @@ public final class OwnerRecords {
                 lane, ObjectNames.manifests(partition), key -> key.endsWith(ObjectNames.PENDING)));
   }
 
+  /// Undoes a takeover whose cluster has never led the partition.
+  public Call<String> giveBack(TopicIdPartition partition, Owner owner, Owner former) {
+    return write(partition, former).flatMap(_ -> objects.delete(lane, key(partition, owner)));
+  }
+
   /// Fails with [NotOwnerException] unless the cluster may change the partition's objects.
   Call<Done> check(TopicIdPartition partition, String clusterId, int leaderEpoch, Claim claim) {
     if (objects.readOnly()) {
