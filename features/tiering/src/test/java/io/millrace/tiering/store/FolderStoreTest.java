@@ -237,7 +237,7 @@ class FolderStoreTest {
             new TreeMap<>(Map.of("retention.ms", "-1")),
             0,
             segments,
-            segments.subList(0, 2),
+            segments.subList(0, count / 2),
             7);
     SegmentStore store = open(OLD_KEY);
 
