@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
 import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.runtime.virtual.VirtualWorld;
@@ -40,6 +41,7 @@ import io.millrace.simulation.replica.OneFailureIsSurvivable;
 import io.millrace.simulation.replica.ReplicaProbe;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
@@ -50,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
@@ -130,7 +133,8 @@ final class ClusterRun {
             ? 4 * PROBE_NANOS
             : PROBE_NANOS;
     this.probe =
-        new ReplicaProbe(explanations::mayFollowTruncation, explanations::uncleanElections);
+        new ReplicaProbe(
+            explanations::mayFollowTruncation, explanations::uncleanElections, this::onLeader);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
@@ -191,6 +195,16 @@ final class ClusterRun {
       settings.putAll(QueueWork.settings(scenario));
     }
     return settings;
+  }
+
+  private void onLeader(SimulatedNode node, Partition led) {
+    TopicPartition local = led.topicPartition();
+    if (sharedTopics.contains(local.topic())) {
+      var shared = new TopicPartition(Topology.sharedName(local.topic()), local.partition());
+      cluster
+          .faultLog()
+          .onLeader(new FaultLog.Leader(shared, node.id() - 1, led.leaderEpoch(), world.nanos()));
+    }
   }
 
   /// Whether readers may be sent corrupt batches, and have to notice.

@@ -68,6 +68,18 @@ public final class Attempt {
     return is("links/failover");
   }
 
+  /// Whether it applies to the partition, which may have the name that a mirror gives it.
+  boolean names(TopicPartition partition) {
+    return has("topic", Topology.sharedName(partition.topic()))
+        && (!step.options().has("partition")
+            || step.options().integer("partition") == partition.partition());
+  }
+
+  /// Whether the offsets of a log may be used again after it.
+  boolean replacesLog() {
+    return is("delete-topics", "create-topics") || has("type", "unclean");
+  }
+
   boolean configures(String topic) {
     return has("topic", topic) && step.options().has("set");
   }

@@ -22,13 +22,13 @@ public record Explanations(Model model, String cluster) {
     return mayTruncateMirror(partition)
         || uncleanElections(partition) > 0
         || model.faults.restores(cluster).anyMatch(it -> it.restoreNanos() > sinceNanos)
-        || local("delete-topics").anyMatch(it -> names(it, partition));
+        || local("delete-topics").anyMatch(it -> it.names(partition));
   }
 
   /// Each may elect one leader that lacks committed records.
   public long uncleanElections(TopicPartition partition) {
     return local("elect-leaders")
-        .filter(it -> it.has("type", "unclean") && names(it, partition))
+        .filter(it -> it.has("type", "unclean") && it.names(partition))
         .count();
   }
 
@@ -52,7 +52,7 @@ public record Explanations(Model model, String cluster) {
             .anyMatch(settings::has)
         || model.program.topology().clusters().stream().anyMatch(this::wasReplaced)
         || model.operator.any(
-            it -> names(it, partition) || (it.step.options().has("link") && !it.is("links/pause")));
+            it -> it.names(partition) || (it.step.options().has("link") && !it.is("links/pause")));
   }
 
   /// Whether the partition may have lost the state of a producer.
@@ -98,7 +98,7 @@ public record Explanations(Model model, String cluster) {
   }
 
   Stream<Attempt> trims(TopicPartition partition) {
-    return local("delete-records").filter(it -> names(it, partition));
+    return local("delete-records").filter(it -> it.names(partition));
   }
 
   private static long trimOffset(Attempt trim) {
@@ -108,11 +108,5 @@ public record Explanations(Model model, String cluster) {
 
   private Stream<Attempt> local(String... actions) {
     return model.operator.all(actions).filter(it -> it.isAt(cluster));
-  }
-
-  private static boolean names(Attempt attempt, TopicPartition partition) {
-    return attempt.has("topic", Topology.sharedName(partition.topic()))
-        && (!attempt.step.options().has("partition")
-            || attempt.step.options().integer("partition") == partition.partition());
   }
 }

@@ -20,6 +20,8 @@ public enum Fate {
   REPLACED,
   /// The retention that its topic was created with has reached it.
   EXPIRED,
+  /// A trim covered its offset, in a preset. Those run without the trash.
+  TRIMMED,
   /// A command removed it, and another one purged the trash.
   PURGED,
   /// A command removed it, and faults destroyed the copies of the trash.

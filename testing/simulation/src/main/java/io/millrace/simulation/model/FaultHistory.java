@@ -7,13 +7,16 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.FaultLog.Injection;
+import io.millrace.simulation.scenario.FaultLog.Leader;
 import io.millrace.simulation.scenario.FaultLog.Restore;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /// The faults that took effect in all clusters.
 public final class FaultHistory {
@@ -90,6 +93,33 @@ public final class FaultHistory {
       }
     }
     return nanos;
+  }
+
+  private List<Leader> leaders(String cluster) {
+    return logs.get(cluster) instanceof FaultLog log ? log.leaders() : List.of();
+  }
+
+  /// The first change of a leader that some broker may not know of at this time, or else this time.
+  long unannouncedElectionNanos(String cluster, long nanos) {
+    return leaders(cluster).stream()
+        .filter(it -> it.epoch() > 0 && it.fromNanos() < nanos)
+        .mapToLong(Leader::fromNanos)
+        .filter(electedNanos -> propagatedNanos(electedNanos) > nanos)
+        .findFirst()
+        .orElse(nanos);
+  }
+
+  /// Whether the fault's node led the partition when the fault began, or at any later time.
+  boolean hasLedSince(String cluster, Injection fault, TopicPartition partition) {
+    boolean led = false;
+    for (Leader leader : leaders(cluster)) {
+      if (leader.partition().equals(partition)) {
+        led =
+            leader.node() == fault.fault().node()
+                || (led && propagatedNanos(leader.fromNanos()) > fault.fromNanos());
+      }
+    }
+    return led;
   }
 
   static long recoveredNanos(Injection injection) {

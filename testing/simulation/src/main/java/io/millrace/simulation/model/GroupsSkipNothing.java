@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
@@ -30,7 +31,7 @@ final class GroupsSkipNothing {
 
   static void check(FinalState end) {
     for (Program.Client client : end.program.clients()) {
-      if (client.kind().hasGroup() && !end.operator.blockedByCommand(client.topic())) {
+      if (client.kind().hasGroup()) {
         var rule = new GroupsSkipNothing(end, client);
         rule.checkIsolation();
         if (client.kind() == ClientKind.SHARE_CONSUMER && end.operator.switches().isEmpty()) {
@@ -46,8 +47,10 @@ final class GroupsSkipNothing {
   private void checkIsolation() {
     for (ClusterView view : end.views()) {
       for (String value : end.clients.deliveredTo(group, view.name())) {
-        if (end.clients.item(value).write().aborted) {
-          fail("got the aborted " + end.clients.item(value));
+        Write.Item item = end.clients.item(value);
+        // The marker that aborted it may be lost.
+        if (item.write().aborted && !rewinds(view).wasReplaced(end, item, item.offset())) {
+          fail("got the aborted " + item);
         }
       }
     }
@@ -56,6 +59,7 @@ final class GroupsSkipNothing {
   private void checkExpiredJobs(ClusterView view) {
     Set<String> delivered = end.clients.deliveredTo(group, view.name());
     if (!end.mayBeCompacted(group.topic())
+        && rewinds(view).commands(input).isEmpty()
         && end.faults.restores(view.name()).findAny().isEmpty()
         && view.health().problems().stream().noneMatch(it -> it.kind().startsWith("share_"))) {
       end.clients.items.values().stream()
@@ -84,17 +88,11 @@ final class GroupsSkipNothing {
         .forEach((value, offset) -> {
           if (isDelivered.test(value)
               || end.mayHaveBeenTrimmed(end.clients.item(value), offset, primary)
-              || isSkippedAfterRestore(end.clients.item(value), primary, isDelivered)
+              || isSkippedAfterRewind(end.clients.item(value), primary, isDelivered)
               || mayHaveBeenCompacted(
                   end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {
             return;
           }
-          List<Attempt> resets =
-              end.operator
-                  .all("offset-commit", "alter-share-group-offsets")
-                  .filter(it ->
-                      it.has("group", group.name()) && it.step.options().number("offset") > offset)
-                  .toList();
           String message =
               "skipped "
                   + end.clients.item(value)
@@ -102,31 +100,51 @@ final class GroupsSkipNothing {
                   + offset
                   + " in "
                   + primary.name();
-          if (resets.stream().noneMatch(reset -> regional || isDeliberate(reset))) {
+          if (resetsBeyond(offset).noneMatch(reset -> regional || isDeliberate(reset))) {
             fail(message);
           }
         });
   }
 
-  /// A running consumer, or the offsets that a link copies, may be beyond the end of a restored
-  /// log. A consumer also stops at remote segments that are gone.
-  private boolean isSkippedAfterRestore(
+  private Stream<Attempt> resetsBeyond(long offset) {
+    return end.operator
+        .all("offset-commit", "alter-share-group-offsets")
+        .filter(it -> it.has("group", group.name()) && it.step.options().number("offset") > offset);
+  }
+
+  private Rewinds rewinds(ClusterView view) {
+    return new Rewinds(end.model, view.name());
+  }
+
+  /// A running consumer, or the offsets that a link copies, may be beyond the end of a log that a
+  /// restore or a command has replaced. A consumer also stops at remote segments that are gone.
+  private boolean isSkippedAfterRewind(
       Write.Item item, ClusterView primary, Predicate<String> isProcessed) {
+    long offset = primary.log(input).offsets().getOrDefault(item.value(), -1L);
     boolean linked = end.operator.mayMirror(primary.name());
     return end.reusesOffset(item, primary)
         || (linked
             && end.faults
                 .restores()
                 .anyMatch(it -> item.write().acknowledgedNanos > it.backupNanos())
-            && precedesEndOfOtherLog(item, primary, isProcessed))
-        || ClusterView.reports(primary.health(), ClusterView.REMOTE_UNREADABLE, input);
+            && precedesEndOfOtherLog(offset, primary, isProcessed))
+        || rewinds(primary).commands(input).stream()
+            .filter(command -> offset >= end.operator.commonEnd(command))
+            .map(end.operator::doneNanos)
+            .anyMatch(doneNanos ->
+                precedesEndOfOtherLog(
+                    offset,
+                    primary,
+                    isProcessed.and(it -> end.clients.item(it).write().beganNanos > doneNanos)))
+        || (ClusterView.reports(primary.health(), ClusterView.REMOTE_UNREADABLE, input)
+            && end.operator.mayHaveUndoneHealing(primary.name()));
   }
 
-  /// Whether a position in another version of the partition may lie beyond the record. Markers can
+  /// Whether a position in another version of the partition may lie beyond the offset. Markers can
   /// follow its last known record, so it may extend to the next record that the group has
   /// processed.
   private boolean precedesEndOfOtherLog(
-      Write.Item item, ClusterView primary, Predicate<String> isProcessed) {
+      long offset, ClusterView primary, Predicate<String> isProcessed) {
     ClusterView.Contents log = primary.log(input);
     long lastOffset =
         end.clients.items.values().stream()
@@ -134,7 +152,6 @@ final class GroupsSkipNothing {
             .mapToLong(Write.Item::offset)
             .max()
             .orElse(-1);
-    long offset = log.offsets().getOrDefault(item.value(), -1L);
     return log.offsets().entrySet().stream()
         .noneMatch(it ->
             lastOffset < it.getValue() && it.getValue() < offset && isProcessed.test(it.getKey()));
@@ -205,9 +222,8 @@ final class GroupsSkipNothing {
   private void checkCopies(ClusterView primary) {
     boolean neverMirrored = !end.operator.mayMirror(primary.name());
     if (!(end.operator.followedRunbook() || (neverMirrored && keepsInternalTopics(primary)))
-        || end.operator.any(it ->
-            it.has("group", group.name())
-                || (it.isFailover() && !neverMirrored && !it.promisedWholeTransactions(group)))) {
+        || end.operator.any(
+            it -> it.isFailover() && !neverMirrored && !it.promisedWholeTransactions(group))) {
       return;
     }
     Set<String> kept = new HashSet<>();
@@ -221,11 +237,13 @@ final class GroupsSkipNothing {
         Write.Item original = end.clients.item(value);
         if (primary.keeps(copy)
             && !kept.add(value)
-            && original.write().producer.kind() != ClientKind.PLAIN) {
+            && original.write().producer.kind() != ClientKind.PLAIN
+            && !mayBeReadAgain(original, primary)) {
           fail("copied twice: " + original + ", again as " + copy);
         }
         if (primary.keeps(copy)
             && end.isMissing(original, primary)
+            && !rewinds(primary).wasReplaced(end, original, original.offset())
             && end.operator
                 .all("links/failover")
                 .allMatch(it -> it.promisedWholeTransactions(original.write().producer))) {
@@ -233,12 +251,35 @@ final class GroupsSkipNothing {
         }
       }
     }
-    end.items(primary, input)
-        .filter(item ->
-            !copied.contains(item.value())
-                && !isSkippedAfterRestore(item, primary, copied::contains))
-        .filter(item -> !mayHaveBeenCompacted(item, primary, () -> copiedLaterNanos(item, primary)))
-        .forEach(item -> fail("did not copy " + item));
+    boolean blocked = end.operator.blockedByCommand(group.topic());
+    primary
+        .log(input)
+        .offsets()
+        .forEach((value, offset) -> {
+          Write.Item item = end.clients.item(value);
+          if (!copied.contains(value)
+              && resetsBeyond(offset).findAny().isEmpty()
+              && !end.mayHaveBeenTrimmed(item, offset, primary)
+              && !isSkippedAfterRewind(item, primary, copied::contains)
+              && !mayHaveBeenCompacted(item, primary, () -> copiedLaterNanos(item, primary))
+              // A copier that cannot write stops, but skips nothing.
+              && !(blocked && copiedLaterNanos(item, primary) == Write.NEVER)) {
+            fail("did not copy " + item);
+          }
+        });
+  }
+
+  /// Whether a command has changed the group's offset after the record was written. A mirror's
+  /// offset may take effect at any later switch.
+  private boolean mayBeReadAgain(Write.Item item, ClusterView primary) {
+    boolean linked = end.operator.mayMirror(primary.name());
+    return Stream.concat(
+            end.operator.all().filter(it -> it.has("group", group.name())),
+            rewinds(primary).commands(input).stream())
+        .anyMatch(it ->
+            linked
+                || (it.isAt(primary.name())
+                    && item.write().beganNanos < end.operator.doneNanos(it)));
   }
 
   /// Whether every metadata backup lists the topics with the copier's offsets and transactions.

@@ -135,12 +135,12 @@ public final class Model {
     checkClients(end);
   }
 
-  /// Applies the rules for records and groups to a cluster whose links, health and trash are not
-  /// this program's concern.
+  /// Applies the rules for records and groups to a cluster without a trash, whose links and health
+  /// are not this program's concern.
   public void checkRecords(ClusterView view) {
     var end = new FinalState(this, Map.of(view.name(), view));
     KeptOrReported.check(end);
-    fates.replaceAll((_, fate) -> fate == Fate.RESTORED ? Fate.PURGED : fate);
+    fates.replaceAll((_, fate) -> fate == Fate.RESTORED ? Fate.TRIMMED : fate);
     TransactionsStayWhole.check(end);
     GroupsSkipNothing.check(end);
     checkClients(end);
@@ -176,9 +176,7 @@ public final class Model {
         .filter(topic -> !operator.leftUsable(topic))
         .forEach(topic ->
             waived.add(
-                (operator.blockedByCommand(topic)
-                        ? "the groups and final writes of "
-                        : "the final writes of ")
+                "the final writes of "
                     + topic
                     + ", because a step may have replaced or blocked it"));
     return waived;

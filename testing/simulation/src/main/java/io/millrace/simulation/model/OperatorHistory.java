@@ -79,8 +79,12 @@ public final class OperatorHistory {
     commonEnds.put(step.id(), commonEnd);
   }
 
+  /// The offset below which an unclean election keeps all records; 0 for any other command. A late
+  /// election may have chosen a replica that was down when the command was sent.
   long commonEnd(Attempt election) {
-    return commonEnds.getOrDefault(election.step.id(), 0L);
+    return election.acceptedNanos - election.sentNanos < Step.SECOND
+        ? commonEnds.getOrDefault(election.step.id(), 0L)
+        : 0;
   }
 
   public void accepted(Attempt attempt, ApiMessage response) {
@@ -120,7 +124,8 @@ public final class OperatorHistory {
   }
 
   /// By this status, the mirror has the records that were committed before the returned time. 0 if
-  /// unknown. Allows for rounding, and for the drifts and cuts that overlap the RPO.
+  /// unknown. Allows for rounding, and for a drift that overlaps the RPO, and for the records of a
+  /// new source leader while a cut may hide its election from the previous one.
   long safeBefore(String cluster, long askedNanos, LinkStatus link) {
     if (!(link.state().fetches() || link.state() == LinkState.PAUSED)
         || !(link.rpoMs() instanceof Long rpoMs)) {
@@ -130,10 +135,11 @@ public final class OperatorHistory {
     Predicate<Injection> overlaps = it -> FaultHistory.recoveredNanos(it) > claimedNanos;
     boolean drifted =
         faults.in(cluster).filter(overlaps).anyMatch(it -> it.kind() == FaultKind.CLOCK_DRIFT);
-    boolean cut =
-        faults.in(link.link().remote()).filter(overlaps).anyMatch(it -> CUTS.contains(it.kind()));
-    return Math.max(
-        0, claimedNanos - (drifted ? rpoMs * MS / 8 : 0) - (cut ? LEADER_CHECK_NANOS : 0));
+    String source = link.link().remote();
+    boolean cut = faults.in(source).filter(overlaps).anyMatch(it -> CUTS.contains(it.kind()));
+    long readNanos = claimedNanos - (drifted ? rpoMs * MS / 8 : 0);
+    long deposedNanos = cut ? faults.unannouncedElectionNanos(source, readNanos) : readNanos;
+    return Math.max(0, Math.max(deposedNanos, readNanos - LEADER_CHECK_NANOS));
   }
 
   /// Whether the cluster last reported that it accepts writes.
@@ -283,9 +289,7 @@ public final class OperatorHistory {
   }
 
   boolean replacedByCommand(String topic) {
-    return any(it ->
-        it.has("topic", topic)
-            && (it.is("delete-topics", "create-topics") || it.has("type", "unclean")));
+    return any(it -> it.has("topic", topic) && it.replacesLog());
   }
 
   /// Whether nothing has given the topic a reason to refuse writes or to stop mirroring.

@@ -1,14 +1,13 @@
 package io.millrace.simulation.model;
 
 import io.millrace.simulation.audit.InvariantBroken;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/// The rules for the records that one cluster has shown to clients. Unless a command or a restore
-/// has rewound the partition:
+/// The rules for the records that one cluster has shown to clients. Only one of the [Rewinds]
+/// excuses a record:
 ///
 /// 1. All reads and acknowledgements of an offset agree, and the log still has that record at the
 ///    end.
@@ -17,20 +16,22 @@ import org.apache.kafka.common.TopicPartition;
 public final class ReadsAgree {
   private final Explanations explanations;
   private final ClientHistory clients;
+  private final Rewinds rewinds;
   private final Map<TopicPartition, TreeMap<Long, Write.Item>> logs = new LinkedHashMap<>();
   private long reads;
 
   ReadsAgree(Explanations explanations) {
     this.explanations = explanations;
     this.clients = explanations.model().clients;
+    this.rewinds = new Rewinds(explanations.model(), explanations.cluster());
   }
 
   public void onAcknowledged(TopicPartition partition, long offset, String value) {
     Write.Item item = clients.item(value);
     Write.Item before = log(partition).put(offset, item);
     if (item.partition().partition() != partition.partition()
-        || (before != null && !before.equals(item))) {
-      failUnlessRewound(partition, item + " is at offset " + offset + ", where " + before + " was");
+        || (before != null && conflict(before, item, offset))) {
+      fail(partition, item + " is at offset " + offset + ", where " + before + " was");
     }
   }
 
@@ -38,7 +39,7 @@ public final class ReadsAgree {
   public void onRead(TopicPartition partition, long offset, String value) {
     reads++;
     onAcknowledged(partition, offset, value);
-    checkCommitted(partition, clients.item(value));
+    checkCommitted(partition, offset, clients.item(value));
   }
 
   public long reads() {
@@ -61,45 +62,62 @@ public final class ReadsAgree {
 
   /// @param trimmedBelow as [#trimmedBelow] was when the request was sent
   public void checkServed(TopicPartition partition, long offset, long trimmedBelow) {
-    if (offset < trimmedBelow) {
-      failUnlessRewound(
+    if (offset < trimmedBelow
+        && explanations
+            .trims(partition)
+            .filter(it -> it.isAccepted() && it.step.options().number("offset") > offset)
+            .anyMatch(it -> !rewinds.mayUndo(it, partition))) {
+      fail(
           partition,
           "has offset " + offset + ", although all below " + trimmedBelow + " was deleted");
     }
   }
 
   void check(FinalState end, ClusterView view) {
-    view.logs()
-        .forEach((shared, log) -> {
-          var partition =
-              new TopicPartition(
-                  end.program.topology().localName(view.name(), shared.topic()),
-                  shared.partition());
-          if (!end.program.topicNames().contains(shared.topic())
-              || explanations.mayHaveRewound(partition, 0)) {
-            return;
+    for (TopicPartition shared : view.logs().keySet()) {
+      if (end.program.topicNames().contains(shared.topic())) {
+        String topic = end.program.topology().localName(view.name(), shared.topic());
+        check(end, new TopicPartition(topic, shared.partition()), view.log(shared));
+      }
+    }
+  }
+
+  private void check(FinalState end, TopicPartition partition, ClusterView.Contents log) {
+    checkServed(partition, log.startOffset(), trimmedBelow(partition));
+    Map<Long, Write.Item> stored = new TreeMap<>();
+    log.records().forEach(record -> stored.put(record.offset(), clients.item(record)));
+    stored.forEach((offset, item) -> checkCommitted(partition, offset, item));
+    // A mirror may be copying its log again. StatusIsTrue judges its end.
+    long endOffset =
+        end.operator.isPrimary(explanations.cluster()) ? Long.MAX_VALUE : log.endOffset();
+    log(partition)
+        .subMap(Math.min(log.startOffset(), endOffset), endOffset)
+        .forEach((offset, item) -> {
+          Write.Item found = stored.get(offset);
+          if (found == null
+              ? !mayBeCompacted(end, item) && !rewinds.name(item, offset)
+              : conflict(item, found, offset)) {
+            fail(partition, item + " was committed at offset " + offset + ", which has " + found);
           }
-          checkServed(partition, log.startOffset(), trimmedBelow(partition));
-          Map<Long, Write.Item> stored = new HashMap<>();
-          log.records().forEach(record -> stored.put(record.offset(), clients.item(record)));
-          stored.values().forEach(item -> checkCommitted(partition, item));
-          log(partition)
-              .tailMap(log.startOffset())
-              .forEach((offset, item) -> {
-                Write.Item found = stored.get(offset);
-                if (found == null ? !end.mayBeCompacted(shared.topic()) : !found.equals(item)) {
-                  failUnlessRewound(
-                      partition,
-                      item + " was committed at offset " + offset + ", which has " + found);
-                }
-              });
         });
   }
 
-  private void checkCommitted(TopicPartition partition, Write.Item item) {
+  /// A deposed leader or a remote segment can show the replaced record last.
+  private boolean conflict(Write.Item one, Write.Item other, long offset) {
+    return !one.equals(other) && !rewinds.name(one, offset) && !rewinds.name(other, offset);
+  }
+
+  private boolean mayBeCompacted(FinalState end, Write.Item item) {
+    return end.mayBeCompacted(item.write().topic())
+        && (item.isTombstone() || clients.successors(item).findAny().isPresent());
+  }
+
+  private void checkCommitted(TopicPartition partition, long offset, Write.Item item) {
     Write write = item.write();
-    if (write.isTransaction() && (write.aborted || !write.committing)) {
-      failUnlessRewound(
+    if (write.isTransaction()
+        && (write.aborted || !write.committing)
+        && !rewinds.name(item, offset)) {
+      fail(
           partition,
           item + " is visible, but was " + (write.aborted ? "aborted" : "never committed"));
     }
@@ -109,11 +127,9 @@ public final class ReadsAgree {
     return logs.computeIfAbsent(partition, _ -> new TreeMap<>());
   }
 
-  private void failUnlessRewound(TopicPartition partition, String message) {
-    if (!explanations.mayHaveRewound(partition, 0)) {
-      throw new InvariantBroken(
-              ReadsAgree.class, explanations.cluster() + " " + partition + ": " + message)
-          .at(partition);
-    }
+  private void fail(TopicPartition partition, String message) {
+    throw new InvariantBroken(
+            ReadsAgree.class, explanations.cluster() + " " + partition + ": " + message)
+        .at(partition);
   }
 }

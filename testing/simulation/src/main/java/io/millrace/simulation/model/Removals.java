@@ -2,7 +2,6 @@ package io.millrace.simulation.model;
 
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +45,8 @@ final class Removals {
       // A broker acknowledges writes to a deleted topic until it learns of the deletion.
       all.add(new Removal(topic, command, operator.doneNanos(command), new Removal.Deletion(id)));
     } else if (command.has("type", "unclean")) {
-      // A late election may have chosen a replica that was down when the command was sent.
-      boolean prompt = command.acceptedNanos - command.sentNanos < Step.SECOND;
       var election =
-          new Removal.UncleanElection(
-              options.integer("partition"), prompt ? operator.commonEnd(command) : 0);
+          new Removal.UncleanElection(options.integer("partition"), operator.commonEnd(command));
       all.add(new Removal(topic, command, operator.doneNanos(command), election));
     } else if (command.configures(topic)) {
       addSetting(topic, command, command.settingKey(), command.settingValue());

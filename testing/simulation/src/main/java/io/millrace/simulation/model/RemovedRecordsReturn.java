@@ -5,6 +5,7 @@ import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,27 +56,20 @@ public final class RemovedRecordsReturn {
 
   /// Each replica has its own trash, which is never copied again. One replica may have missed the
   /// record, unless its disk had it at the command. Trimmed remote segments stay only while a
-  /// replica with their entry leads.
+  /// replica with their entry leads, so one damaged leader suffices.
   private static boolean isDestroyed(
       FinalState end, Write.Item item, List<Removal> removals, String cluster) {
     Write write = item.write();
     Scenario scenario = end.program.scenario();
     Removal first = Collections.min(removals, Comparator.comparingLong(Removal::sentNanos));
-    Set<Integer> damaged =
+    List<Injection> faults =
         end.faults
             .in(cluster)
             .filter(it ->
                 it.kind().destroysFiles(scenario.durability())
                     && write.beganNanos < it.untilNanos()
                     && first.sentNanos() < FaultHistory.recoveredNanos(it))
-            .map(it -> it.fault().node())
-            .collect(Collectors.toSet());
-    if (end.isTiered(write.topic())
-        && (end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos())
-            || (!damaged.isEmpty()
-                && removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))))) {
-      return true;
-    }
+            .toList();
     List<Integer> reassignedSizes =
         end.operator
             .all("alter-partition-reassignments")
@@ -88,6 +82,15 @@ public final class RemovedRecordsReturn {
     boolean moved =
         !reassignedSizes.isEmpty()
             || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
+    if (end.isTiered(write.topic())
+        && (end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos())
+            || (removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
+                && faults.stream()
+                    .anyMatch(
+                        it -> moved || end.faults.hasLedSince(cluster, it, item.partition()))))) {
+      return true;
+    }
+    Set<Integer> damaged = faults.stream().map(it -> it.fault().node()).collect(Collectors.toSet());
     int replicas = reassignedSizes.stream().reduce(scenario.replicas(), Math::min);
     return damaged.size() >= Math.max(1, replicas - 1)
         && (moved

@@ -7,6 +7,7 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ public final class ReplicaProbe {
   private final Map<TopicPartition, Resignation> resignations = new HashMap<>();
   private final BiPredicate<TopicPartition, Long> mayFollowTruncation;
   private final ToLongFunction<TopicPartition> uncleanElections;
+  private final BiConsumer<SimulatedNode, Partition> onLeader;
   private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private LeaderCompleteness leaderCompleteness;
   private int rollbacks;
@@ -63,9 +65,12 @@ public final class ReplicaProbe {
   /// @param mayFollowTruncation whether a link explains the last [Resignation], and the replicas
   ///   may still differ after its `ledNanos`
   /// @param uncleanElections how many an operator has requested by now
+  /// @param onLeader is called when a node begins to lead in an epoch
   public ReplicaProbe(
       BiPredicate<TopicPartition, Long> mayFollowTruncation,
-      ToLongFunction<TopicPartition> uncleanElections) {
+      ToLongFunction<TopicPartition> uncleanElections,
+      BiConsumer<SimulatedNode, Partition> onLeader) {
+    this.onLeader = onLeader;
     this.mayFollowTruncation = mayFollowTruncation;
     this.uncleanElections = uncleanElections;
     this.leaderCompleteness = new LeaderCompleteness(this::isTruncating, uncleanElections);
@@ -91,6 +96,9 @@ public final class ReplicaProbe {
     }
     for (Watched replica : replicas(node, table)) {
       if (replica.partition.isLeader()) {
+        if (replica.epoch != replica.partition.leaderEpoch()) {
+          onLeader.accept(node, replica.partition);
+        }
         if (replica.update()) {
           check(node, replica);
         }

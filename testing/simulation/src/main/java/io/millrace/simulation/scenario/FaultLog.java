@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
-/// The faults that took effect in one cluster, recorded as they happen. A step that was refused or
-/// never injected leaves no entry.
+/// The faults that took effect in one cluster, and the leaders of its shared topics, recorded as
+/// they happen. A step that was refused or never injected leaves no entry.
 public final class FaultLog {
   /// The end of a fault that has not ended.
   public static final long OPEN = Long.MAX_VALUE;
@@ -33,6 +34,12 @@ public final class FaultLog {
     }
   }
 
+  /// A node has begun to lead a partition in a leader epoch.
+  ///
+  /// @param node an index, as in [Fault]
+  public record Leader(TopicPartition partition, int node, int epoch, long fromNanos) {}
+
+  private final List<Leader> leaders = new ArrayList<>();
   private final List<Injection> injections = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
 
@@ -49,6 +56,14 @@ public final class FaultLog {
 
   public void onRestored(Restore restore) {
     restores.add(restore);
+  }
+
+  public void onLeader(Leader leader) {
+    leaders.add(leader);
+  }
+
+  public List<Leader> leaders() {
+    return leaders;
   }
 
   public List<Injection> injections() {

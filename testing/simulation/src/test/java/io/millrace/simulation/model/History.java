@@ -49,6 +49,7 @@ final class History {
   private long endOffset;
   private long backupEnd;
   private int epoch;
+  private int leaderEpoch;
 
   History(String topology, String settings, String... clients) {
     program =
@@ -97,6 +98,24 @@ final class History {
     east.onInjected(new Fault(0, 0, kind, node, 0, SECOND, 0), tick());
   }
 
+  void elect(int node) {
+    east.onLeader(new FaultLog.Leader(partition, node, leaderEpoch++, tick()));
+  }
+
+  /// A consumer reads the record at this offset.
+  void read(String cluster, long offset, Record record) {
+    model.reads(cluster).onRead(partition, offset, ClientHistory.valueOf(record));
+  }
+
+  /// The next write has this offset.
+  void truncate(long offset) {
+    endOffset = offset;
+  }
+
+  void idle(int seconds) {
+    nanos += seconds * SECOND;
+  }
+
   void backUp() {
     fault(FaultKind.RESTORE_CLUSTER, 0);
     backupNanos = tick();
@@ -135,6 +154,14 @@ final class History {
     Step step = step("east", "elect-leaders", "topic=events partition=1 type=unclean");
     model.onElection(step, replicas);
     accept(step, null);
+  }
+
+  /// The last client copies a record.
+  Record copy(Record input, long offset) {
+    Write write = model.clients.begin(program.clients().getLast(), "east");
+    SimpleRecord record =
+        model.clients.add(write, Program.SharedTopic.OUTPUT, tick(), ClientHistory.valueOf(input));
+    return MemoryRecords.withRecords(offset, Compression.NONE, record).records().iterator().next();
   }
 
   /// In `west`.
@@ -229,6 +256,11 @@ final class History {
 
     View as(TopicPartition other) {
       logs.put(other, logs.remove(EVENTS));
+      return this;
+    }
+
+    View copies(List<Record> records) {
+      logs.put(new TopicPartition("events", Program.SharedTopic.OUTPUT), log(records, records));
       return this;
     }
 

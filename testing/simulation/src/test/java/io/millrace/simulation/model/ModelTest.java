@@ -2,23 +2,29 @@ package io.millrace.simulation.model;
 
 import static io.millrace.simulation.model.History.EVENTS;
 import static io.millrace.simulation.model.History.log;
-import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.function.IntConsumer;
+import org.apache.kafka.common.Uuid;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.model.History.View;
 import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test shows a loss that an event excuses, and a similar one that it does not.
@@ -178,19 +184,40 @@ class ModelTest {
   }
 
   @Test
-  void oneFullDiskExcusesOnlyTieredRecordsThatWereTrimmedBefore() {
+  void oneFullDiskExcusesOnlyTieredRecordsThatWereTrimmedBeforeItsNodeLed() {
     var history = new History("single", "remote.storage.enable=true", "idempotent");
+    history.elect(1);
+    history.elect(0);
     history.write();
     history.fault(FaultKind.DISK_FULL, 0);
-    IntStream.range(0, 11).forEach(_ -> history.tick());
+    history.idle(11);
     history.command("delete-records", "topic=events partition=1 offset=1");
     history.write();
     history.command("delete-topics", "topic=events");
+    history.fault(FaultKind.DISK_FULL, 1);
 
     assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("RESTORED", 2L));
-    history.fault(FaultKind.DISK_FULL, 1);
+    history.elect(1);
+    history.elect(0);
     assertThat(history.judge(east(List.of())))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+  }
+
+  @Test
+  void withoutATrashATrimExcusesOnlyTheOffsetsBelowIt() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(3);
+    history.command("delete-records", "topic=events partition=1 offset=1");
+    IntConsumer checkFrom =
+        start -> {
+          List<Record> kept = records.subList(start, 3);
+          var log = ClusterView.Contents.of(Uuid.ZERO_UUID, start, 3, true, kept, kept);
+          history.model.checkRecords(new View("east", log).build());
+        };
+
+    checkFrom.accept(1);
+    assertThat(history.model.account()).isEqualTo(Map.of("KEPT", 2L, "TRIMMED", 1L));
+    assertLost(() -> checkFrom.accept(2));
   }
 
   @Test
@@ -253,15 +280,58 @@ class ModelTest {
   }
 
   @Test
-  void theRpoHasAMarginOnlyAroundACutAtTheSource() {
+  void theRpoOmitsOnlyTheRecordsOfALeaderThatWasElectedDuringACut() {
     var history = new History("pair", "", "idempotent");
-    LinkStatus status = history.mirrors("west", 8_000);
+    history.elect(0);
+    LinkStatus status = history.mirrors("west", 990);
+    LongUnaryOperator safeSecond =
+        asked -> history.model.operator.safeBefore("west", asked * SECOND, status) / SECOND;
     history.fault(FaultKind.CUT, 0);
+    history.idle(2);
 
-    assertThat(history.model.operator.safeBefore("west", 15 * SECOND, status))
-        .isEqualTo(3_990 * MS);
-    assertThat(history.model.operator.safeBefore("west", 30 * SECOND, status))
-        .isEqualTo(21_990 * MS);
+    assertThat(safeSecond.applyAsLong(9)).isEqualTo(8);
+    history.elect(1);
+    assertThat(LongStream.of(6, 9, 12, 20).map(safeSecond)).containsExactly(5L, 6L, 8L, 19L);
+  }
+
+  @Test
+  void aMirrorChangesOnlyTheRecordsThatAFailoverMayHaveMoved() {
+    var history = new History("pair", "retention.ms=15000", "idempotent");
+    List<Record> covered = history.write(2);
+    history.mirrors("west", 0);
+    Record tail = history.write();
+    history.failOver();
+    history.read("east", 0, covered.getFirst());
+    history.read("east", 2, tail);
+
+    history.read("east", 2, covered.getLast());
+    assertThatThrownBy(() -> history.read("east", 0, covered.getLast()))
+        .hasMessageContaining("is at offset 0");
+  }
+
+  @Test
+  void aMirrorWithRetentionMayLackItsEndButHasNoGap() {
+    var history = new History("pair", "retention.ms=15000", "idempotent");
+    List<Record> records = history.write(3);
+    records.forEach(it -> history.read("west", it.offset(), it));
+    Consumer<View> check = it -> history.model.reads("west").check(history.state(it), it.build());
+
+    check.accept(new View("west", pick(records, 0)));
+    assertThatThrownBy(() -> check.accept(new View("west", pick(records, 0, 2))))
+        .hasMessageEndingWith("offset 1, which has null");
+  }
+
+  @Test
+  void aRestoreChangesOnlyTheOffsetsOfUndoneRecords() {
+    var history = new History("single", "", "idempotent");
+    history.read("east", 0, history.write());
+    history.backUp();
+    history.read("east", 1, history.write());
+    history.restore();
+    Record later = history.write();
+
+    history.read("east", 1, later);
+    assertThatThrownBy(() -> history.read("east", 0, later)).hasMessageContaining("is at offset 0");
   }
 
   @Test
@@ -316,6 +386,56 @@ class ModelTest {
     checkGroup(history, records);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "incremental-alter-configs, topic=events set=max.message.bytes=1",
+    "create-topics, topic=events.diverged partitions=4",
+    "elect-leaders, topic=events partition=3 type=unclean"
+  })
+  void aCommandThatKeepsTheLogExplainsNoSkip(String action, String options) {
+    var history = withGroup("", "consumer");
+    history.command(action, options);
+    List<Record> records = history.write(1);
+
+    assertThatThrownBy(() -> checkGroup(history, records)).hasMessageContaining("at offset 0");
+  }
+
+  @Test
+  void aDeletionExplainsNoSkipOnceTheGroupReadsTheNewTopic() {
+    var history = withGroup("", "consumer");
+    history.deliver(history.write(1));
+    history.command("delete-topics", "topic=events");
+    history.truncate(0);
+    history.idle(3);
+    List<Record> records = history.write(3);
+    history.deliver(pick(records, 1));
+
+    assertThatThrownBy(() -> checkGroup(history, records)).hasMessageContaining("at offset 2");
+    history.deliver(pick(records, 2));
+    checkGroup(history, records);
+  }
+
+  @Test
+  void aResetLetsACopierRepeatEarlierRecordsAndSkipLowerOffsets() {
+    var history = withGroup("", "copier");
+    List<Record> input = new ArrayList<>(history.write(2));
+    history.command("offset-commit", "group=events-copier offset=1");
+    history.idle(3);
+    input.add(history.write());
+    List<Record> copies =
+        new ArrayList<>(List.of(history.copy(input.get(1), 0), history.copy(input.get(1), 1)));
+    ThrowingCallable check =
+        () ->
+            GroupsSkipNothing.check(
+                history.state(new View("east", input).as(history.partition).copies(copies)));
+
+    assertThatThrownBy(check).hasMessageContaining("did not copy events-idempotent#2");
+    copies.add(history.copy(input.get(2), 2));
+    assertThatCode(check).doesNotThrowAnyException();
+    copies.add(history.copy(input.get(2), 3));
+    assertThatThrownBy(check).hasMessageContaining("copied twice: events-idempotent#2");
+  }
+
   private static History withGroup(String settings, String group) {
     var history = new History("pair", settings, "idempotent", group);
     history.partition =
@@ -332,7 +452,7 @@ class ModelTest {
     List<Record> records = new ArrayList<>(history.write(3));
     if (!replacedBeforeSkip) {
       history.deliver(pick(records, 1));
-      IntStream.range(0, 5).forEach(_ -> history.tick());
+      history.idle(5);
       history.deliver(pick(records, 2));
     }
     records.add(history.write());
