@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.RejoinScenes;
+import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
@@ -36,6 +37,12 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> throttles() {
     return SharedLoader.scenes(ThrottleScenes.class);
+  }
+
+  @Tag("slow")
+  @TestFactory
+  Stream<DynamicTest> queues() {
+    return SharedLoader.scenes(QueueScenes.class);
   }
 
   @TestFactory

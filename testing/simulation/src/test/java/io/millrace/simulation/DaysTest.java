@@ -48,7 +48,7 @@ class DaysTest {
 
   /// The nightly run (`-Psim-long`) has true days, and the default settings with them.
   private final long dayMs =
-      (Long.getLong("simulation.virtual.days", 0) > 0 ? Duration.ofDays(1) : Duration.ofMinutes(15))
+      (Long.getLong("simulation.virtual.days", 0) > 0 ? Duration.ofDays(1) : Duration.ofMinutes(9))
           .toMillis();
 
   private SteadyCluster stage;

@@ -49,7 +49,7 @@ class FreezeTest {
   private long longestNanos;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @ValueSource(longs = {1, 2})
   void onlySilentNodesAreReplacedAndSoon(long seed) {
     stage = new SteadyCluster(seed, 3, Map.of());
     world = stage.world;

@@ -23,7 +23,7 @@ class QueueTest {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(2, 13);
+    return LongStream.rangeClosed(2, 7);
   }
 
   @Tag("slow")

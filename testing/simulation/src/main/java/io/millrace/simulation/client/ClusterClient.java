@@ -196,11 +196,6 @@ public final class ClusterClient {
     }
   }
 
-  /// A restored cluster returns to older leader epochs.
-  public void forgetLeaders() {
-    leaders.clear();
-  }
-
   /// A broker has hinted who leads now.
   public void learnLeader(TopicPartition partition, int id, int epoch) {
     Leader[] now = leaders.get(partition.topic());

@@ -106,6 +106,10 @@ record Mutant(String name, String scenario, long known, Set<String> caughtBy, Li
     return new Mutant(name, scenario, seed, by, edits);
   }
 
+  boolean isScene() {
+    return scenario.startsWith(Garden.SCENE);
+  }
+
   /// In the order in which they are tried.
   List<Long> seeds() {
     return Stream.concat(

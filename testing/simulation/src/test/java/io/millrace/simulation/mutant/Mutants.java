@@ -48,7 +48,7 @@ final class Mutants {
 
   static List<Mutant> few() {
     return all().stream()
-        .filter(mutant -> FEW.contains(mutant.name()) || mutant.scenario().startsWith(Garden.SCENE))
+        .filter(mutant -> FEW.contains(mutant.name()) || mutant.isScene())
         .filter(mutant -> !mutant.name().startsWith(LinkMutants.PREFIX))
         .toList();
   }

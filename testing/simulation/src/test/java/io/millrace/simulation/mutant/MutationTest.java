@@ -43,21 +43,30 @@ class MutationTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("chosen")
   void isCaught(Mutant mutant) {
-
     StringBuilder tried = new StringBuilder();
     for (long seed : mutant.seeds()) {
       RunResult result = GARDEN.run(mutant, seed);
-      tried.append(seed).append(": ").append(result.summary()).append('\n');
+      tried.append(result.summary()).append('\n');
       if (result.failed()) {
-        assertThat(result.failure())
-            .as(() -> String.join("\n", result.story()))
-            .satisfies(failure -> assertThat(mutant.explains(failure)).isTrue());
-        System.out.printf("%s | %s | %d%n", mutant, result.failureKind(), seed);
-        assertPassesWithoutBug(seed, mutant.scenario());
-        return;
+        // In CI, the tests of the scenes run them without a bug.
+        if (!mutant.isScene() || isExhaustive()) {
+          assertPassesWithoutBug(seed, mutant.scenario());
+        }
+        // In another schedule, another invariant may be the first to fail.
+        if (mutant.explains(result.failure())) {
+          System.out.printf("%s | %s | %d%n", mutant, result.failureKind(), seed);
+          return;
+        }
       }
     }
-    assertThat(tried).as("seeds that did not notice '%s'", mutant).isEmpty();
+    assertThat(tried)
+        .as("seeds in which %s did not find '%s'", mutant.caughtBy(), mutant)
+        .isEmpty();
+  }
+
+  private static boolean isExhaustive() {
+    return Boolean.getBoolean("simulation.mutants")
+        || System.getProperty("simulation.mutant") != null;
   }
 
   private static void assertPassesWithoutBug(long seed, String scenario) {

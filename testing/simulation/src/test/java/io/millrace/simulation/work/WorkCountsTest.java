@@ -20,7 +20,7 @@ class WorkCountsTest {
   /// A fall fails too, so that the bounds follow each gain, and a broken probe is noticed.
   private static final Percentage TOLERANCE = Percentage.withPercentage(10);
 
-  /// Trees get deeper, and larger numbers take more bytes. A scan adds 10,000 steps.
+  /// Trees get deeper, and larger numbers take more bytes. A scan adds thousands of steps.
   private static final double MAX_GROWTH = 1.25;
 
   @Test
@@ -47,7 +47,17 @@ class WorkCountsTest {
 
   @Test
   void noRequestCostsMoreWithMoreClientsAndPartitions() throws Exception {
-    Map<String, Double> counts = CountingJvm.run(ScaleLoad.class, "100", "10000");
+    assertNoGrowthUpTo("4000");
+  }
+
+  @Test
+  @Tag("long")
+  void noRequestCostsMoreWithTenThousandClientsAndPartitions() throws Exception {
+    assertNoGrowthUpTo("10000");
+  }
+
+  private static void assertNoGrowthUpTo(String size) throws Exception {
+    Map<String, Double> counts = CountingJvm.run(ScaleLoad.class, "100", size);
 
     assertThat(counts).containsKey("produce.100.steps");
     assertSoftly(softly ->
@@ -55,7 +65,7 @@ class WorkCountsTest {
             softly
                 .assertThat(count)
                 .as("%s; -Dcounts.sites=true shows the methods", name)
-                .isLessThanOrEqualTo(limit(counts.get(name.replace(".10000.", ".100."))))));
+                .isLessThanOrEqualTo(limit(counts.get(name.replace("." + size + ".", ".100."))))));
   }
 
   /// The extra unit keeps small counts independent of the schedule.
