@@ -23,8 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ProgramTest {
   private static final Path PROGRAMS = Path.of("src/test/resources/programs");
 
-  /// Of the records that the regression programs acknowledge. Other schedules move the share by
-  /// about a point; a higher one means that the model excuses more.
+  /// Of the records that the regression programs in `account.txt` acknowledge. That list is fixed,
+  /// because a new program would move the share. Other schedules move it by about a point; a higher
+  /// one means that the model excuses more.
   private static final double MAX_EXCUSED_PERCENT = 23;
 
   private static final Map<Path, RunResult> RESULTS = new HashMap<>();
@@ -62,9 +63,10 @@ class ProgramTest {
   @Test
   void theExcusedShareOfTheRegressionProgramsDoesNotRise() throws IOException {
     var account = new Account();
-    for (Path file : regressions()) {
-      account.add(run(file).account());
+    for (String name : Files.readAllLines(PROGRAMS.resolve("account.txt"))) {
+      account.add(run(PROGRAMS.resolve("regression").resolve(name)).account());
     }
+    System.out.println(account);
 
     assertThat(account.checked()).isPositive();
     assertThat(account.excusedPercent()).as("%s", account).isLessThanOrEqualTo(MAX_EXCUSED_PERCENT);

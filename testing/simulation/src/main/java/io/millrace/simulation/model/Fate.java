@@ -20,7 +20,7 @@ public enum Fate {
   REPLACED,
   /// The retention that its topic was created with has reached it.
   EXPIRED,
-  /// A trim covered its offset, in a preset. Those run without the trash.
+  /// A preset's trim covered its offset. Presets do not use the trash.
   TRIMMED,
   /// A command removed it, and another one purged the trash.
   PURGED,
