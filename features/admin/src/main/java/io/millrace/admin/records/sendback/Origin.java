@@ -4,6 +4,7 @@ import io.millrace.admin.records.read.StoredRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -12,38 +13,57 @@ import org.jspecify.annotations.Nullable;
 /// @param partition -1 where it is not said
 public record Origin(String topic, int partition) {
 
-  /// How one framework names its headers.
+  /// The headers in which one framework names the origin: `PREFIXtopic` and `PREFIXpartition`.
   ///
-  /// @param prefix of all that it adds; they are taken off when a record goes back
-  private record Names(String prefix, String topic, String partition) {}
+  /// @param firstIsOriginal which value counts if each retry topic has added one
+  private record Names(String prefix, boolean firstIsOriginal) {
+    byte @Nullable [] value(List<StoredRecord.Header> headers, String name) {
+      return last(firstIsOriginal ? headers.reversed() : headers, prefix + name);
+    }
+  }
 
   static final String SHARE_PREFIX = "__dlq.errors.";
 
   private static final List<Names> FRAMEWORKS =
       List.of(
           // Kafka Connect, Kafka Streams, and the broker for share groups.
-          of("__connect.errors."),
-          of("__streams.errors."),
-          of(SHARE_PREFIX),
-          // Spring Kafka; without `dlt` in its retry topics.
-          new Names("kafka_dlt-", "kafka_dlt-original-topic", "kafka_dlt-original-partition"),
-          new Names("kafka_original-", "kafka_original-topic", "kafka_original-partition"),
-          // Quarkus and SmallRye.
-          new Names("dead-letter-", "dead-letter-topic", "dead-letter-partition"),
+          new Names("__connect.errors.", false),
+          new Names("__streams.errors.", false),
+          new Names(SHARE_PREFIX, false),
+          // Spring Kafka, and its retry topics.
+          new Names("kafka_dlt-original-", false),
+          new Names("kafka_original-", true),
+          // Quarkus and SmallRye, and their retry topics, which put the newest value first.
+          new Names("dead-letter-", false),
+          new Names("delayed-retry-", false),
           // Spring Cloud Stream.
-          new Names("x-original-", "x-original-topic", "x-original-partition"));
+          new Names("x-original-", false));
 
-  private static Names of(String prefix) {
-    return new Names(prefix, prefix + "topic", prefix + "partition");
-  }
+  /// The headers that describe a failure or count attempts. Prefixes that an application might also
+  /// use match only the framework's own names. SmallRye's `deserialization-failure-*data` stay,
+  /// because they can hold the only copy of the key or value.
+  private static final Pattern FAILURE_HEADERS =
+      Pattern.compile(
+          """
+          __(connect|streams|dlq)\\.errors\\..*
+          | kafka_(dlt|original|exception|key-exception)-.* | kafka_deliveryAttempt
+          | retry_topic-.* | springDeserializerException.*
+          | (dead-letter|delayed-retry)-(topic|partition|offset|reason|cause|(exception|cause)-class-name)
+          | delayed-retry-(count|(original|first-processing)-timestamp)
+          | deserialization-failure-(reason|cause|key|topic|deserializer|dlq)
+          | x-original-(topic|partition|offset|timestamp|timestamp-type)
+          | x-exception-(fqcn|message|stacktrace)
+          """,
+          Pattern.COMMENTS);
 
   /// Null where no header tells.
   public static @Nullable Origin of(List<StoredRecord.Header> headers) {
     for (Names names : FRAMEWORKS) {
-      byte[] topic = last(headers, names.topic);
+      byte[] topic = names.value(headers, "topic");
       if (topic != null && topic.length > 0) {
         return new Origin(
-            new String(topic, StandardCharsets.UTF_8), partition(last(headers, names.partition)));
+            new String(topic, StandardCharsets.UTF_8),
+            partition(names.value(headers, "partition")));
       }
     }
     return null;
@@ -69,10 +89,10 @@ public record Origin(String topic, int partition) {
     return value != null && !new String(value, StandardCharsets.US_ASCII).equals(id.toString());
   }
 
-  /// Whether a framework added this header. The next failure adds its own.
+  /// Whether a framework added this header. It would take an old one for a failure of this
+  /// delivery.
   static boolean isOfFramework(String header) {
-    return header.startsWith("x-exception-")
-        || FRAMEWORKS.stream().anyMatch(names -> header.startsWith(names.prefix));
+    return FAILURE_HEADERS.matcher(header).matches();
   }
 
   private static byte @Nullable [] last(List<StoredRecord.Header> headers, String name) {
