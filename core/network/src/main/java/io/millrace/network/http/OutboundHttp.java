@@ -10,8 +10,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
-import org.apache.hc.client5.http.classic.methods.HttpGet;
-import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
@@ -19,7 +19,9 @@ import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
@@ -30,12 +32,11 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /// Blocking HTTP requests to other systems. Unlike the JDK's clients, it tries every address of a
-/// host name. It never retries a request, and never follows a redirect, which could send
-/// credentials elsewhere. Thread-safe.
+/// host name, and accepts names with underscores. It never retries a request, and never follows a
+/// redirect, which could send credentials elsewhere. Thread-safe.
 public final class OutboundHttp {
 
-  /// For a whole exchange, including the response body.
-  private static final int DEADLINE_S = 30;
+  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(30);
 
   private final CloseableHttpClient client;
   private final int maxBodyBytes;
@@ -48,6 +49,15 @@ public final class OutboundHttp {
   /// @param readTimeout the longest pause in a response
   public OutboundHttp(
       @Nullable SSLContext tls, Duration connectTimeout, Duration readTimeout, int maxBodyBytes) {
+    this(tls, connectTimeout, readTimeout, maxBodyBytes, SystemDefaultDnsResolver.INSTANCE);
+  }
+
+  OutboundHttp(
+      @Nullable SSLContext tls,
+      Duration connectTimeout,
+      Duration readTimeout,
+      int maxBodyBytes,
+      DnsResolver names) {
     this.maxBodyBytes = maxBodyBytes;
     var timeouts =
         ConnectionConfig.custom()
@@ -55,17 +65,14 @@ public final class OutboundHttp {
             .setSocketTimeout(Timeout.of(readTimeout))
             .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS)
             .build();
-    var encryption =
-        new DefaultClientTlsStrategy(
-            tls == null ? SSLContexts.createSystemDefault() : tls,
-            HostnameVerificationPolicy.BUILTIN,
-            null);
     this.client =
         HttpClients.custom()
             .setConnectionManager(
                 PoolingHttpClientConnectionManagerBuilder.create()
                     .setDefaultConnectionConfig(timeouts)
-                    .setTlsSocketStrategy(encryption)
+                    .setDnsResolver(names)
+                    .setTlsSocketStrategy(
+                        encryption(tls == null ? SSLContexts.createSystemDefault() : tls))
                     .build())
             .setDefaultRequestConfig(
                 RequestConfig.custom()
@@ -82,31 +89,51 @@ public final class OutboundHttp {
             .build();
   }
 
+  /// The JDK's check refuses every certificate for a host name with an underscore.
+  private static TlsSocketStrategy encryption(SSLContext tls) {
+    var jdk = new DefaultClientTlsStrategy(tls, HostnameVerificationPolicy.BUILTIN, null);
+    var apache =
+        new DefaultClientTlsStrategy(
+            tls, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
+    return (socket, host, port, attachment, context) ->
+        (host.contains("_") ? apache : jdk).upgrade(socket, host, port, attachment, context);
+  }
+
   public Response get(URI url, Map<String, String> headers)
       throws IOException, InterruptedException {
-    return send(new HttpGet(url), headers);
+    return send("GET", url, headers, null, DEFAULT_DEADLINE);
   }
 
   public Response post(URI url, Map<String, String> headers, byte[] body)
       throws IOException, InterruptedException {
-    var request = new HttpPost(url);
-    request.setEntity(new ByteArrayEntity(body, null));
-    return send(request, headers);
+    return send("POST", url, headers, body, DEFAULT_DEADLINE);
   }
 
   /// Runs on another thread, because an interrupt does not end a platform thread's socket read.
-  private Response send(HttpUriRequestBase request, Map<String, String> headers)
+  ///
+  /// @param deadline for the whole exchange, including the response body
+  /// @throws IOException with the reason as its cause
+  public Response send(
+      String method,
+      URI url,
+      Map<String, String> headers,
+      byte @Nullable [] body,
+      Duration deadline)
       throws IOException, InterruptedException {
+    var request = new HttpUriRequestBase(method, url);
+    if (body != null) {
+      request.setEntity(new ByteArrayEntity(body, null));
+    }
     headers.forEach(request::setHeader);
     var exchange =
         new FutureTask<>(() -> client.execute(request, response -> read(request, response)));
     Thread.ofVirtual().name("http-request").start(exchange);
     try {
-      return exchange.get(DEADLINE_S, TimeUnit.SECONDS);
+      return exchange.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("no response within " + DEADLINE_S + " s", e);
+      throw new IOException("no response within " + deadline.toSeconds() + " s", e);
     } finally {
       request.cancel();
     }

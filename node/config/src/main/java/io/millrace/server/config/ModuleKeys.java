@@ -6,6 +6,7 @@ import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.config.OwnProperties;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.MetadataRestores;
+import io.millrace.network.http.UrlAuthority;
 import io.millrace.server.feature.builtin.Features;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -189,10 +190,11 @@ public final class ModuleKeys {
       URI url = new URI(value.strip());
       boolean web =
           "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
-      if (!web || url.getHost() == null || url.getRawQuery() != null || url.getFragment() != null) {
+      UrlAuthority authority = UrlAuthority.of(url).orElse(null);
+      if (!web || authority == null || url.getRawQuery() != null || url.getFragment() != null) {
         throw new ConfigException(key, value, "must be an HTTP(S) URL without query or fragment");
       }
-      if (url.getUserInfo() != null) {
+      if (authority.userInfo() != null) {
         throw new ConfigException(
             key, "[hidden]", "set the user and password in their own properties");
       }

@@ -2,6 +2,7 @@ package io.millrace.console.signin;
 
 import static io.millrace.server.config.ConsoleSettings.text;
 
+import io.millrace.network.http.UrlAuthority;
 import io.millrace.server.config.ConsoleSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -53,10 +54,11 @@ public record OpenIdSettings(
   static boolean isSafe(String url) {
     try {
       URI uri = new URI(url);
-      return uri.getHost() != null
+      String host = UrlAuthority.of(uri).map(UrlAuthority::host).orElse(null);
+      return host != null
           && ("https".equals(uri.getScheme())
               || ("http".equals(uri.getScheme())
-                  && Set.of("127.0.0.1", "[::1]", "localhost").contains(uri.getHost())));
+                  && Set.of("127.0.0.1", "[::1]", "localhost").contains(host)));
     } catch (URISyntaxException _) {
       return false;
     }

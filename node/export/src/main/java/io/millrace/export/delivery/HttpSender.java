@@ -1,5 +1,6 @@
 package io.millrace.export.delivery;
 
+import io.millrace.network.http.ClientTls;
 import io.millrace.network.http.OutboundHttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,9 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Posts gzip-compressed requests to one receiver. Redirects are not followed, because they could
@@ -49,7 +47,7 @@ public final class HttpSender {
   public HttpSender(String url, Map<String, String> headers, Map<String, Object> ssl) {
     this.url = url.strip().replaceFirst("/+$", "");
     this.headers = Map.copyOf(headers);
-    this.tls = ssl.isEmpty() ? null : trust(ssl);
+    this.tls = ssl.isEmpty() ? null : ClientTls.context(ssl);
   }
 
   /// Posts and waits for the answer.
@@ -94,15 +92,5 @@ public final class HttpSender {
       client = new OutboundHttp(tls, CONNECT, ANSWER, MOST_ANSWER_BYTES);
     }
     return client;
-  }
-
-  /// Reads stores as Kafka's clients do.
-  private static SSLContext trust(Map<String, Object> settings) {
-    ConfigDef known = new ConfigDef();
-    SslConfigs.addClientSslSupport(known);
-    try (var stores = new DefaultSslEngineFactory()) {
-      stores.configure(known.parse(settings));
-      return stores.sslContext();
-    }
   }
 }
