@@ -2,7 +2,6 @@ package io.millrace.tiering.store.real;
 
 import io.millrace.tiering.store.StoreSettings;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +48,7 @@ final class S3Clients {
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
             .requestChecksumCalculation(puts.checksums())
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-    endpoint.map(URI::create).ifPresent(builder::endpointOverride);
+    endpoint.ifPresent(url -> UnderscoredHost.setEndpoint(builder, url));
     settings
         .text(StoreSettings.S3_REGION)
         .map(Region::of)
