@@ -9,14 +9,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.aether.DefaultRepositorySystemSession;
 import org.eclipse.aether.RepositoryException;
+import org.eclipse.aether.RepositorySystem;
+import org.eclipse.aether.RepositorySystemSession;
 import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
 import org.eclipse.aether.collection.CollectRequest;
 import org.eclipse.aether.graph.Dependency;
+import org.eclipse.aether.repository.RemoteRepository;
 import org.eclipse.aether.resolution.ArtifactRequest;
 import org.eclipse.aether.resolution.ArtifactResult;
 import org.eclipse.aether.resolution.DependencyRequest;
@@ -25,8 +31,8 @@ import org.eclipse.aether.transfer.TransferEvent;
 import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 import org.eclipse.aether.util.repository.SimpleResolutionErrorPolicy;
 
-/// Maven's resolver with the user's mirrors, proxies, credentials and local repository. A download
-/// with a wrong or missing checksum fails.
+/// Maven's resolver with the user's repositories, mirrors, proxies and credentials. A download with
+/// a wrong or missing checksum fails.
 ///
 /// Coordinates have the form `group:artifact[:extension[:classifier]]:version`.
 ///
@@ -34,8 +40,14 @@ import org.eclipse.aether.util.repository.SimpleResolutionErrorPolicy;
 /// @param progress receives one line for each jar that is downloaded
 public record MavenResolver(Path settings, PrintStream progress) {
 
-  /// Uses `$MILLRACE_MAVEN_SETTINGS`, else `~/.m2/settings.xml`.
+  private static final Pattern JVM_OPTION =
+      Pattern.compile("-D((?:javax\\.net|jdk\\.net|jdk\\.tls|aether|maven)\\.[^=]+)=(.*)");
+
+  /// Uses `$MILLRACE_MAVEN_SETTINGS`, else `~/.m2/settings.xml`. Copies the TLS and Maven
+  /// properties in `$MILLRACE_OPTS` and `$MAVEN_OPTS` to this JVM.
   public static MavenResolver ofUser() throws IOException {
+    adoptOptions(System.getenv().getOrDefault("MILLRACE_OPTS", ""));
+    adoptOptions(System.getenv().getOrDefault("MAVEN_OPTS", ""));
     String named = System.getenv("MILLRACE_MAVEN_SETTINGS");
     if (named == null) {
       return new MavenResolver(
@@ -45,6 +57,22 @@ public record MavenResolver(Path settings, PrintStream progress) {
       throw new IOException("cannot read MILLRACE_MAVEN_SETTINGS=" + named);
     }
     return new MavenResolver(Path.of(named).toAbsolutePath(), System.err);
+  }
+
+  private static void adoptOptions(String options) throws IOException {
+    for (String option : options.split("\\s+")) {
+      Matcher property = JVM_OPTION.matcher(option);
+      if (property.matches()) {
+        String value = property.group(2);
+        // The JDK would silently use its own certificates.
+        if (property.group(1).endsWith("Store")
+            && !value.equals("NONE")
+            && !Files.isReadable(Path.of(value))) {
+          throw new IOException("cannot read the file of " + option);
+        }
+        System.getProperties().putIfAbsent(property.group(1), value);
+      }
+    }
   }
 
   /// Runs [#copy]. The arguments are the directory and the coordinates.
@@ -59,18 +87,13 @@ public record MavenResolver(Path settings, PrintStream progress) {
 
   /// One artifact, without its dependencies, in the local repository.
   public Path file(String coordinates) throws IOException {
-    try (Context maven = open()) {
-      var request =
-          new ArtifactRequest(new DefaultArtifact(coordinates), maven.remoteRepositories(), null);
-      return maven
-          .repositorySystem()
-          .resolveArtifact(session(maven), request)
-          .getArtifact()
-          .getFile()
-          .toPath();
-    } catch (RepositoryException e) {
-      throw failure(e);
-    }
+    return withMaven((system, session, repositories) ->
+        system
+            .resolveArtifact(
+                session, new ArtifactRequest(new DefaultArtifact(coordinates), repositories, null))
+            .getArtifact()
+            .getFile()
+            .toPath());
   }
 
   /// Creates `directory` with the artifacts and their runtime dependencies. It appears atomically,
@@ -100,31 +123,51 @@ public record MavenResolver(Path settings, PrintStream progress) {
   }
 
   private List<Artifact> resolve(List<String> coordinates) throws IOException {
-    try (Context maven = open()) {
-      var graph = new CollectRequest().setRepositories(maven.remoteRepositories());
+    return withMaven((system, session, repositories) -> {
+      var graph = new CollectRequest().setRepositories(repositories);
       coordinates.forEach(
           each -> graph.addDependency(new Dependency(new DefaultArtifact(each), "runtime")));
-      return maven
-          .repositorySystem()
-          .resolveDependencies(session(maven), new DependencyRequest(graph, null))
+      return system
+          .resolveDependencies(session, new DependencyRequest(graph, null))
           .getArtifactResults()
           .stream()
           .map(ArtifactResult::getArtifact)
           .toList();
-    } catch (RepositoryException e) {
-      throw failure(e);
-    }
+    });
   }
 
-  private Context open() {
-    return Runtimes.INSTANCE
-        .getRuntime()
-        .create(
-            ContextOverrides.create()
-                .withUserSettings(true)
-                .withUserSettingsXmlOverride(settings)
-                .checksumPolicy(ContextOverrides.ChecksumPolicy.FAIL)
-                .build());
+  private interface Resolution<T> {
+    T run(
+        RepositorySystem system,
+        RepositorySystemSession session,
+        List<RemoteRepository> repositories)
+        throws RepositoryException;
+  }
+
+  private <T> T withMaven(Resolution<T> resolution) throws IOException {
+    MavenSettings user = MavenSettings.read(settings);
+    var problems = new RepositoryProblems();
+    ContextOverrides overrides =
+        ContextOverrides.create()
+            .withUserSettings(true)
+            .withEffectiveSettings(user.effective())
+            .offline(user.effective().isOffline())
+            .checksumPolicy(ContextOverrides.ChecksumPolicy.FAIL)
+            .repositoryListener(problems)
+            .build();
+    try (Context maven = Runtimes.INSTANCE.getRuntime().create(overrides)) {
+      RepositorySystem system = maven.repositorySystem();
+      RepositorySystemSession session = session(maven);
+      List<RemoteRepository> repositories =
+          user.repositories(
+              maven.contextOverrides().getActiveProfileIds(), session.getUserProperties());
+      T result =
+          resolution.run(system, session, system.newResolutionRepositories(session, repositories));
+      problems.lines().forEach(line -> progress.println("  warning: " + line));
+      return result;
+    } catch (RepositoryException e) {
+      throw failure(e, problems);
+    }
   }
 
   /// By default, Maven treats a missing POM as one without dependencies, and caches failures.
@@ -147,13 +190,16 @@ public record MavenResolver(Path settings, PrintStream progress) {
             });
   }
 
-  private static IOException failure(RepositoryException thrown) {
+  private static IOException failure(RepositoryException thrown, RepositoryProblems problems) {
     Throwable root = thrown;
     while (root.getCause() != null) {
       root = root.getCause();
     }
     String summary = String.valueOf(thrown.getMessage());
     String cause = String.valueOf(root.getMessage());
-    return new IOException(summary.contains(cause) ? summary : summary + ": " + cause, thrown);
+    var message = new StringJoiner("\n  ");
+    message.add(summary.contains(cause) ? summary : summary + ": " + cause);
+    problems.lines().forEach(message::add);
+    return new IOException(message.toString(), thrown);
   }
 }

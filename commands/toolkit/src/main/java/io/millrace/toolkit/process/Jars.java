@@ -27,26 +27,45 @@ public record Jars(Path directory) {
     return COORDINATES.matcher(text).matches();
   }
 
-  /// Maven artifacts with their dependencies. The first use downloads them, in a second JVM.
+  /// Maven artifacts with their dependencies. The first use downloads them, in a second JVM. A
+  /// snapshot is resolved again at each use.
   public static Jars fetch(Console console, List<String> coordinates) throws IOException {
     String name = coordinates.getFirst().split(":")[1];
     UUID key = UUID.nameUUIDFromBytes(coordinates.toString().getBytes(StandardCharsets.UTF_8));
     Path directory = cache().resolve(name + "-" + key).toAbsolutePath();
-    if (!Files.isDirectory(directory)) {
-      console.note("Fetching " + coordinates.getFirst() + " and its dependencies.");
-      List<String> arguments = new ArrayList<>(coordinates);
-      arguments.addFirst(directory.toString());
-      try (var _ = Deadline.current().pause()) {
-        if (ToolProcess.run(
-                List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), RESOLVER, arguments)
-            != ExitCode.OK) {
-          throw CommandFailure.failed(
-              "cannot fetch " + String.join(", ", coordinates),
-              "check the coordinates, and the mirror and proxy in ~/.m2/settings.xml");
-        }
+    if (coordinates.stream().anyMatch(each -> each.matches(".*(-SNAPSHOT|:LATEST|:RELEASE)"))) {
+      var builds = new SnapshotBuilds(directory);
+      Path next = builds.newDirectory();
+      if (download(console, coordinates, next)) {
+        return builds.add(next);
       }
+      Jars previous = builds.latest().orElseThrow(() -> failure(coordinates));
+      console.note("Using the previous download, " + previous.directory + ".");
+      return previous;
+    }
+    if (!Files.isDirectory(directory) && !download(console, coordinates, directory)) {
+      throw failure(coordinates);
     }
     return new Jars(directory);
+  }
+
+  private static boolean download(Console console, List<String> coordinates, Path directory)
+      throws IOException {
+    console.note("Fetching " + coordinates.getFirst() + " and its dependencies.");
+    List<String> arguments = new ArrayList<>(coordinates);
+    arguments.addFirst(directory.toString());
+    try (var _ = Deadline.current().pause()) {
+      return ToolProcess.run(
+              List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), RESOLVER, arguments)
+          == ExitCode.OK;
+    }
+  }
+
+  private static CommandFailure failure(List<String> coordinates) {
+    return CommandFailure.failed(
+        "cannot fetch " + String.join(", ", coordinates),
+        "check the coordinates, and the repositories, mirrors and proxy in "
+            + System.getenv().getOrDefault("MILLRACE_MAVEN_SETTINGS", "~/.m2/settings.xml"));
   }
 
   private static Path cache() {
