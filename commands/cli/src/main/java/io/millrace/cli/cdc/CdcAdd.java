@@ -206,7 +206,7 @@ final class CdcAdd extends RestCommand {
       console.note("These topics get no TRUNCATE events. Use DELETE on their tables.");
     }
     connect.send("PUT", ConnectClient.path(capture.name()) + "/resume", null);
-    ConnectorStatus status = connect.await(capture.name(), ConnectorStatus.RUNNING);
+    ConnectorStatus status = connect.awaitRunningTasks(capture.name());
     if (status.failed()) {
       // The offsets of an earlier capture with this name may refer to a log that is gone.
       Optional.ofNullable(database.lag(config, connect.firstOffset(capture.name())).problem())

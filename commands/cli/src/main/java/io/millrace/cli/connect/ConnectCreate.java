@@ -63,6 +63,7 @@ final class ConnectCreate extends RestCommand.WithTimeout {
     PlanOutput.print(console, Review.of(ConnectRisks.ofConnector(config)));
     ConnectClient connect = connect();
     if (replace) {
+      connect.requireAddressable(connector);
       connect.send("PUT", ConnectClient.path(connector) + "/config", config);
       print(
           Json.object("name", connector, "configured", true),

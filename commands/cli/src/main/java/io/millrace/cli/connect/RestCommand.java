@@ -7,6 +7,7 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -21,6 +22,13 @@ public abstract class RestCommand extends WorkerCommand {
       paramLabel = "URL",
       description = "Any Connect worker (default: $MILLRACE_CONNECT_URL, else the local worker).")
   String url = System.getenv().getOrDefault("MILLRACE_CONNECT_URL", "");
+
+  @Option(
+      names = "--worker-tls",
+      paramLabel = "FILE",
+      description =
+          "The worker's CA and your certificate, as Kafka's ssl.* properties (default: $MILLRACE_CONNECT_TLS).")
+  String tlsFile = System.getenv().getOrDefault("MILLRACE_CONNECT_TLS", "");
 
   @Mixin protected JsonOption json = new JsonOption();
 
@@ -62,8 +70,9 @@ public abstract class RestCommand extends WorkerCommand {
   }
 
   protected final ConnectClient connect() throws IOException {
+    Path tls = tlsFile.isEmpty() ? null : Path.of(tlsFile);
     if (!url.isEmpty()) {
-      return new ConnectClient(url, timeout());
+      return new ConnectClient(url, tls, timeout());
     }
     var local =
         directory()
@@ -73,7 +82,7 @@ public abstract class RestCommand extends WorkerCommand {
                     ExitCode.UNREACHABLE,
                     "no Connect worker is running in " + directory().path(),
                     "start one with millrace connect start, or select one with --url http://HOST:8083"));
-    return new ConnectClient(local.url(), timeout());
+    return new ConnectClient(local.url(), tls, timeout());
   }
 
   /// @return the exit status

@@ -3,67 +3,50 @@ package io.millrace.connect.rest;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.connect.rest.WorkerEndpoint.Response;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Poll;
+import io.millrace.toolkit.TerminalText;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to one worker. Failures are thrown as [CommandFailure]s.
 public final class ConnectClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
-  private static final int MAX_RESPONSE_BYTES = 32 << 20;
   private static final int MAX_ERROR_CHARS = 2_000;
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final String url;
-  private final @Nullable String credentials;
+  /// A worker reports a connector as running just before it creates the tasks. Nothing in the API
+  /// tells that moment from a connector that needs no tasks.
+  private static final Duration TASKS_GRACE = Duration.ofSeconds(5);
+
+  private final WorkerEndpoint worker;
   private final Duration timeout;
+  private final Duration tasksGrace;
 
   /// @param address `[http[s]://][USER:PASSWORD@]HOST:PORT[/PATH]`
-  public ConnectClient(String address, Duration timeout) {
-    URI uri = parse(address);
-    this.url = uri.toString().replace(uri.getRawUserInfo() + "@", "").replaceAll("/+$", "");
-    this.credentials = uri.getUserInfo();
-    this.timeout = timeout;
+  /// @param tlsFile `ssl.*` properties; null for the JVM's certificates
+  public ConnectClient(String address, @Nullable Path tlsFile, Duration timeout) {
+    this(address, tlsFile, timeout, timeout.compareTo(TASKS_GRACE) < 0 ? timeout : TASKS_GRACE);
   }
 
-  private static URI parse(String address) {
-    try {
-      URI uri = URI.create(address.contains("://") ? address : "http://" + address);
-      if (uri.getHost() != null
-          && uri.getPort() <= 0xFFFF
-          && Set.of("http", "https").contains(String.valueOf(uri.getScheme()))) {
-        return uri;
-      }
-    } catch (IllegalArgumentException _) {
-      // Its message would show the password.
-    }
-    throw CommandFailure.usage(
-        "the worker's URL is invalid", "expected http[s]://[USER:PASSWORD@]HOST:PORT");
+  ConnectClient(String address, @Nullable Path tlsFile, Duration timeout, Duration tasksGrace) {
+    this.worker = new WorkerEndpoint(address, tlsFile, timeout);
+    this.tasksGrace = tasksGrace;
+    this.timeout = timeout;
   }
 
   /// Without credentials.
   public String url() {
-    return url;
+    return worker.url();
   }
 
   /// The path of a connector's resource.
@@ -71,14 +54,46 @@ public final class ConnectClient {
     if (connector.isBlank()) {
       throw CommandFailure.usage("the connector's name is empty", "see millrace connect list");
     }
+    // The server would resolve these to another resource.
+    if (connector.equals(".") || connector.equals("..")) {
+      throw unaddressable(connector);
+    }
     return "/connectors/"
         + URLEncoder.encode(connector, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /// A worker creates a connector of almost any name, but its HTTP server or a proxy may then
+  /// refuse every request for it, even the deletion. That depends on the version, so the worker is
+  /// asked.
+  public void requireAddressable(String connector) throws InterruptedException {
+    String path = path(connector);
+    if (!connector.matches("[\\w.-]{1,200}")) {
+      Response response = exchange("GET", path + "/status", null);
+      boolean refused = response.status() == 400 || response.status() == 414;
+      if (refused || (response.status() == 404 && !mentions(response, connector))) {
+        throw unaddressable(connector);
+      }
+    }
+  }
+
+  private static boolean mentions(Response error, String connector) {
+    try {
+      return JSON.readTree(error.body()).path("message").asText().contains(connector);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static CommandFailure unaddressable(String connector) {
+    return CommandFailure.usage(
+        "the worker's REST API cannot address a connector named " + TerminalText.oneLine(connector),
+        "choose a short name of letters, digits, '.', '_' and '-'");
   }
 
   /// Whether the worker has joined its group and read its topics.
   public boolean isReady() throws InterruptedException {
     try {
-      return exchange("GET", "/health", null).statusCode() == 200;
+      return exchange("GET", "/health", null).status() == 200;
     } catch (CommandFailure _) {
       return false;
     }
@@ -111,6 +126,7 @@ public final class ConnectClient {
   }
 
   public void create(String connector, Map<String, String> config) throws InterruptedException {
+    requireAddressable(connector);
     send("POST", "/connectors", Map.of("name", connector, "config", config));
   }
 
@@ -118,6 +134,7 @@ public final class ConnectClient {
   /// 3.7.
   public void createStopped(String connector, Map<String, String> config)
       throws IOException, InterruptedException {
+    requireAddressable(connector);
     send(
         "POST",
         "/connectors",
@@ -126,18 +143,21 @@ public final class ConnectClient {
   }
 
   /// Connect applies changes asynchronously. Waits until the connector and its tasks have reached
-  /// `state`, or one has failed.
+  /// `state`, or one has failed. The connector may have no tasks.
   public ConnectorStatus await(String connector, String state)
       throws IOException, InterruptedException {
-    boolean settled =
-        Poll.until(
-            timeout,
-            () -> {
-              HttpResponse<String> response = exchange("GET", path(connector) + "/status", null);
-              return response.statusCode() != 404
-                  && ConnectorStatus.of(body(response)).hasSettled(state);
-            });
-    if (!settled) {
+    return await(connector, state, true);
+  }
+
+  /// Like [#await], for a connector that always has a task.
+  public ConnectorStatus awaitRunningTasks(String connector)
+      throws IOException, InterruptedException {
+    return await(connector, ConnectorStatus.RUNNING, false);
+  }
+
+  private ConnectorStatus await(String connector, String state, boolean mayLackTasks)
+      throws IOException, InterruptedException {
+    if (!Poll.until(timeout, () -> hasSettled(connector, state, mayLackTasks))) {
       throw CommandFailure.failed(
           "the request was accepted, but "
               + connector
@@ -151,6 +171,21 @@ public final class ConnectClient {
     return status(connector);
   }
 
+  private boolean hasSettled(String connector, String state, boolean mayLackTasks)
+      throws IOException, InterruptedException {
+    Response response = exchange("GET", path(connector) + "/status", null);
+    if (response.status() == 404) {
+      return false;
+    }
+    ConnectorStatus status = ConnectorStatus.of(body(response));
+    if (!state.equals(ConnectorStatus.RUNNING) || status.failed() || !status.tasks().isEmpty()) {
+      return status.hasSettled(state);
+    }
+    return mayLackTasks
+        && status.hasSettled(state)
+        && !Poll.until(tasksGrace, () -> !get(path(connector) + "/tasks").isEmpty());
+  }
+
   public JsonNode get(String path) throws InterruptedException {
     return send("GET", path, null);
   }
@@ -159,7 +194,7 @@ public final class ConnectClient {
   public JsonNode send(String method, String path, @Nullable Object body)
       throws InterruptedException {
     long startNs = System.nanoTime();
-    HttpResponse<String> response = exchange(method, path, body);
+    Response response = exchange(method, path, body);
     while (isRebalancing(response) && System.nanoTime() - startNs < timeout.toNanos()) {
       Thread.sleep(RETRY_BACKOFF);
       response = exchange(method, path, body);
@@ -167,60 +202,21 @@ public final class ConnectClient {
     return body(response);
   }
 
-  private static boolean isRebalancing(HttpResponse<String> response) {
-    return (response.statusCode() == 409 && !response.body().contains("already exists"))
-        || (response.statusCode() == 500 && response.body().contains("rebalance is expected"));
+  private static boolean isRebalancing(Response response) {
+    return (response.status() == 409 && !response.body().contains("already exists"))
+        || (response.status() == 500 && response.body().contains("rebalance is expected"));
   }
 
-  private HttpResponse<String> exchange(String method, String path, @Nullable Object body)
+  private Response exchange(String method, String path, @Nullable Object body)
       throws InterruptedException {
-    var request =
-        HttpRequest.newBuilder(URI.create(url + path))
-            .header("Content-Type", "application/json")
-            .method(
-                method,
-                HttpRequest.BodyPublishers.ofString(
-                    body == null ? "" : JSON.valueToTree(body).toString()));
-    if (credentials != null) {
-      request.header(
-          "Authorization",
-          "Basic "
-              + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
-    }
-    // A request's own time-out ends when the headers arrive, so it would not cover the body.
-    var response =
-        http.sendAsync(
-            request.build(),
-            HttpResponse.BodyHandlers.limiting(
-                HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
-    try {
-      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw new CommandFailure(
-          ExitCode.UNREACHABLE,
-          "timed out after " + timeout.toSeconds() + " s waiting for the Connect worker at " + url,
-          "see the worker's log; --timeout waits longer",
-          e);
-    } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      throw new CommandFailure(
-          ExitCode.UNREACHABLE,
-          "no Connect worker responds at "
-              + url
-              + ": "
-              + Objects.requireNonNullElse(cause.getMessage(), "cannot connect"),
-          "start one with millrace connect start, or select one with --url",
-          cause);
-    } finally {
-      response.cancel(true);
-    }
+    return worker.exchange(method, path, body == null ? null : JSON.valueToTree(body).toString());
   }
 
-  private JsonNode body(HttpResponse<String> response) {
-    int status = response.statusCode();
+  private JsonNode body(Response response) {
+    int status = response.status();
     if (status == 401) {
       throw CommandFailure.failed(
-          url + " requires valid credentials",
+          url() + " requires valid credentials",
           "set MILLRACE_CONNECT_URL=https://USER:PASSWORD@HOST:PORT");
     }
     JsonNode body;
@@ -228,7 +224,7 @@ public final class ConnectClient {
       body = JSON.readTree(response.body());
     } catch (IOException _) {
       throw CommandFailure.failed(
-          url + " returned HTTP " + status + " without JSON",
+          url() + " returned HTTP " + status + " without JSON",
           "check that this is the REST port of a Connect worker");
     }
     if (status / 100 == 2) {

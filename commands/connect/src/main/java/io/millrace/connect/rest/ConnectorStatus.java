@@ -53,12 +53,8 @@ public record ConnectorStatus(String name, String type, Instance connector, List
   }
 
   boolean hasSettled(String target) {
-    boolean reached = instances().allMatch(each -> each.state.equals(target));
-    return switch (target) {
-      case STOPPED -> reached;
-      case RUNNING -> failed() || (reached && !tasks.isEmpty());
-      default -> failed() || reached;
-    };
+    return instances().allMatch(each -> each.state.equals(target))
+        || (failed() && !target.equals(STOPPED));
   }
 
   public Map<String, Object> toJson() {

@@ -138,6 +138,21 @@ class ConnectCommandTest {
         .contains("already running");
   }
 
+  @Test
+  void refusesANameThatTheWorkerCannotAddress() {
+    for (String name : List.of("a/b", "100%", "a\\b", "..")) {
+      assertThat(
+              connect(
+                      "create",
+                      name,
+                      "--set=connector.class=FileStreamSource",
+                      "--set=topic=unused")
+                  .err())
+          .contains("cannot address");
+      assertThat(connect("list").out()).doesNotContain(name + "  ");
+    }
+  }
+
   private static String health() {
     return Commands.run(List.of("health", "-b", BROKER.bootstrap())).expectSuccess().out();
   }
