@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -182,14 +183,33 @@ final class Changes {
         topic.configs().stream()
             .map(config -> " " + config.name() + "=" + config.value())
             .collect(Collectors.joining());
+    String size =
+        topic.assignments().isEmpty()
+            ? size(topic.numPartitions(), topic.replicationFactor())
+            : size(
+                topic.assignments().size(),
+                topic.assignments().iterator().next().brokerIds().size());
+    return change("TOPIC", topic.name(), size + settings);
+  }
+
+  private static String size(int partitions, int replicas) {
+    return "partitions=%s replicas=%s"
+        .formatted(
+            partitions == -1 ? "default" : partitions, replicas == -1 ? "default" : replicas);
+  }
+
+  /// Replaces defaults by the values in the response. It has none before version 5, after an error,
+  /// or if the user may not describe the topic's settings.
+  private static Change withSize(Change topic, CreateTopicsResponseData response) {
+    var created = response.topics().find(topic.name());
+    if (created == null || created.numPartitions() < 1) {
+      return topic;
+    }
+    String size = size(created.numPartitions(), created.replicationFactor());
     return change(
-        "TOPIC",
+        topic.resource(),
         topic.name(),
-        "partitions="
-            + topic.numPartitions()
-            + " replicas="
-            + topic.replicationFactor()
-            + settings);
+        String.valueOf(topic.what()).replaceFirst("\\S+ \\S+", size));
   }
 
   private static <T> Change settings(
@@ -274,7 +294,8 @@ final class Changes {
     List<Errors> inOrder = Outcomes.inOrder(response);
     List<Change> done = new ArrayList<>();
     for (int i = 0; i < asked.size(); i++) {
-      Change change = asked.get(i);
+      Change change =
+          response instanceof CreateTopicsResponseData r ? withSize(asked.get(i), r) : asked.get(i);
       Errors error =
           i < inOrder.size()
               ? inOrder.get(i)
