@@ -158,6 +158,7 @@ export function overview(state) {
   return {
     verdict: { level, text },
     troubles,
+    load: { records: 48_200, produceP50Ms: 0.42, produceP99Ms: 3.1, errors: 0 },
     flow: flow(4, 41.8e6, 96.3e6),
     brokers: brokers(state).rows,
     groups: slow,

@@ -25,6 +25,8 @@ const checks = {
   'the overview has the traffic of other brokers': async () => {
     await user.opens('/');
     await answered('overview', ({ brokers: [, second], flow }) => second.in > 0 && second.out > 0 && flow.out.at(-1) > 0);
+    await answered('overview', ({ load }) => load.records > 0 && load.produceP99Ms > 0 && load.errors >= 0);
+    await user.sees('Produce latency');
   },
 
   'a topic on other brokers has rates and offsets': async () => {

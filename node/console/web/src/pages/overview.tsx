@@ -6,8 +6,9 @@ import { Flow } from '../parts/flow';
 import { Mark } from '../parts/marks';
 import { Answer } from '../parts/states';
 import { ownLink } from '../route';
-import type { Overview as Figures, Trouble } from '../server/answers';
+import type { ClientLoad, Overview as Figures, Trouble } from '../server/answers';
 import { usePolled } from '../server/poll';
+import { count, latency } from '../words/numbers';
 import { plain } from '../words/plain';
 import { day, minutes, today } from '../words/time';
 
@@ -24,6 +25,7 @@ export function Overview() {
               ))}
             </ul>
           )}
+          {now.load && <Load load={now.load} />}
           {now.flow && <Flow flow={now.flow} above="Produced" below="Consumed" />}
           <div class="two">
             <section>
@@ -40,6 +42,27 @@ export function Overview() {
         </>
       )}
     </Answer>
+  );
+}
+
+function Load({ load }: { load: ClientLoad }) {
+  return (
+    <dl class="load">
+      <div>
+        <dt>Throughput</dt>
+        <dd>{count(load.records)} records/s</dd>
+      </div>
+      <div title="Median and 99th percentile of Produce requests in the last minute">
+        <dt>Produce latency</dt>
+        <dd>
+          p50 {latency(load.produceP50Ms)}, p99 {latency(load.produceP99Ms)}
+        </dd>
+      </div>
+      <div title="Errors that producers and consumers received in the last minute, including those that they retried">
+        <dt>Error rate</dt>
+        <dd>{load.errors && load.errors < 0.1 ? '< 0.1' : count(load.errors)} errors/s</dd>
+      </div>
+    </dl>
   );
 }
 

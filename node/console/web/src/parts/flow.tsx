@@ -19,10 +19,10 @@ export interface FlowProps {
   state?: boolean;
 }
 
-/** A node that has just started knows no hour yet. */
+const known = (values: ArrayLike<number | null | undefined>) => Array.from(values).filter((value) => value != null).length;
+
 export function Flow(props: FlowProps) {
-  const known = props.flow.in.filter((value) => value !== null).length;
-  return known > 1 ? <Plot {...props} /> : <p class="soft">The chart appears after two minutes of data.</p>;
+  return known(props.flow.in) > 0 ? <Plot {...props} /> : <p class="soft">There is no data for the chart yet.</p>;
 }
 
 function Plot({ flow, above, below, state = false }: FlowProps) {
@@ -45,7 +45,8 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
       stroke: swatch('.swatch.in'),
       width: 1,
       fillTo: 0,
-      points: { show: false },
+      // A single value has no area.
+      points: { show: (u, series) => known(u.data[series]!) === 1, fill: swatch(name) },
     });
     plot.current = new uPlot(
       {

@@ -77,10 +77,19 @@ export interface Change {
   undo?: string;
 }
 
+/** Rates are per second. A value is missing while it is unknown. */
+export interface ClientLoad {
+  records?: number;
+  produceP50Ms?: number;
+  produceP99Ms?: number;
+  errors?: number;
+}
+
 export interface Overview {
   verdict: { level: Level; text: string };
   troubles: Trouble[];
   flow: Flow;
+  load?: ClientLoad;
   brokers: Broker[];
   groups?: GroupRow[];
   changes: Change[];

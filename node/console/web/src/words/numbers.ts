@@ -27,3 +27,6 @@ export function bytes(size: number): [string, string] {
 export const size = (n: number | undefined): string => (n === undefined ? '–' : bytes(n).join(' '));
 
 export const percent = (share: number): string => `${share < 0.1 ? TENTHS.format(share * 100) : WHOLE.format(share * 100)} %`;
+
+export const latency = (ms: number | undefined): string =>
+  ms === undefined ? '–' : `${ms < 1 ? ms.toFixed(2) : count(ms)} ms`;

@@ -25,6 +25,7 @@ import io.millrace.network.management.OperationDispatcher;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.management.ReadAdapter;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.connection.RequestPath;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
@@ -185,10 +186,14 @@ final class ManagementAssembly {
   }
 
   void registerBuiltIn(
-      BrokerAssembly broker, FetchSessions sessions, NodeAudit audit, FormatOptions format) {
+      BrokerAssembly broker,
+      RequestPath path,
+      FetchSessions sessions,
+      NodeAudit audit,
+      FormatOptions format) {
     OperationRegistry registry = dispatcher.registry();
     Partitions partitions = broker.partitions();
-    var traffic = new TrafficReports(partitions, world.clock(), loop);
+    var traffic = new TrafficReports(partitions, path, world.clock(), loop);
     onClose.add(traffic::close);
     traffic.register(registry);
     new CapacityReports(partitions, world.workers()).register(registry);

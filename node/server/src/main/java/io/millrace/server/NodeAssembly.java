@@ -252,7 +252,7 @@ public final class NodeAssembly {
       assembled.registerForConsole();
     } else {
       assembled.registerBuiltIn(
-          brokerSide, Invariant.present(apis, "APIs").fetchSessions(), observed, format);
+          brokerSide, path, Invariant.present(apis, "APIs").fetchSessions(), observed, format);
       brokerApis = assembled.around(table(ListenerRole.BROKER));
     }
   }

@@ -4,6 +4,7 @@ import io.millrace.admin.health.Diagnosis;
 import io.millrace.admin.health.Problem;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.figures.ClientLoad;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Flow;
 import io.millrace.console.figures.Traffic;
@@ -49,11 +50,13 @@ final class Overview implements CallHandler {
   record Trouble(
       String level, String what, @Nullable Long since, String next, @Nullable String link) {}
 
+  /// @param load null for a user who may not describe the cluster
   /// @param groups null while their coordinators are still being asked
   record All(
       Verdict verdict,
       List<Trouble> troubles,
       Flow flow,
+      @Nullable ClientLoad load,
       List<BrokerRow> brokers,
       @Nullable List<GroupRow> groups,
       List<?> changes) {}
@@ -103,6 +106,7 @@ final class Overview implements CallHandler {
             verdict(diagnosis, count, complete),
             troubles.stream().limit(MOST_TROUBLES).toList(),
             sight.cluster() ? cluster.traffic().flow() : Traffic.unknown(),
+            sight.cluster() ? cluster.traffic().load() : null,
             brokers.rows(sight),
             complete ? slow.stream().limit(SLOWEST).toList() : null,
             sight.cluster() ? today.changes(call.visitor()) : List.of()));

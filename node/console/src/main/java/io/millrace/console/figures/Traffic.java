@@ -3,8 +3,10 @@ package io.millrace.console.figures;
 import io.millrace.admin.report.TopicReport;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.admin.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Requests;
 import io.millrace.admin.report.TrafficReport.Sample;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ public final class Traffic {
   private static final class Broker {
     final History history = new History();
     final Map<String, LastCounts> topics = new HashMap<>();
+    RequestWindow requests = new RequestWindow();
     long startedMs;
     @Nullable Sample last;
     long drawnUntilMs;
@@ -44,6 +47,7 @@ public final class Traffic {
   private final Map<Integer, Rates> ofBrokers = new HashMap<>();
   private final Map<String, TopicFigures> topics = new HashMap<>();
   private long lookedMs;
+  private ClientLoad load = ClientLoad.of(List.of(), List.of());
 
   /// @param reports of the brokers that have answered
   /// @param names of all topics that there are
@@ -54,6 +58,15 @@ public final class Traffic {
     topics.keySet().retainAll(names);
     topics.values().forEach(topic -> topic.endLook(lookedMs, nowMs));
     lookedMs = nowMs;
+    // Totals without one broker's requests would hide its errors.
+    boolean complete = reports.values().stream().allMatch(it -> it.requests() != null);
+    load =
+        ClientLoad.of(
+            ofBrokers.values(),
+            brokers.entrySet().stream()
+                .filter(it -> complete && reports.containsKey(it.getKey()))
+                .map(it -> it.getValue().requests)
+                .toList());
   }
 
   private void onReport(long nowMs, int id, TrafficReport report) {
@@ -63,9 +76,13 @@ public final class Traffic {
       from = report.samples().getFirst();
       broker.startedMs = report.startedMs();
       broker.topics.clear();
+      broker.requests = new RequestWindow();
     }
     broker.last = report.samples().getLast();
     long uptimeMs = broker.last.uptimeMs();
+    if (report.requests() instanceof Requests totals) {
+      broker.requests.add(uptimeMs, totals);
+    }
     addTopics(broker, report.topics(), uptimeMs);
     long startMs = nowMs - uptimeMs;
     for (Sample to : report.samples()) {
@@ -119,6 +136,11 @@ public final class Traffic {
   public synchronized Flow flow(String topic) {
     TopicFigures figures = topics.get(topic);
     return figures == null ? unknown() : figures.flow();
+  }
+
+  /// Of the brokers that have responded.
+  public synchronized ClientLoad load() {
+    return load;
   }
 
   /// Of all brokers together.

@@ -24,7 +24,7 @@ class TrafficTest {
   private static TrafficReport report(long run, Sample... samples) {
     Counts counts = samples[samples.length - 1].counts();
     return new TrafficReport(
-        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0, 0)));
+        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0, 0)), null);
   }
 
   private static TrafficReport leads(int partitions, long bytes) {
@@ -32,7 +32,8 @@ class TrafficTest {
     return new TrafficReport(
         1,
         List.of(sample),
-        List.of(new TopicReport("orders", sample.counts(), partitions, bytes, 0)));
+        List.of(new TopicReport("orders", sample.counts(), partitions, bytes, 0)),
+        null);
   }
 
   private void look(long seconds, Map<Integer, TrafficReport> reports) {
@@ -51,6 +52,47 @@ class TrafficTest {
 
     assertThat(traffic.flow().in().subList(56, 59)).containsExactly(null, 10.0, 120.0);
     assertThat(traffic.ofBroker(2)).isEqualTo(new Rates(10, 100, 200));
+  }
+
+  /// @param fast requests of 128 to 256 µs
+  /// @param slow requests of 512 to 1,024 µs
+  private static TrafficReport requests(long run, long seconds, long fast, long slow, long errors) {
+    List<Long> times = List.of(0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, fast, 0L, slow);
+    return new TrafficReport(
+        run,
+        List.of(sample(0, 0), sample(seconds, 1_000 * seconds)),
+        List.of(),
+        new TrafficReport.Requests(times, errors));
+  }
+
+  @Test
+  void theFirstLookAfterAStartHasThroughputLatencyAndErrors() {
+    look(0, Map.of(1, requests(1, 2, 100, 0, 4), 2, requests(1, 4, 0, 100, 4)));
+
+    assertThat(traffic.load()).isEqualTo(new ClientLoad(200.0, 0.256, 1.01376, 3.0));
+  }
+
+  @Test
+  void latencyAndErrorsAreThoseOfTheLastMinuteAndOfThisRun() {
+    look(0, Map.of(1, requests(1, 600, 0, 900, 50)));
+    assertThat(traffic.load()).isEqualTo(new ClientLoad(100.0, null, null, null));
+
+    look(2, Map.of(1, requests(1, 602, 10, 900, 52)));
+    assertThat(traffic.load().produceP50Ms()).isEqualTo(0.192);
+    assertThat(traffic.load().errors()).isEqualTo(1);
+
+    look(61, Map.of(1, requests(1, 661, 10, 900, 52)));
+    assertThat(traffic.load()).isEqualTo(new ClientLoad(100.0, null, null, 0.0));
+
+    look(70, Map.of(1, requests(2, 5, 0, 0, 10)));
+    assertThat(traffic.load().errors()).isEqualTo(2);
+  }
+
+  @Test
+  void aBrokerOfAnEarlierReleaseLeavesErrorsUnknown() {
+    look(0, Map.of(1, requests(1, 2, 100, 0, 0), 2, report(1, sample(0, 0), sample(2, 0))));
+
+    assertThat(traffic.load()).isEqualTo(new ClientLoad(100.0, null, null, null));
   }
 
   @Test
@@ -73,7 +115,7 @@ class TrafficTest {
 
   @Test
   void aTopicThatComesBackWithOldCountsMakesNoPeak() {
-    look(0, Map.of(1, new TrafficReport(1, List.of(sample(5, 9_000)), List.of())));
+    look(0, Map.of(1, new TrafficReport(1, List.of(sample(5, 9_000)), List.of(), null)));
     look(2, Map.of(1, report(1, sample(7, 9_000))));
 
     assertThat(traffic.ofTopic("orders").rates()).isNull();
@@ -82,7 +124,7 @@ class TrafficTest {
   @Test
   void aTopicThatLeavesABrokerAndComesBackMakesNoPeak() {
     look(0, Map.of(1, report(1, sample(5, 100))));
-    look(2, Map.of(1, new TrafficReport(1, List.of(sample(7, 9_000)), List.of())));
+    look(2, Map.of(1, new TrafficReport(1, List.of(sample(7, 9_000)), List.of(), null)));
     look(4, Map.of(1, report(1, sample(9, 9_000))));
 
     assertThat(traffic.ofTopic("orders").rates()).isNull();

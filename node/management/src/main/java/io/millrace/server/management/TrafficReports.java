@@ -4,10 +4,12 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.TopicReport;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.admin.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Requests;
 import io.millrace.admin.report.TrafficReport.Sample;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.network.management.OperationContext;
 import io.millrace.network.management.OperationRegistry;
+import io.millrace.network.request.connection.RequestPath;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
@@ -15,20 +17,24 @@ import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.server.metrics.ClientRequests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `traffic`. Samples the totals once a minute, so that the first request during an incident
 /// shows how it began.
 public final class TrafficReports {
 
   private static final int MAX_SAMPLES = 61;
+  private static final long LOOPS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Partitions partitions;
+  private final RequestPath path;
   private final Clock clock;
   private final EventLoop loop;
   private final long startedMs;
@@ -36,8 +42,9 @@ public final class TrafficReports {
   private final Deque<Sample> history = new ArrayDeque<>();
   private volatile boolean closed;
 
-  public TrafficReports(Partitions partitions, Clock clock, EventLoop loop) {
+  public TrafficReports(Partitions partitions, RequestPath path, Clock clock, EventLoop loop) {
     this.partitions = partitions;
+    this.path = path;
     this.clock = clock;
     this.loop = loop;
     this.startedMs = clock.wallMs();
@@ -45,10 +52,7 @@ public final class TrafficReports {
   }
 
   public void register(OperationRegistry registry) {
-    registry.perBroker(
-        BrokerReports.TRAFFIC,
-        _ -> CompletableFuture.completedFuture(report()),
-        TrafficReports::visible);
+    registry.perBroker(BrokerReports.TRAFFIC, _ -> report(), TrafficReports::visible);
     loop.execute(this::sampleEveryMinute);
   }
 
@@ -66,13 +70,22 @@ public final class TrafficReports {
     }
   }
 
-  private TrafficReport report() {
+  /// Does not wait long for a loop that a slow disk holds up.
+  private CompletableFuture<TrafficReport> report() {
+    var requests = new CompletableFuture<@Nullable Requests>();
+    CompletableFuture<TrafficReport> report = requests.thenApply(this::report);
+    loop.schedule(LOOPS_TIMEOUT_NANOS, () -> requests.complete(null));
+    ClientRequests.gather(path, counted -> loop.execute(() -> requests.complete(counted)));
+    return report;
+  }
+
+  private TrafficReport report(@Nullable Requests requests) {
     TrafficBook.Reading reading = partitions.traffic().read();
     List<TopicReport> topics = new ArrayList<>();
     reading.byTopic().forEach((name, totals) -> topics.add(topic(name, totals)));
     List<Sample> samples = new ArrayList<>(history);
     samples.add(sample(reading.all()));
-    return new TrafficReport(startedMs, samples, topics);
+    return new TrafficReport(startedMs, samples, topics, requests);
   }
 
   private TopicReport topic(String name, TrafficTotals totals) {
@@ -105,6 +118,7 @@ public final class TrafficReports {
     return new TrafficReport(
         report.startedMs(),
         report.samples(),
-        report.topics().stream().filter(it -> context.seesTopic(it.name())).toList());
+        report.topics().stream().filter(it -> context.seesTopic(it.name())).toList(),
+        report.requests());
   }
 }

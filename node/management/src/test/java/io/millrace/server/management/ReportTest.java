@@ -86,7 +86,8 @@ class ReportTest {
         new TrafficReport(
             9,
             List.of(new Sample(60, new Counts(1, 2, 3))),
-            List.of(new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8, 9)));
+            List.of(new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8, 9)),
+            new TrafficReport.Requests(List.of(1L, 2L), 3));
 
     assertRoundTrip(BrokerReports.TRAFFIC, traffic);
     assertThat(LegacyReportText.traffic(traffic))
@@ -95,7 +96,8 @@ class ReportTest {
 
   @Test
   void aBrokerWithoutReplicasReportsNoTopic() {
-    var traffic = new TrafficReport(9, List.of(new Sample(5, new Counts(0, 0, 0))), List.of());
+    var traffic =
+        new TrafficReport(9, List.of(new Sample(5, new Counts(0, 0, 0))), List.of(), null);
 
     assertThat(LegacyReportText.traffic(traffic)).isEqualTo("9 1\n5 0 0 0");
   }
