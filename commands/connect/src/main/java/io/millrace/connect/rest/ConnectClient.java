@@ -67,6 +67,10 @@ public final class ConnectClient {
   /// asked.
   public void requireAddressable(String connector) throws InterruptedException {
     String path = path(connector);
+    // Workers use the name as a URI template when they respond to a creation or forward a request.
+    if (connector.contains("{")) {
+      throw unaddressable(connector);
+    }
     if (!connector.matches("[\\w.-]{1,200}")) {
       Response response = exchange("GET", path + "/status", null);
       boolean refused = response.status() == 400 || response.status() == 414;

@@ -78,7 +78,7 @@ class ConnectClientTest {
               default -> "400 <h1>Ambiguous URI path encoding</h1>";
             });
 
-    for (String name : List.of("a/b", "100%", ".", "..")) {
+    for (String name : List.of("a/b", "100%", "a{b}", ".", "..")) {
       assertThatThrownBy(() -> client.create(name, Map.of()))
           .hasMessageContaining("cannot address");
     }
