@@ -96,7 +96,7 @@ public final class StoreSettings extends AbstractConfig {
         null,
         null,
         "Puts the bucket name in the path instead of the host name. Defaults to true with"
-            + " a custom endpoint.");
+            + " a custom endpoint, and is always true if its name has an underscore.");
     define(
         S3_CA_FILE,
         Type.STRING,
