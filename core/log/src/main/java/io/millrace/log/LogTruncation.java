@@ -12,6 +12,7 @@ import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.tier.LogPrefix;
+import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,6 +89,17 @@ final class LogTruncation {
   /// The trash or a restored topic may have the same files.
   private void unshare(Segment segment) throws IOException {
     segment.settleFlush();
+    try {
+      copyShared(segment);
+    } catch (DiskFullException e) {
+      if (!log.removals.releaseTails()) {
+        throw e;
+      }
+      copyShared(segment);
+    }
+  }
+
+  private void copyShared(Segment segment) throws IOException {
     for (String suffix : LogFiles.SEGMENT) {
       if (SegmentFiles.unshare(log.disk, segment.path(suffix))) {
         segment.closeFiles();

@@ -1,12 +1,11 @@
 package io.millrace.log;
 
 import io.millrace.log.Compactable.Workshop;
-import io.millrace.log.append.BatchFraming;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.history.RangeFit;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.RangeFit;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.segment.StoredIndexes;
@@ -14,7 +13,6 @@ import io.millrace.log.shutdown.Integrity;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Corrupt ranges of a log: noted, and written again from another replica's copy. Under the log's
@@ -137,8 +135,8 @@ public final class RangeRepair {
       return RepairOutcome.GONE;
     }
     RangeFit fit = fit(range, bytes, from, length);
-    if (fit.misfit() != null) {
-      return new RepairOutcome.Unfit(fit.misfit());
+    if (!fit.fits()) {
+      return new RepairOutcome.Unfit(fit);
     }
     log.asLeft = false;
     DiskFile file = segment.file();
@@ -150,65 +148,15 @@ public final class RangeRepair {
 
   /// Whether these batches are the beginning of what was in a corrupt range, before [#repair].
   public RangeFit fit(CorruptRange range, ByteBuffer bytes, int from, int length) {
-    CRC32C crc = new CRC32C();
-    int end = from + length;
-    int at = from;
-    long next = range.firstOffset();
-    for (int size = BatchFraming.sizeAt(bytes, at, end);
-        size != BatchFraming.PARTIAL && at - from < range.length();
-        size = BatchFraming.sizeAt(bytes, at, end)) {
-      if (size == BatchFraming.MALFORMED || !BatchHeader.holds(bytes, at, size, crc)) {
-        return RangeFit.unsound(
-            "the data received for offset " + next + " is not a complete batch");
-      }
-      String misfit = misfit(range, bytes, at, size, next, range.position() + at - from);
-      if (misfit != null) {
-        return RangeFit.other(misfit);
-      }
-      next = BatchHeader.lastOffset(bytes, at) + 1;
-      at += size;
-    }
-    // A less compacted replica can fill the bytes with only some of the range's offsets.
-    if (at > from
-        && at - from == range.length()
-        && next < range.nextOffset()
-        && (log.inventory.isIncomplete(range.segmentOffset())
-            || end - at < BatchHeader.SIZE
-            || BatchHeader.baseOffset(bytes, at) < range.nextOffset())) {
-      return RangeFit.other("the offsets below " + next + " do not fill the corrupt range");
-    }
-    return at > from
-        ? RangeFit.upTo(at - from, next)
-        : RangeFit.unsound("no complete batch was received");
-  }
-
-  /// Why a whole batch is not the one that was at `position`, null when it is.
-  private @Nullable String misfit(
-      CorruptRange range, ByteBuffer bytes, int at, int size, long next, int position) {
-    if (BatchHeader.magic(bytes, at) != 2 || BatchHeader.lastOffsetDelta(bytes, at) < 0) {
-      return "the data received is not a batch with magic 2";
-    }
-    long base = BatchHeader.baseOffset(bytes, at);
-    long last = BatchHeader.lastOffset(bytes, at);
-    int epoch = BatchHeader.leaderEpoch(bytes, at);
-    int left = range.endPosition() - position - size;
-    if (base < next || (base > next && !log.config.compact())) {
-      return "it begins at offset " + base + " instead of " + next;
-    }
-    boolean end = range.equals(log.damagedEnd());
-    boolean fills =
-        end
-            ? left > 0 || (left == 0 && last + 1 >= range.nextOffset())
-            : last < range.nextOffset() && (left > 0 ? last + 1 < range.nextOffset() : left == 0);
-    if (!fills) {
-      return "offsets " + base + " to " + last + " do not fill the corrupt range";
-    }
-    // Epochs that seem to begin within a damaged end have no records.
-    int known = log.epochs.epochForOffset(end ? range.firstOffset() : base);
-    int latest = isDamage(range) ? log.epochs.epochForOffset(range.nextOffset()) : known;
-    return known >= 0 && (epoch < known || epoch > latest)
-        ? "offset " + base + " was written in epoch " + epoch + " instead of " + known
-        : null;
+    var local =
+        new RangeFit.Range(
+            range,
+            log.epochs,
+            log.config.compact(),
+            isDamage(range),
+            range.equals(log.damagedEnd()),
+            log.inventory.isIncomplete(range.segmentOffset()));
+    return RangeFit.of(local, bytes, from, length);
   }
 
   RepairOutcome finish(

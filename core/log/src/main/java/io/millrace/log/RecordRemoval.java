@@ -1,6 +1,6 @@
 package io.millrace.log;
 
-import io.millrace.log.history.TruncationReason;
+import io.millrace.log.history.Receipt;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
@@ -9,11 +9,6 @@ import java.io.IOException;
 /// precondition of its reason. `RemovalArchitectureTest` forbids other paths. Used under the log's
 /// guard.
 public final class RecordRemoval {
-
-  /// @param highWatermark before the truncation
-  /// @param failoverKeepsBelow the stable offset of a failover's final cut; the maximum if there is
-  ///   none
-  public record Truncation(TruncationReason reason, long highWatermark, long failoverKeepsBelow) {}
 
   private final LogState log;
   private final PartitionLog owner;
@@ -48,19 +43,19 @@ public final class RecordRemoval {
     owner.incrementLogStartOffset(offset);
   }
 
-  /// Removes the records from `offset` on. Blocks.
-  public void truncate(long offset, Truncation truncation) throws IOException {
+  /// Removes the end of the log. Committed records must have been saved. Blocks.
+  ///
+  /// @param committedBelow the high watermark before the truncation, or the stable offset of a
+  ///   failover's final cut if that is lower
+  public void truncate(Receipt receipt, long committedBelow) throws IOException {
+    long offset = receipt.decision().offset();
     long first = Math.max(offset, log.localStartOffset());
-    boolean permitted =
-        first >= log.nextOffset
-            || switch (truncation.reason) {
-              case UNCOMMITTED -> first >= truncation.highWatermark;
-              case UNCLEAN_ELECTION, CONFLICT -> log.removals.coversTail(first);
-              case LINK -> first >= truncation.failoverKeepsBelow;
-              case CORRUPTION -> true;
-            };
     Invariant.check(
-        permitted, "%s: %s does not permit a truncation to %d", log.dir, truncation, offset);
+        first >= Math.min(committedBelow, log.nextOffset) || receipt.hasSaved(first),
+        "%s: %s does not permit the removal of committed records below %d",
+        log.dir,
+        receipt,
+        committedBelow);
     owner.truncateTo(offset);
   }
 

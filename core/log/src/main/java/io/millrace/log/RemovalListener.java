@@ -26,9 +26,11 @@ public interface RemovalListener {
   /// The log loses its records from this offset on.
   default void beforeTruncation(long offset) throws IOException {}
 
-  /// Whether the trash has the records from this offset on, or need not keep them.
-  default boolean coversTail(long offset) {
-    return true;
+  /// A truncation lacks the space to copy a segment that the log shares with a saved tail. Blocks.
+  ///
+  /// @return whether a tail was given up
+  default boolean releaseTails() throws IOException {
+    return false;
   }
 
   /// An append has found the disk full. Blocks.

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.history.RangeFit;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.runtime.DiskFile;
 
@@ -18,7 +19,7 @@ public sealed interface RepairOutcome {
   record Smaller(CorruptRange left) implements RepairOutcome {}
 
   /// They are not what was there, or not whole themselves: nothing was written.
-  record Unfit(String why) implements RepairOutcome {}
+  record Unfit(RangeFit fit) implements RepairOutcome {}
 
   /// The range is no more: cut, deleted, or repaired meanwhile.
   record Gone() implements RepairOutcome {}

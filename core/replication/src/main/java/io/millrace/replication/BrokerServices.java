@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
@@ -287,10 +288,12 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   }
 
   @Override
-  public void saveTail(Partition partition, long offset, TruncationReason reason)
+  public @Nullable Saved saveTail(Partition partition, long offset, TruncationReason reason)
       throws IOException {
     var source = new OwnedLog(partition.hosted(), partition);
-    maintain(partition, () -> directories.trash().saveTail(source, offset, reason));
+    @Nullable Saved[] saved = new Saved[1];
+    maintain(partition, () -> saved[0] = directories.trash().saveTail(source, offset, reason));
+    return saved[0];
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.LogOpenState;
 import io.millrace.log.budget.UnusedSpace;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
@@ -73,8 +74,12 @@ public interface DirectoryTrash {
   /// Keeps the records that a truncation to `offset` will remove. The caller does not hold the
   /// guard.
   ///
+  /// @return null if the log is not usable now
   /// @throws IOException if the log must not be truncated
-  default void saveTail(OwnedLog source, long offset, TruncationReason reason) throws IOException {}
+  default @Nullable Saved saveTail(OwnedLog source, long offset, TruncationReason reason)
+      throws IOException {
+    return Saved.TRASH_DISABLED;
+  }
 
   /// The leader epoch of the partition's last recorded unclean election; -1 for none.
   default int uncleanEpoch(TopicIdPartition partition) {

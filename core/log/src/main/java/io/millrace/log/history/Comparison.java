@@ -77,6 +77,8 @@ public sealed interface Comparison {
     /// Compaction has left no record that both copies have.
     COMPACTED,
     /// A batch is corrupt, or its storage does not respond.
-    UNREADABLE
+    UNREADABLE,
+    /// The local range is corrupt, and the other copy's batches cannot be written over it.
+    OTHER_SIZE
   }
 }

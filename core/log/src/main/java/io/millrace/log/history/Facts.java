@@ -14,8 +14,17 @@ public record Facts(
     long highWatermark,
     Election election,
     long discardedFrom,
+    Corruption corruption,
     boolean failedOver,
     boolean acceptsUnreadable) {
+
+  /// Whether the comparison is about a corrupt range.
+  public enum Corruption {
+    NONE,
+    CORRUPT,
+    /// A file is lost, and the replica is eligible to lead, so it must keep its later records.
+    LOST_WHILE_ELIGIBLE
+  }
 
   public enum Election {
     CLEAN,
@@ -28,7 +37,14 @@ public record Facts(
   /// A copy of another cluster's log, or in remote storage. All its records count as committed.
   public static Facts ofCommitted(long startOffset, long endOffset) {
     return new Facts(
-        startOffset, endOffset, endOffset, Election.POSSIBLY_UNCLEAN, Long.MAX_VALUE, false, false);
+        startOffset,
+        endOffset,
+        endOffset,
+        Election.POSSIBLY_UNCLEAN,
+        Long.MAX_VALUE,
+        Corruption.NONE,
+        false,
+        false);
   }
 
   public Facts withAcceptedRisks(boolean failedOver, boolean acceptsUnreadable) {
@@ -38,6 +54,7 @@ public record Facts(
         highWatermark,
         election,
         discardedFrom,
+        corruption,
         failedOver,
         acceptsUnreadable);
   }

@@ -137,6 +137,17 @@ public final class Histories {
     };
   }
 
+  /// Compares replicas by their offsets and last epochs alone. A fetch confirms
+  /// [Comparison.Behind], because the other replica then compares epochs.
+  public static Comparison compareExtents(Extent local, Extent other) {
+    if (other.endOffset() <= local.endOffset() || other.lastEpoch() >= local.lastEpoch()) {
+      return compareEnds(local.endOffset(), other.endOffset());
+    }
+    return other.startOffset() > local.endOffset()
+        ? new Unknown(Reason.TRIMMED, local.startOffset())
+        : new Diverged(local.endOffset(), local.startOffset(), Evidence.RECORDS);
+  }
+
   /// For copies that are known to have one history.
   public static Comparison compareEnds(long localEnd, long otherEnd) {
     if (localEnd == otherEnd) {

@@ -12,7 +12,8 @@ import io.millrace.runtime.Invariant;
 /// truncation, and the JVM generates a class for each such switch when it is first reached.
 public final class Policy {
 
-  /// One column for each [Role]. Among the unknown results, only an accepted risk truncates.
+  /// One column for each [Role]. Two unknown results truncate, both after a save: a failover has
+  /// accepted the loss of its tail, and a corrupt follower cannot append until it has truncated.
   static final String TABLE =
       """
                           FOLLOWER  ELECTED   REPAIR  MIRROR    TIERING
@@ -28,6 +29,8 @@ public final class Policy {
       COMPACTED           CONTINUE  CONTINUE  WAIT    CONTINUE  COPY
       UNREADABLE          WAIT      CONTINUE  WAIT    WAIT      COPY
       UNREADABLE_ACCEPTED WAIT      CONTINUE  WAIT    CONTINUE  COPY
+      OTHER_SIZE          TRUNCATE  CONTINUE  READ    WAIT      COPY
+      OTHER_SIZE_ELIGIBLE WAIT      CONTINUE  READ    WAIT      COPY
       """;
 
   private enum Row {
@@ -42,7 +45,9 @@ public final class Policy {
     TRIMMED_FAILED_OVER,
     COMPACTED,
     UNREADABLE,
-    UNREADABLE_ACCEPTED
+    UNREADABLE_ACCEPTED,
+    OTHER_SIZE,
+    OTHER_SIZE_ELIGIBLE
   }
 
   private static final String[][] CELLS = new String[Row.values().length][];
@@ -79,6 +84,10 @@ public final class Policy {
         case TRIMMED -> facts.failedOver() ? Row.TRIMMED_FAILED_OVER : Row.TRIMMED;
         case COMPACTED -> Row.COMPACTED;
         case UNREADABLE -> facts.acceptsUnreadable() ? Row.UNREADABLE_ACCEPTED : Row.UNREADABLE;
+        case OTHER_SIZE ->
+            facts.corruption() == Facts.Corruption.LOST_WHILE_ELIGIBLE
+                ? Row.OTHER_SIZE_ELIGIBLE
+                : Row.OTHER_SIZE;
       };
     }
     if (comparison instanceof Comparison.NeedEpochEnd) {
@@ -119,6 +128,10 @@ public final class Policy {
       return TruncationReason.LINK;
     }
     boolean committed = first < facts.highWatermark();
+    if (facts.corruption() != Facts.Corruption.NONE
+        && (committed || facts.election() == Facts.Election.UNCLEAN)) {
+      return TruncationReason.CORRUPTION;
+    }
     return switch (facts.election()) {
       // After a crash the high watermark is outdated, so records above it may be committed.
       case UNCLEAN -> TruncationReason.UNCLEAN_ELECTION;

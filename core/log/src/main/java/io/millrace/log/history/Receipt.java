@@ -15,9 +15,17 @@ public final class Receipt {
     return decision;
   }
 
-  /// Whether it permits the removal of these offsets.
-  public boolean covers(long offset, long endOffset) {
-    return offset >= decision.saveFrom() && endOffset <= decision.endOffset();
+  /// Whether the save included the records from this offset on.
+  public boolean hasSaved(long offset) {
+    return decision.reason().needsSave() && offset >= decision.saveFrom();
+  }
+
+  /// Whether a later decision is still the same one.
+  public boolean isFor(Decision later) {
+    return later instanceof SaveThenTruncate it
+        && it.offset() == decision.offset()
+        && it.endOffset() == decision.endOffset()
+        && it.reason() == decision.reason();
   }
 
   @Override

@@ -8,7 +8,7 @@ public enum TruncationReason {
   UNCLEAN_ELECTION,
   /// The leader lacks committed records for no known reason.
   CONFLICT,
-  /// The local bytes are corrupt, and are fetched again.
+  /// A corrupt range cannot be overwritten, so it is fetched again with all later records.
   CORRUPTION,
   /// A failover removes records beyond its closed cut. No `read_committed` consumer has received
   /// them, and the leader has saved them in a side topic.
@@ -16,6 +16,6 @@ public enum TruncationReason {
 
   /// Whether the records are saved first.
   public boolean needsSave() {
-    return this == UNCLEAN_ELECTION || this == CONFLICT;
+    return this != UNCOMMITTED && this != LINK;
   }
 }

@@ -78,7 +78,7 @@ public final class SegmentFiles {
     }
     try {
       if (unlinked.size() > size(disk, segment.path(LogFiles.LOG))) {
-        copy(disk, unlinked, segment.path(LogFiles.LOG));
+        copy(disk, unlinked, 0, segment.path(LogFiles.LOG));
       }
     } finally {
       unlinked.release();
@@ -93,23 +93,30 @@ public final class SegmentFiles {
     if (!disk.isShared(file)) {
       return false;
     }
-    Path copy = file.resolveSibling(file.getFileName() + LogFiles.CLEANED);
+    copyFrom(disk, file, 0, file);
+    return true;
+  }
+
+  /// Replaces `target` atomically with the bytes of `file` from a position on.
+  public static void copyFrom(Disk disk, Path file, long position, Path target) throws IOException {
+    Path copy = target.resolveSibling(target.getFileName() + LogFiles.CLEANED);
     DiskFile shared = disk.openForRead(file);
     try {
-      copy(disk, shared, copy);
-      disk.rename(copy, file);
-      return true;
+      copy(disk, shared, position, copy);
+      disk.rename(copy, target);
     } finally {
       shared.release();
       disk.delete(copy);
     }
   }
 
-  private static void copy(Disk disk, DiskFile from, Path target) throws IOException {
+  private static void copy(Disk disk, DiskFile from, long start, Path target) throws IOException {
     DiskFile to = disk.open(target);
     try {
       ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-      for (long position = 0; from.read(buffer.clear(), position) > 0; position += buffer.limit()) {
+      for (long position = 0;
+          from.read(buffer.clear(), start + position) > 0;
+          position += buffer.limit()) {
         to.write(buffer.flip(), position);
       }
       to.sync();

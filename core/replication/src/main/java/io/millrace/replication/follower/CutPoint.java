@@ -1,35 +1,25 @@
 package io.millrace.replication.follower;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.log.RecordRemoval;
 import io.millrace.log.RepairOutcome;
 import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.history.Comparison;
+import io.millrace.log.history.Histories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.tier.LogPrefix;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Why a follower's log has to be cut, with the evidence. What a leader says is about the log that
-/// was described to it, which ended at `asked`, after a record of `askedEpoch`; once the log has
-/// another end, it says nothing.
+/// A leader's response that a follower cannot simply append. It applies only while the follower's
+/// fetch offset is still `asked`.
 ///
 /// Methods and not switches over the kinds: clients wait for the first cut of a process that has
 /// just started, and the JVM makes a class for every such switch when it is first reached, and for
 /// a record's `toString` (decision 10).
 public sealed interface CutPoint {
-
-  /// A follower's log, as far as the place of a cut depends on it. Under the partition's guard.
-  interface Follower {
-
-    /// Where the follower's log leaves the leader's, by the end that one of its epochs has there.
-    long divergence(EpochEnd leaderEnd);
-
-    /// The log's end: nothing is to be cut.
-    long logEndOffset();
-  }
 
   /// The offset from which on the leader was asked.
   long asked();
@@ -41,21 +31,22 @@ public sealed interface CutPoint {
   }
 
   /// The offset to cut at, or to begin again at. Under the partition's guard.
-  long target(Follower follower);
+  long target(PartitionLog log);
 
-  /// Cuts. Blocks.
-  ///
-  /// @param target what [#target] said
-  default void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
-      throws IOException {
-    log.removal().truncate(target, why);
+  /// How the follower's log relates to the leader's. Under the partition's guard.
+  default Comparison compare(PartitionLog log) {
+    return new Comparison.Behind(asked());
   }
 
-  private static ByteBuffer copy(ByteBuffer bytes, int at, int length) {
+  /// Changes the log if the decision is to copy from the leader. Blocks.
+  default void copy(PartitionLog log, int leaderEpoch) throws IOException {}
+
+  private static ByteBuffer copyOf(ByteBuffer bytes, int at, int length) {
     return ByteBuffer.allocateDirect(length).put(0, bytes, at, length);
   }
 
-  /// The leader says that the follower's last epoch ended differently in its log (KIP-595).
+  /// The leader says that the follower's last epoch ended differently in its log (KIP-595). If the
+  /// logs diverge even earlier, the next fetch shows it.
   record Diverged(long asked, int askedEpoch, EpochEnd leaderEnd) implements CutPoint {
 
     @Override
@@ -64,8 +55,13 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public long target(Follower follower) {
-      return follower.divergence(leaderEnd);
+    public long target(PartitionLog log) {
+      return Histories.commonEndLimit(log.epochs(), log.logEndOffset(), leaderEnd);
+    }
+
+    @Override
+    public Comparison compare(PartitionLog log) {
+      return Comparison.Diverged.byEpochs(target(log));
     }
 
     @Override
@@ -86,8 +82,13 @@ public sealed interface CutPoint {
   record LeaderEndsBelow(long asked, long leaderEndOffset) implements CutPoint {
 
     @Override
-    public long target(Follower follower) {
+    public long target(PartitionLog log) {
       return leaderEndOffset;
+    }
+
+    @Override
+    public Comparison compare(PartitionLog log) {
+      return new Comparison.Ahead(leaderEndOffset);
     }
   }
 
@@ -96,17 +97,21 @@ public sealed interface CutPoint {
   record LeaderStartsAbove(long asked, long leaderStartOffset) implements CutPoint {
 
     @Override
-    public long target(Follower follower) {
-      return Math.max(leaderStartOffset, follower.logEndOffset());
+    public long target(PartitionLog log) {
+      return Math.max(leaderStartOffset, log.logEndOffset());
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
-        throws IOException {
+    public Comparison compare(PartitionLog log) {
+      return new Comparison.Unknown(Comparison.Reason.TRIMMED, log.logStartOffset());
+    }
+
+    @Override
+    public void copy(PartitionLog log, int leaderEpoch) throws IOException {
       if (leaderStartOffset <= log.logEndOffset()) {
         log.removal().raiseStart(leaderStartOffset, leaderStartOffset, StartReason.REPLICATED);
       } else {
-        log.removal().restartAt(target);
+        log.removal().restartAt(leaderStartOffset);
       }
     }
   }
@@ -115,13 +120,12 @@ public sealed interface CutPoint {
   /// a remote segment.
   record MovedToRemote(long asked, LogPrefix prefix) implements CutPoint {
     @Override
-    public long target(Follower follower) {
+    public long target(PartitionLog log) {
       return prefix.endOffset();
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
-        throws IOException {
+    public void copy(PartitionLog log, int leaderEpoch) throws IOException {
       log.removal().restartAfter(prefix);
     }
 
@@ -140,21 +144,19 @@ public sealed interface CutPoint {
     /// Takes the first batch of what was fetched.
     public static Within firstOf(long asked, FetchedPartition fetched, ByteBuffer bytes) {
       int size = BatchHeader.sizeInBytes(bytes, fetched.recordsAt);
-      return new Within(asked, copy(bytes, fetched.recordsAt, size));
+      return new Within(asked, copyOf(bytes, fetched.recordsAt, size));
     }
 
     @Override
-    public long target(Follower follower) {
+    public long target(PartitionLog log) {
       return asked;
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
-        throws IOException {
-      switch (log.beginWithin(batch, leaderEpoch)) {
-        case AppendOutcome.Failed failed -> throw failed.cause();
-        // The next fetch asks from wherever the log ends now.
-        case AppendOutcome.Appended _, AppendOutcome.Duplicate _, AppendOutcome.Refused _ -> {}
+    public void copy(PartitionLog log, int leaderEpoch) throws IOException {
+      // After any other outcome, the next fetch asks from wherever the log ends.
+      if (log.beginWithin(batch, leaderEpoch) instanceof AppendOutcome.Failed failed) {
+        throw failed.cause();
       }
     }
 
@@ -165,12 +167,17 @@ public sealed interface CutPoint {
     }
   }
 
-  /// What the start has found corrupt is something else in the leader's log.
+  /// The leader's batches do not fit the range that the start has found corrupt.
   record Unlike(long asked) implements CutPoint {
 
     @Override
-    public long target(Follower follower) {
+    public long target(PartitionLog log) {
       return asked;
+    }
+
+    @Override
+    public Comparison compare(PartitionLog log) {
+      return new Comparison.Unknown(Comparison.Reason.OTHER_SIZE, asked);
     }
   }
 
@@ -181,17 +188,16 @@ public sealed interface CutPoint {
   record Refill(long asked, ByteBuffer batches) implements CutPoint {
 
     public static Refill of(long asked, FetchedPartition fetched, ByteBuffer bytes) {
-      return new Refill(asked, copy(bytes, fetched.recordsAt, fetched.recordsLength));
+      return new Refill(asked, copyOf(bytes, fetched.recordsAt, fetched.recordsLength));
     }
 
     @Override
-    public long target(Follower follower) {
-      return follower.logEndOffset();
+    public long target(PartitionLog log) {
+      return log.logEndOffset();
     }
 
     @Override
-    public void cut(PartitionLog log, long target, int leaderEpoch, RecordRemoval.Truncation why)
-        throws IOException {
+    public void copy(PartitionLog log, int leaderEpoch) throws IOException {
       CorruptRange corrupt = log.firstDamage();
       if (corrupt != null
           && log.repairs().repair(corrupt, batches, 0, batches.limit())

@@ -1,10 +1,12 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.RecordRemoval;
 import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.epoch.EpochEnd;
-import io.millrace.log.history.TruncationReason;
+import io.millrace.log.history.Comparison;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.Role;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// nothing is corrupt any more; what lies between was acknowledged by a former process, which does
 /// not count. Where the topic asks for fsync it acknowledges only the part of its log that is
 /// synced. So it is with its log start: it acknowledges deletions.
-final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
+final class FollowerReplica implements ReplicaRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowerReplica.class);
 
@@ -104,45 +106,22 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     return Math.max(0, leaderHighWatermark - replica.log().logEndOffset());
   }
 
-  /// Classifies a truncation to `target`.
-  RecordRemoval.Truncation truncation(CutPoint point, long target) {
-    return new RecordRemoval.Truncation(
-        reason(point, target),
-        replica.highWatermark(),
-        replica.history().discardedFrom(replica.view()));
+  Decision decide(CutPoint point) {
+    Facts facts =
+        ReplicaFacts.of(
+            replica,
+            point instanceof CutPoint.Unlike ? Facts.Corruption.CORRUPT : Facts.Corruption.NONE);
+    Decision decision = Policy.decide(Role.FOLLOWER, point.compare(replica.log()), facts);
+    if (decision instanceof Decision.SaveThenTruncate truncation) {
+      long lowered = replica.history().truncationTarget(replica.view(), point, truncation.offset());
+      if (lowered < truncation.offset()) {
+        return Policy.decide(Role.FOLLOWER, Comparison.Diverged.byEpochs(lowered), facts);
+      }
+    }
+    return decision;
   }
 
-  private TruncationReason reason(CutPoint point, long target) {
-    if (point instanceof CutPoint.Unlike) {
-      return TruncationReason.CORRUPTION;
-    }
-    long first = Math.max(target, replica.log().localStartOffset());
-    if (first >= replica.log().logEndOffset()
-        || !(point instanceof CutPoint.Diverged || point instanceof CutPoint.LeaderEndsBelow)) {
-      return TruncationReason.UNCOMMITTED;
-    }
-    if (replica.history().truncationReason(replica.view(), first) instanceof TruncationReason why) {
-      return why;
-    }
-    boolean committed = first < replica.highWatermark();
-    // After a crash the high watermark is outdated, so an unclean election may remove committed
-    // records above it.
-    if (Math.max(replica.uncleanEpoch(), replica.host().uncleanEpoch(replica.id()))
-            > replica.log().latestEpoch()
-        || (committed && replica.allowsUncleanElection())) {
-      return TruncationReason.UNCLEAN_ELECTION;
-    }
-    return committed ? TruncationReason.CONFLICT : TruncationReason.UNCOMMITTED;
-  }
-
-  /// The offset to cut at, or to begin again at.
-  long target(CutPoint point) {
-    return replica.history().truncationTarget(replica.view(), point, point.target(this));
-  }
-
-  /// The same, and logs it.
-  long decideCut(CutPoint point) {
-    long target = target(point);
+  void logCut(CutPoint point, long target) {
     long end = replica.log().logEndOffset();
     if (target < replica.highWatermark()) {
       LOG.warn(
@@ -157,26 +136,5 @@ final class FollowerReplica implements ReplicaRole, CutPoint.Follower {
     } else {
       LOG.info("{}: truncated from {} to {} by {}", replica, end, target, point);
     }
-    return target;
-  }
-
-  /// KIP-279: back to the end of the largest epoch that both logs know; when this log does not know
-  /// the leader's answer, to the end of the next lower one, and the next fetch asks again.
-  @Override
-  public long divergence(EpochEnd leaderEnd) {
-    long end = replica.log().logEndOffset();
-    EpochEnd own = replica.log().epochs().endOffsetFor(leaderEnd.epoch(), end);
-    if (!own.isDefined()) {
-      return Math.min(leaderEnd.endOffset(), end);
-    }
-    if (own.epoch() != leaderEnd.epoch()) {
-      return Math.min(own.endOffset(), end);
-    }
-    return Math.min(Math.min(own.endOffset(), leaderEnd.endOffset()), end);
-  }
-
-  @Override
-  public long logEndOffset() {
-    return replica.log().logEndOffset();
   }
 }

@@ -1,10 +1,12 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.RangeFit;
+import io.millrace.log.history.Role;
 import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.RangeFit;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
@@ -134,14 +136,12 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (fit.fits()) {
         return FetchedOutcome.REFILLS;
       }
-      if (replica.log().inventory().isIncomplete(corrupt.segmentOffset())
-          && replica.state().isEligible(replica.brokerId())) {
-        // The size of a lost file may be unknown. An eligible replica keeps its later records, and
-        // waits for the repair.
+      if (partition.corruption().decide(Role.FOLLOWER, corrupt, fit) == Decision.Keep.WAIT) {
+        LOG.debug("{}: {} waits for its repair: {}", replica, corrupt, fit.misfit());
         return FetchedOutcome.REFUSED;
       }
       LOG.warn("{}: {} differs from the leader's data: {}", replica, corrupt, fit.misfit());
-      return fit.sound() ? FetchedOutcome.UNLIKE : FetchedOutcome.REFUSED;
+      return FetchedOutcome.UNLIKE;
     }
     replica.traffic().replicationBytesIn += fetched.recordsLength;
     replica.suspended().appendOn(fetched.worker);

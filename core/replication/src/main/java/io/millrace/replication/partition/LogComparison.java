@@ -2,6 +2,12 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Extent;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Histories;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.Role;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.shutdown.Freshness;
 import io.millrace.replication.follower.FetchedPartition;
@@ -39,12 +45,10 @@ public final class LogComparison {
   /// @param sourceStart the follower's log start offset
   public record Fetch(int source, int leaderEpoch, long offset, int lastEpoch, long sourceStart) {}
 
-  private record Position(int broker, long start, long end, int lastEpoch) {}
-
   private final Partition partition;
   private final Replica replica;
   private final LogRewrites rewrites;
-  private final Map<Integer, Position> reported = new TreeMap<>();
+  private final Map<Integer, Extent> reported = new TreeMap<>();
   private boolean confirmed = true;
   private boolean created;
   private boolean expectsEligibility;
@@ -195,16 +199,20 @@ public final class LogComparison {
     return replica.host().mayJoinIsr(broker, -1);
   }
 
-  private @Nullable Position longestLog() {
-    long end = replica.log().logEndOffset();
+  /// The follower to copy from.
+  private Map.@Nullable Entry<Integer, Extent> longestLog() {
+    PartitionLog log = replica.log();
     // Records of earlier epochs may have been truncated on purpose.
-    int minEpoch = Math.max(replica.log().latestEpoch(), replica.history().baseEpoch());
-    return reported.values().stream()
+    int lastEpoch = Math.max(log.latestEpoch(), replica.history().baseEpoch());
+    var own = new Extent(log.logStartOffset(), log.logEndOffset(), lastEpoch);
+    Facts facts = ReplicaFacts.of(replica, Facts.Corruption.NONE);
+    return reported.entrySet().stream()
         .filter(other ->
-            other.end > end
-                && (other.lastEpoch >= minEpoch
-                    || (other.start > end && !replica.history().isShared())))
-        .max(Comparator.comparingInt(Position::lastEpoch).thenComparingLong(Position::end))
+            Policy.decide(Role.ELECTED, Histories.compareExtents(own, other.getValue()), facts)
+                == Decision.Keep.COPY)
+        .max(
+            Map.Entry.comparingByValue(
+                Comparator.comparingInt(Extent::lastEpoch).thenComparingLong(Extent::endOffset)))
         .orElse(null);
   }
 
@@ -219,8 +227,7 @@ public final class LogComparison {
       }
       reported.put(
           fetch.replicaId,
-          new Position(
-              fetch.replicaId, fetch.followerLogStart, fetch.fetchOffset, fetch.lastFetchedEpoch));
+          new Extent(fetch.followerLogStart, fetch.fetchOffset, fetch.lastFetchedEpoch));
       replica.host().compareLogs(partition);
     }
   }
@@ -252,16 +259,16 @@ public final class LogComparison {
       if (!isWaiting() || !replica.isUsable() || !hasEnoughReports()) {
         return null;
       }
-      if (longestLog() instanceof Position source) {
+      if (longestLog() instanceof Map.Entry<Integer, Extent> source) {
         // A damaged log takes no appends before its repair.
         return replica.log().firstDamage() instanceof CorruptRange damage && !damage.lost()
             ? null
             : new Fetch(
-                source.broker,
+                source.getKey(),
                 waitingEpoch,
                 replica.log().logEndOffset(),
                 replica.log().latestEpoch(),
-                source.start);
+                source.getValue().startOffset());
       }
       state = replica.state();
     }
@@ -337,7 +344,7 @@ public final class LogComparison {
   public void giveUp(Fetch fetch) {
     synchronized (replica) {
       if (isCurrent(fetch)) {
-        reported.put(fetch.source, new Position(fetch.source, -1, -1, -1));
+        reported.put(fetch.source, new Extent(-1, -1));
       }
     }
   }

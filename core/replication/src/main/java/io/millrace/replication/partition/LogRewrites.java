@@ -1,10 +1,15 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.log.RecordRemoval;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.DamagedBatchException;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.log.history.Histories;
+import io.millrace.log.history.Receipt;
+import io.millrace.log.history.TruncationDriver;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.policy.GuardedReplica;
@@ -12,7 +17,6 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,72 +42,23 @@ public final class LogRewrites {
 
   /// Truncates a follower's log, on evidence from the leader of `leaderEpoch`.
   void cut(int leaderEpoch, CutPoint point) {
-    Truncation saved = saveCommitted(() -> followerAt(leaderEpoch, point), point);
-    if (saved == null) {
-      return;
-    }
-    long target;
-    synchronized (replica) {
-      FollowerReplica follower = followerAt(leaderEpoch, point);
-      if (follower == null || !saved.isCurrent(follower, point)) {
-        return;
-      }
-      target = follower.decideCut(point);
-      replica.beginRewrite();
-      replica.lowerHighWatermark(target);
-      ReplicaInvariants.afterStep(replica);
-    }
-    rewrite(target, () -> cutAt(saved, point, leaderEpoch));
-  }
-
-  private @Nullable FollowerReplica followerAt(int leaderEpoch, CutPoint point) {
-    FollowerReplica follower = replica.follower(leaderEpoch);
-    return follower != null && point.isAbout(follower.fetchOffset(), follower.fetchEpoch())
-        ? follower
-        : null;
-  }
-
-  /// The first offset at which this log differs from an upstream log that reports this diverging
-  /// epoch. Does not block.
-  public long divergence(EpochEnd upstreamEnd) {
-    synchronized (replica) {
-      return new FollowerReplica(replica).divergence(upstreamEnd);
-    }
+    new Cut(leaderEpoch, point, false).run();
   }
 
   /// Truncates the log of a leader that copies an upstream log, unless its leader epoch or its log
   /// end has changed. It stops leading until the next leader epoch, in which followers and
   /// consumers detect the truncation as after an unclean election.
   public void cutAsLeader(int leaderEpoch, CutPoint point) {
-    Truncation saved = saveCommitted(() -> upstreamFollowerAt(leaderEpoch, point), point);
-    if (saved == null) {
-      return;
-    }
-    Effects effects;
-    long target;
-    synchronized (replica) {
-      FollowerReplica follower = upstreamFollowerAt(leaderEpoch, point);
-      if (follower == null || !saved.isCurrent(follower, point)) {
-        return;
-      }
-      target = follower.decideCut(point);
-      effects = replica.begin();
-      replica.resign(
-          replica.history().invalidatesRemoteSegments(replica.view(), target)
-              ? point.target(follower)
-              : -1);
-      replica.beginRewrite();
-      replica.lowerHighWatermark(target);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    rewrite(target, () -> cutAt(saved, point, leaderEpoch));
+    new Cut(leaderEpoch, point, true).run();
   }
 
-  private @Nullable FollowerReplica upstreamFollowerAt(int leaderEpoch, CutPoint point) {
-    return replica.view().isCopyingAt(leaderEpoch, point.asked())
-        ? new FollowerReplica(replica)
-        : null;
+  /// The first offset at which this log differs from an upstream log that reports this diverging
+  /// epoch. Does not block.
+  public long divergence(EpochEnd upstreamEnd) {
+    synchronized (replica) {
+      return Histories.commonEndLimit(
+          replica.log().epochs(), replica.log().logEndOffset(), upstreamEnd);
+    }
   }
 
   /// Lets a replica lead that its policy has delayed in this epoch.
@@ -128,52 +83,99 @@ public final class LogRewrites {
     partition.apply(state);
   }
 
-  /// Has the host save the committed records that a truncation would remove.
-  ///
-  /// @param role evaluated under the guard; null if the truncation is obsolete
-  /// @return null if the log must keep its records
-  private @Nullable Truncation saveCommitted(
-      Supplier<@Nullable FollowerReplica> role, CutPoint point) {
-    Truncation truncation;
-    synchronized (replica) {
-      FollowerReplica follower = role.get();
-      if (follower == null) {
-        return null;
-      }
-      truncation = new Truncation(follower, point);
+  /// Carries out the decision on one [CutPoint]. The guard is free while records are saved, so the
+  /// decision is made again afterwards.
+  private final class Cut implements TruncationDriver.Saver<Boolean> {
+    private final int leaderEpoch;
+    private final CutPoint point;
+    private final boolean leads;
+    private @Nullable PartitionLog decidedLog;
+
+    Cut(int leaderEpoch, CutPoint point, boolean leads) {
+      this.leaderEpoch = leaderEpoch;
+      this.point = point;
+      this.leads = leads;
     }
-    try {
-      if (truncation.removal.reason().needsSave()) {
-        replica.host().saveTail(partition, truncation.target, truncation.removal.reason());
+
+    void run() {
+      Decision decision;
+      synchronized (replica) {
+        decidedLog = replica.log();
+        decision = follower() instanceof FollowerReplica it ? it.decide(point) : Decision.Keep.WAIT;
       }
-      return truncation;
-    } catch (IOException e) {
-      replica.host().onDiskFailure(partition, e);
-      return null;
+      if (decision instanceof SaveThenTruncate truncation) {
+        TruncationDriver.run(truncation, this, this::apply);
+      } else if (decision == Decision.Keep.COPY) {
+        apply(null);
+      }
+    }
+
+    /// Null if the point is obsolete. Under the guard.
+    private @Nullable FollowerReplica follower() {
+      if (leads) {
+        return replica.view().isCopyingAt(leaderEpoch, point.asked())
+            ? new FollowerReplica(replica)
+            : null;
+      }
+      return replica.follower(leaderEpoch) instanceof FollowerReplica it
+              && point.isAbout(it.fetchOffset(), it.fetchEpoch())
+          ? it
+          : null;
+    }
+
+    @Override
+    public Boolean save(SaveThenTruncate decision, Function<Saved, Boolean> then) {
+      try {
+        return replica.host().saveTail(partition, decision.saveFrom(), decision.reason())
+                instanceof Saved saved
+            && then.apply(saved);
+      } catch (IOException e) {
+        replica.host().onDiskFailure(partition, e);
+        return false;
+      }
+    }
+
+    /// @param receipt null to copy
+    /// @return false if the decision no longer holds
+    private boolean apply(@Nullable Receipt receipt) {
+      Effects effects;
+      long target;
+      long committedBelow;
+      synchronized (replica) {
+        FollowerReplica follower = follower();
+        if (follower == null
+            || replica.log() != decidedLog
+            || (receipt != null && !receipt.isFor(follower.decide(point)))) {
+          return false;
+        }
+        long claimed = point.target(replica.log());
+        target = receipt == null ? claimed : receipt.decision().offset();
+        committedBelow =
+            Math.min(replica.highWatermark(), replica.history().discardedFrom(replica.view()));
+        follower.logCut(point, target);
+        effects = replica.begin();
+        if (leads) {
+          replica.resign(
+              replica.history().invalidatesRemoteSegments(replica.view(), target) ? claimed : -1);
+        }
+        replica.beginRewrite();
+        replica.lowerHighWatermark(target);
+        effects.end(replica);
+      }
+      effects.run(partition, replica);
+      rewrite(target, () -> cutAt(point, leaderEpoch, receipt, committedBelow));
+      return true;
     }
   }
 
-  /// A truncation as it was decided under the guard.
-  private final class Truncation {
-    final PartitionLog log = replica.log();
-    final long target;
-    final RecordRemoval.Truncation removal;
-
-    Truncation(FollowerReplica follower, CutPoint point) {
-      target = follower.target(point);
-      removal = follower.truncation(point, target);
+  private void cutAt(
+      CutPoint point, int leaderEpoch, @Nullable Receipt receipt, long committedBelow)
+      throws IOException {
+    if (receipt == null) {
+      point.copy(replica.log(), leaderEpoch);
+    } else {
+      replica.log().removal().truncate(receipt, committedBelow);
     }
-
-    /// Whether the decision still holds. Under the guard.
-    boolean isCurrent(FollowerReplica follower, CutPoint point) {
-      return log == replica.log()
-          && target == follower.target(point)
-          && removal.reason() == follower.truncation(point, target).reason();
-    }
-  }
-
-  private void cutAt(Truncation saved, CutPoint point, int leaderEpoch) throws IOException {
-    point.cut(replica.log(), saved.target, leaderEpoch, saved.removal);
   }
 
   /// Changes the log without the guard, and ends the rewrite that the caller has begun.

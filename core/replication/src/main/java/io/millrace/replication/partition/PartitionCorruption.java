@@ -4,6 +4,11 @@ import io.millrace.log.DamageEnd;
 import io.millrace.log.RangeWrite;
 import io.millrace.log.RepairOutcome;
 import io.millrace.log.compact.Compactor;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.RangeFit;
+import io.millrace.log.history.Role;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
@@ -119,14 +124,31 @@ public final class PartitionCorruption {
     }
   }
 
-  /// Where no replica has the very same bytes, since each compacts its log by itself: all that is
-  /// corrupt in the segment, to be replaced as a whole; null where that cannot be the reason. A
-  /// lost segment is replaceable in any log, because its size may be unknown.
+  /// The repair's next step with batches that do not fit. `READ` asks for all offsets of the
+  /// [#replaceable] range.
+  public Decision decide(CorruptRange range, RangeFit fit) {
+    synchronized (replica) {
+      return replica.isUsable() ? decide(Role.REPAIR, range, fit) : Decision.Keep.WAIT;
+    }
+  }
+
+  /// Under the guard.
+  Decision decide(Role role, CorruptRange range, RangeFit fit) {
+    boolean lostFile = replica.log().inventory().isIncomplete(range.segmentOffset());
+    return Policy.decide(
+        role,
+        fit.toComparison(range.firstOffset(), lostFile || replica.mayBeCompacted()),
+        ReplicaFacts.of(
+            replica,
+            lostFile && replica.state().isEligible(replica.brokerId())
+                ? Facts.Corruption.LOST_WHILE_ELIGIBLE
+                : Facts.Corruption.CORRUPT));
+  }
+
+  /// All that is corrupt in the range's segment, to be replaced as a whole.
   public @Nullable CorruptRange replaceable(CorruptRange range) {
     synchronized (replica) {
-      if (!replica.isUsable()
-          || !(replica.mayBeCompacted()
-              || replica.log().inventory().isIncomplete(range.segmentOffset()))) {
+      if (!replica.isUsable()) {
         return null;
       }
       CorruptRange all = null;

@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
@@ -93,8 +94,12 @@ public interface ReplicaHost {
   default void compareLogs(Partition partition) {}
 
   /// Durably copies the log from `offset` on, before committed records are truncated. Blocks.
-  default void saveTail(Partition partition, long offset, TruncationReason reason)
-      throws IOException {}
+  ///
+  /// @return null if the log is not usable now
+  default @Nullable Saved saveTail(Partition partition, long offset, TruncationReason reason)
+      throws IOException {
+    return Saved.TRASH_DISABLED;
+  }
 
   /// See [io.millrace.log.directory.DirectoryTrash#uncleanEpoch].
   default int uncleanEpoch(TopicIdPartition partition) {

@@ -1,11 +1,9 @@
 package io.millrace.replication.policy;
 
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.log.history.TruncationReason;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /// The rules for a log that shares offsets and leader epochs with a log in another cluster: what
 /// may be read, compacted and truncated. Methods that take a replica run under its guard.
@@ -63,9 +61,9 @@ public interface HistoryRules {
     return target;
   }
 
-  /// Why a diverging log loses its records from `firstOffset` on; null for the ordinary reasons.
-  default @Nullable TruncationReason truncationReason(GuardedReplica replica, long firstOffset) {
-    return null;
+  /// Whether a truncation in another cluster can explain that the leader lacks committed records.
+  default boolean followsUpstreamTruncations(GuardedReplica replica) {
+    return false;
   }
 
   /// The offset from which committed records are being removed on purpose; the maximum if none are.

@@ -4,6 +4,7 @@ import io.millrace.log.RepairOutcome;
 import io.millrace.log.compact.Compactor;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.history.Decision;
 import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.log.scrub.ScrubListener;
 import io.millrace.log.segment.CorruptRange;
@@ -443,8 +444,14 @@ public final class CorruptionRepairs implements ScrubListener {
         repair.range = smaller.left();
         ask(repair, source);
       }
-      case RepairOutcome.Unfit _ when beginCopy(repair) -> ask(repair, source);
-      case RepairOutcome.Unfit unfit -> onUnfit(repair, source, unfit.why());
+      case RepairOutcome.Unfit(var fit) -> {
+        if (repair.partition.corruption().decide(repair.range, fit) == Decision.Keep.READ
+            && beginCopy(repair)) {
+          ask(repair, source);
+        } else {
+          onUnfit(repair, source, String.valueOf(fit.misfit()));
+        }
+      }
       case RepairOutcome.Gone _, RepairOutcome.Fits _ -> over();
     }
   }

@@ -2,11 +2,14 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.millrace.log.FlushTicket;
-import io.millrace.log.RecordRemoval;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Receipt;
+import io.millrace.log.history.TruncationDriver;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.log.tier.RemoteRead;
@@ -112,11 +115,30 @@ class PartitionPolicyTest {
   @Test
   void aStepThatRemovesCommittedRecordsBreaksAnInvariant() {
     append();
-    var reason = new RecordRemoval.Truncation(TruncationReason.UNCOMMITTED, 0, Long.MAX_VALUE);
 
-    assertThatThrownBy(() -> partition.guarded(log -> log.removal().truncate(0, reason)))
+    assertThatThrownBy(() -> truncateUnsaved(0))
         .isInstanceOf(Invariant.Violation.class)
         .hasMessageStartingWith("O1");
+  }
+
+  @Test
+  void committedRecordsAreNotTruncatedWithoutASave() {
+    append();
+
+    assertThatThrownBy(() -> truncateUnsaved(partition.highWatermark()))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageContaining("does not permit");
+    assertThat(partition.logEndOffset()).isPositive();
+  }
+
+  private void truncateUnsaved(long committedBelow) throws IOException {
+    Receipt receipt =
+        TruncationDriver.run(
+            new Decision.SaveThenTruncate(
+                0, 0, partition.logEndOffset(), TruncationReason.UNCOMMITTED),
+            (_, _) -> fail("nothing is saved"),
+            it -> it);
+    partition.guarded(log -> log.removal().truncate(receipt, committedBelow));
   }
 
   /// A fetch session skips a partition that is at its end, and would miscount the ones that load.

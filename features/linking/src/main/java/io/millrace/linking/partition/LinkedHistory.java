@@ -2,7 +2,6 @@ package io.millrace.linking.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.log.history.TruncationReason;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
@@ -10,7 +9,6 @@ import io.millrace.replication.policy.GuardedReplica;
 import io.millrace.replication.policy.HistoryRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,16 +108,8 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
   }
 
   @Override
-  public @Nullable TruncationReason truncationReason(GuardedReplica replica, long firstOffset) {
-    if (firstOffset >= discardedFrom(replica)) {
-      return TruncationReason.LINK;
-    }
-    if (!limits.isMirror() && !mayHaveMissedHealing(replica)) {
-      return null;
-    }
-    return firstOffset < replica.highWatermark()
-        ? TruncationReason.UNCLEAN_ELECTION
-        : TruncationReason.UNCOMMITTED;
+  public boolean followsUpstreamTruncations(GuardedReplica replica) {
+    return limits.isMirror() || mayHaveMissedHealing(replica);
   }
 
   /// A failover truncates the mirror at the cut that it has chosen.

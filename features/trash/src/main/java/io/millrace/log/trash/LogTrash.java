@@ -3,10 +3,14 @@ package io.millrace.log.trash;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.RemovalListener;
 import io.millrace.log.StartReason;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.OffsetCheckpoint;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.OwnedLog;
+import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
@@ -47,7 +51,6 @@ public final class LogTrash implements RemovalListener {
   private final long compactedAtLoad;
   private @Nullable TrashItem head;
   private @Nullable Raise raise;
-  private long tailSavedFrom = Long.MAX_VALUE;
 
   /// Skipped offsets that no note counts yet. A follower may fetch compacted batches before it
   /// learns of the changed policy, and an evicted item leaves gaps for the next one.
@@ -378,13 +381,17 @@ public final class LogTrash implements RemovalListener {
   }
 
   /// Links the records from `offset` on into an item, which the caller syncs before it truncates.
-  @Nullable TrashItem keepTail(long offset, TruncationReason reason) throws IOException {
-    boolean conflict = reason == TruncationReason.CONFLICT;
-    long start = Math.max(offset, log.localStartOffset());
+  ///
+  /// @return null if there are no readable records
+  private @Nullable TrashItem keepTail(long offset, TrashCause cause) throws IOException {
+    long first = Math.max(offset, log.localStartOffset());
+    long start =
+        cause == TrashCause.CORRUPTION && log.firstDamage() instanceof CorruptRange damage
+            ? Math.max(first, damage.nextOffset())
+            : first;
     long end = log.logEndOffset();
     TrashItem item = null;
-    if (start < end && (conflict || isEnabled())) {
-      TrashCause cause = conflict ? TrashCause.CONFLICT : TrashCause.UNCLEAN_ELECTION;
+    if (start < end) {
       // A truncation may take several rounds, or be repeated.
       item =
           trash
@@ -411,21 +418,36 @@ public final class LogTrash implements RemovalListener {
   }
 
   /// See [Trash#saveTail].
-  static void saveTail(OwnedLog source, long offset, TruncationReason reason) throws IOException {
+  static @Nullable Saved saveTail(OwnedLog source, long offset, TruncationReason reason)
+      throws IOException {
     LogTrash self = of(source.hosted().log());
+    TrashCause cause = TrashCause.of(reason);
+    if (!cause.isPinned() && !self.isEnabled()) {
+      return Saved.TRASH_DISABLED;
+    }
     @Nullable TrashItem[] saved = new TrashItem[1];
+    @Nullable CorruptRange[] corrupt = new CorruptRange[1];
+    boolean[] usable = new boolean[1];
     try {
-      source.guarded(_ -> saved[0] = self.keepTail(offset, reason));
+      source.guarded(_ -> {
+        saved[0] = self.keepTail(offset, cause);
+        corrupt[0] = self.log.firstDamage();
+        usable[0] = true;
+      });
       if (saved[0] instanceof TrashItem item) {
+        if (cause == TrashCause.CORRUPTION && corrupt[0] instanceof CorruptRange range) {
+          self.beginAfter(range, item);
+        }
         self.onTailSaved(item);
       }
+      return usable[0] ? Saved.TRASH : null;
     } catch (DiskFullException e) {
-      if (reason == TruncationReason.CONFLICT) {
+      if (cause.isPinned()) {
         throw e;
       }
       self.trash.onEvicted(source.hosted().directory(), source.hosted().partition());
+      return Saved.NO_SPACE;
     }
-    source.guarded(_ -> self.tailSavedFrom = offset);
   }
 
   /// Any thread.
@@ -433,6 +455,23 @@ public final class LogTrash implements RemovalListener {
   /// @param source identifies the records, so that a repeated import adds no second item
   public TrashImport newImport(Uuid source) {
     return new TrashImport(trash, hosted.directory(), id, source);
+  }
+
+  /// Replaces the item's link to a corrupt segment with a copy of the batches after the range.
+  private void beginAfter(CorruptRange range, TrashItem item) throws IOException {
+    try (var _ = item.lock()) {
+      Path linked = LogFiles.file(item.folder(), range.segmentOffset(), LogFiles.LOG);
+      Path rest = LogFiles.file(item.folder(), range.nextOffset(), LogFiles.LOG);
+      if (linked.equals(rest) || !trash.disk.exists(linked)) {
+        return;
+      }
+      if (!trash.disk.exists(rest)) {
+        SegmentFiles.copyFrom(trash.disk, linked, range.endPosition(), rest);
+      }
+      for (String suffix : LogFiles.SEGMENT) {
+        trash.disk.delete(LogFiles.file(item.folder(), range.segmentOffset(), suffix));
+      }
+    }
   }
 
   private void onTailSaved(TrashItem item) throws IOException {
@@ -452,8 +491,21 @@ public final class LogTrash implements RemovalListener {
   }
 
   @Override
-  public boolean coversTail(long offset) {
-    return tailSavedFrom <= offset;
+  public boolean releaseTails() throws IOException {
+    boolean released = false;
+    for (TrashItem item :
+        trash.itemsOf(
+            id.topicId(),
+            note ->
+                note.partition().equals(id)
+                    && (note.cause() == TrashCause.CORRUPTION
+                        || note.cause() == TrashCause.UNCLEAN_ELECTION))) {
+      if (item.directory() == hosted.directory() && !item.isLockedByAnother()) {
+        trash.evict(item);
+        released = true;
+      }
+    }
+    return released;
   }
 
   /// Moves the folder of a deleted topic's log, which is closed, into the trash.

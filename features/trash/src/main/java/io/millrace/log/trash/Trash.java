@@ -12,6 +12,7 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.TrashHost;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.log.format.OffsetCheckpoint;
+import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
@@ -120,8 +121,9 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
-  public void saveTail(OwnedLog source, long offset, TruncationReason reason) throws IOException {
-    LogTrash.saveTail(source, offset, reason);
+  public @Nullable Saved saveTail(OwnedLog source, long offset, TruncationReason reason)
+      throws IOException {
+    return LogTrash.saveTail(source, offset, reason);
   }
 
   @Override

@@ -197,7 +197,10 @@ public record TrashNote(
     fields.put("topic", partition.topic());
     fields.put("topic-id", partition.topicId());
     fields.put("partition", partition.partition());
-    fields.put("cause", cause);
+    fields.put("cause", cause.stored());
+    if (cause == TrashCause.CORRUPTION) {
+      fields.put("corruption", true);
+    }
     fields.put("created-ms", createdMs);
     fields.putAll(topic.fields());
     fields.put("in-sync", inSync);
@@ -223,7 +226,7 @@ public record TrashNote(
             Uuid.fromString(line.text("topic-id")),
             (int) line.number("partition"),
             line.text("topic")),
-        TrashCause.valueOf(line.text("cause")),
+        line.flag("corruption") ? TrashCause.CORRUPTION : TrashCause.valueOf(line.text("cause")),
         line.number("created-ms"),
         TopicPolicy.Definition.parse(line),
         LogExtent.parse(line),

@@ -41,6 +41,14 @@ final class SceneMutants {
             "LostFileScenes.aHeadIsRegainedBeforeItsLogMoves",
             in("replication.partition.LogSwap", "awaitsHeadComparison").returns(false)),
         of(
+            "a corrupt follower truncates without a save",
+            "TrashScenes.aCorruptFollowerSavesItsLaterRecords",
+            in("log.trash.LogTrash", "saveTail").takes("isEnabled", false)),
+        of(
+            "a saved tail blocks a truncation on a full disk",
+            "TrashScenes.aCorruptFollowerRejoinsWithoutSpaceForItsRecords",
+            in("log.trash.LogTrash", "releaseTails").returns(false)),
+        of(
             "a trash copy that follows an eviction counts as complete",
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
             in("log.trash.LogTrash", "onOriginalsLost").isEmpty()),
@@ -140,7 +148,6 @@ final class SceneMutants {
         of(
             "goes back to the leader's end of another epoch",
             "ReplicaScenes.aFollowerGoesBackToTheCommonEpoch",
-            in("replication.partition.FollowerReplica", "divergence")
-                .takes("EpochEnd.endOffset", 20L)));
+            in("log.history.Histories", "commonEndLimit").takes("EpochEnd.endOffset", 20L)));
   }
 }

@@ -13,8 +13,10 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
+import io.millrace.runtime.virtual.DiskFaults.Operation;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.tier.TieredWork;
 import java.nio.file.Path;
@@ -29,6 +31,8 @@ import org.apache.kafka.common.record.internal.Record;
 
 /// Each way to remove records, and the way back.
 public final class TrashScenes {
+  private static final Path SEGMENT = ReplicaPair.FOLDER.resolve("00000000000000000000.log");
+
   private TrashScenes() {}
 
   public static void aReplicatedTopicReturnsAfterPowerFailures() {
@@ -285,6 +289,60 @@ public final class TrashScenes {
 
     assertThat(pair.site.values(COPY)).isEqualTo(pair.written.subList(10, 30));
     assertThat(pair.site.values(ORDERS)).hasSize(11);
+  }
+
+  public static void aCorruptFollowerSavesItsLaterRecords() {
+    var pair = corruptBatchThatTheLeaderHasCompacted();
+    pair.start(pair.second);
+    pair.clusters.await("both replicas are in sync", pair.site.cluster::isWhole);
+    assertThat(list(pair.site).entries())
+        .extracting(TrashEntry::cause)
+        .containsExactly("corruption");
+
+    pair.site.apply(
+        TrashOperations.RESTORE,
+        new TrashOperations.Restore("orders", null, "copy", List.of(), List.of()));
+    pair.run(3);
+
+    assertThat(pair.site.values(COPY)).isEqualTo(pair.written.subList(20, 1_000));
+  }
+
+  /// The disk has room for the trash's links, but not for a second copy of the segment.
+  public static void aCorruptFollowerRejoinsWithoutSpaceForItsRecords() {
+    var pair = corruptBatchThatTheLeaderHasCompacted();
+    pair.second.beforeNextStart(disk ->
+        disk.witness((kind, path, _) -> {
+          boolean copies = path.toString().endsWith(".log.cleaned");
+          disk.faults().capacity(copies && kind == Operation.WRITE ? 0 : 1L << 40);
+        }));
+    pair.start(pair.second);
+
+    pair.clusters.await("both replicas are in sync", pair.site.cluster::isWhole);
+    assertThat(list(pair.site).entries()).isEmpty();
+    assertThat(list(pair.site).evictions()).isNotEmpty();
+  }
+
+  private static ReplicaPair corruptBatchThatTheLeaderHasCompacted() {
+    var settings =
+        Map.of(
+            "log.cleanup.policy", "compact",
+            "log.cleaner.min.cleanable.ratio", "0",
+            "log.cleaner.backoff.ms", "1000");
+    var pair = new ReplicaPair(1, new LinkedClusters(2, 1, settings, "east"));
+    pair.write(1_000);
+    // Until the high watermark is checkpointed.
+    pair.run(6);
+    pair.end(pair.second, "kill");
+    pair.set("segment.ms", "1000");
+    pair.writeBatch(10);
+    pair.run(2);
+    pair.write(10);
+    pair.run(5);
+    assertThat(pair.site.values(ORDERS).size()).as("records after compaction").isEqualTo(1_010);
+    // The length field of the second of 100 equal batches.
+    pair.second.beforeNextStart(
+        disk -> disk.flipBit(SEGMENT, 8L * (disk.read(SEGMENT).length / 100 + 11)));
+    return pair;
   }
 
   public static void aTieredTopicReturnsUnderAnyName() {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// One broker's copy of a partition's removed records.
 ///
 /// @param item the name of its folder; null for a live log that has lost nothing
+/// @param cause as [TrashCause#stored] gives it
 /// @param extent includes the live log if that continues the item
 /// @param skippedOffsets the number of records within the extent that this copy may lack
 /// @param contents null unless the query names the topic
@@ -19,6 +20,7 @@ record LogCopy(
     TopicPartition partition,
     String topicId,
     TrashCause cause,
+    boolean corruption,
     long createdMs,
     long removedMs,
     long bytes,

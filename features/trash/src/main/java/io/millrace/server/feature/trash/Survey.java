@@ -40,7 +40,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     static Part of(TrashCause cause) {
       return switch (cause) {
         case TRIM, RETENTION, COMPACTION -> HEAD;
-        case UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> TAIL;
+        case CORRUPTION, UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> TAIL;
         case TOPIC_DELETION, MISSED_DELETION, STAGED -> WHOLE;
       };
     }
@@ -174,7 +174,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
             entryId(part == Part.WHOLE ? first.topicId() : String.valueOf(first.item())),
             TrashEntry.TOPIC,
             first.partition().topic(),
-            label(first.cause()),
+            label(first.corruption() ? TrashCause.CORRUPTION : first.cause()),
             removedMs,
             expiresMs,
             copies.stream().mapToLong(LogCopy::bytes).sum(),
