@@ -257,6 +257,11 @@ public final class Tiering implements RemoteTrash {
     return result;
   }
 
+  @Override
+  public void onResolved(TopicIdPartition partition, Uuid source) {
+    host.control().execute(() -> sweeper.resolve(partition, source));
+  }
+
   public TierTraffic traffic() {
     return host.traffic();
   }

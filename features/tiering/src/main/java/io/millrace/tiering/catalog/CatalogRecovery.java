@@ -113,8 +113,10 @@ public final class CatalogRecovery {
   }
 
   private void saveTruncated(RecoveryPlan plan) {
-    new UndoneRecords(store, plan.catalog(), log)
+    var undone = new UndoneRecords(store, plan.catalog(), log);
+    undone
         .saveTruncated()
+        .flatMap(affected -> undone.saveUnresolved().map(_ -> affected))
         .start(step((affected, now) -> markUncompacted(affected, now, this::compareListed)));
   }
 

@@ -7,6 +7,7 @@ import io.millrace.tiering.store.transfer.Call;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -90,12 +91,31 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
             .reduce(Call.of(Done.DONE), (first, second) -> first.flatMap(_ -> second)));
   }
 
+  /// Each leader saves what its predecessors have saved, so that the report outlives their disks.
+  Call<Done> saveUnresolved() {
+    if (log.isEmpty() || store.isReadOnly()) {
+      return Call.of(Done.DONE);
+    }
+    Call<List<Map.Entry<Uuid, PartitionManifest>>> read =
+        then -> store.readUnresolved(catalog.partition(), then);
+    return read.flatMap(all ->
+        all.stream()
+            .map(it ->
+                remaining(it.getValue())
+                    .flatMap(segments ->
+                        log.saver().save(it.getKey(), it.getValue().logStartOffset(), segments)))
+            .reduce(Call.of(Done.DONE), (first, second) -> first.flatMap(_ -> second)));
+  }
+
+  private Call<List<RemoteLogSegmentMetadata>> remaining(PartitionManifest list) {
+    return then -> store.complete(list.segments(), then);
+  }
+
   /// The first segment may also have served the log, and been compacted since.
   private Call<Done> saveRemaining(PartitionManifest undone, boolean reported) {
-    Call<List<RemoteLogSegmentMetadata>> remaining =
-        then -> store.complete(undone.segments(), then);
-    return remaining.flatMap(
-        segments -> reported && segments.isEmpty() ? Call.of(Done.DONE) : save(undone, segments));
+    return remaining(undone)
+        .flatMap(segments ->
+            reported && segments.isEmpty() ? Call.of(Done.DONE) : save(undone, segments));
   }
 
   private Call<Done> save(PartitionManifest undone, List<RemoteLogSegmentMetadata> segments) {

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,6 +118,15 @@ public final class Sweeper {
         partition,
         ifOwner(partition, leaderEpoch, then -> deletePartition(partition, then), SKIP),
         () -> false);
+  }
+
+  /// Ends the saving of undone records by later leaders.
+  public void resolve(TopicIdPartition partition, Uuid id) {
+    if (catalog.image().topics().getPartition(partition.topicId(), partition.partition())
+        instanceof PartitionRegistration state) {
+      Duty.Task delete = then -> host.store().metadata().deleteUnresolved(partition, id, then);
+      inTurn(partition, ifOwner(partition, state.leaderEpoch, delete, SKIP), () -> false);
+    }
   }
 
   /// Unless a restore has brought the topic back.

@@ -10,7 +10,9 @@ import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.host.TierLane;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
+import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
+import io.millrace.tiering.store.transfer.Call;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -51,12 +53,19 @@ public final class TrashDownload {
 
   /// A deposed leader also lacks remote records, so the controller is asked first.
   public static LocalLog.Saver saver(Reign reign, LeaderCheck leader) {
-    return (id, startOffset, segments) ->
-        then ->
-            leader.confirm(
-                reign,
-                reign.then(
-                    _ -> new TrashDownload(reign, id, segments, then).begin(startOffset), then));
+    return (id, startOffset, segments) -> {
+      Call<Done> download =
+          then ->
+              leader.confirm(
+                  reign,
+                  reign.then(
+                      _ -> new TrashDownload(reign, id, segments, then).begin(startOffset), then));
+      var saved =
+          PartitionManifest.empty(reign.partition().id(), reign.leaderEpoch())
+              .withSegments(startOffset, segments);
+      return download.flatMap(
+          _ -> then -> reign.host().store().metadata().writeUnresolved(id, saved, then));
+    };
   }
 
   private void begin(long startOffset) {

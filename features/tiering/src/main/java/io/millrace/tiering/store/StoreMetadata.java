@@ -74,6 +74,20 @@ public interface StoreMetadata {
     then.onDone(List.of());
   }
 
+  /// Keeps a list of saved records until an operator has restored or purged their trash entry.
+  default void writeUnresolved(Uuid id, PartitionManifest saved, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  default void readUnresolved(
+      TopicIdPartition partition, Completion<List<Map.Entry<Uuid, PartitionManifest>>> then) {
+    then.onDone(List.of());
+  }
+
+  default void deleteUnresolved(TopicIdPartition partition, Uuid id, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
   /// Deletes the manifests and deletion markers of the leader epochs in `(leaderEpoch, lastEpoch]`,
   /// and the pending records of these segments.
   ///

@@ -2,6 +2,7 @@ package io.millrace.log.trash;
 
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 
 /// The part of the trash that tiered storage implements. Thread-safe; no method blocks.
 public interface RemoteTrash {
@@ -16,6 +17,9 @@ public interface RemoteTrash {
   /// The age and size of the remote records in `[start, localStart)`, also of a deleted topic.
   CompletableFuture<FolderContents> contents(
       TopicIdPartition partition, long start, long localStart);
+
+  /// An operator has restored or purged the item of a [TrashImport].
+  void onResolved(TopicIdPartition partition, Uuid source);
 
   /// Makes the records of `source` below `localStart` available to `target`, which does not exist
   /// yet. Fails if any are missing.

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// before it is complete. Used by one thread. Methods block.
 public final class TrashImport {
 
+  private static final String SOURCE = "source-";
+
   private final Trash trash;
   private final LogDirectory directory;
   private final TopicIdPartition partition;
@@ -33,7 +35,20 @@ public final class TrashImport {
     this.trash = trash;
     this.directory = directory;
     this.partition = partition;
-    this.sourceFile = "source-" + source;
+    this.sourceFile = SOURCE + source;
+  }
+
+  /// Before an operator's command removes the item. If it was imported, no other broker imports it
+  /// again.
+  public static void resolve(Trash trash, TrashItem item) throws IOException {
+    if (item.note().cause() == TrashCause.REMOTE_CONFLICT
+        && trash.remote() instanceof RemoteTrash remote) {
+      trash.disk.list(item.folder()).stream()
+          .filter(name -> name.startsWith(SOURCE))
+          .forEach(name ->
+              remote.onResolved(
+                  item.note().partition(), Uuid.fromString(name.substring(SOURCE.length()))));
+    }
   }
 
   /// @return false if this broker has the records already

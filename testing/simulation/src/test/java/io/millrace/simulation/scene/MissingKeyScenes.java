@@ -12,6 +12,7 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -70,6 +71,19 @@ public final class MissingKeyScenes {
 
     assertThat(health(c)).contains("keys_missing");
     assertThat(c.causes()).containsExactly("remote_conflict");
+  }
+
+  public static void theReportOutlivesTheLossOfItsEntry() {
+    var c = compacted("100");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+    restore(c, snapshot);
+    c.run(3);
+    Path entry = c.files("source-").getFirst().getParent();
+    c.node(1).beforeNextStart(disk -> disk.deleteTree(entry));
+    c.powerCycle();
+
+    expectInTrash(c, "new");
   }
 
   public static void aRestoreKeepsSegmentsThatAwaitTheirDeletion() {

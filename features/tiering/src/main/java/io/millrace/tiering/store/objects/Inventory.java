@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
@@ -132,14 +134,28 @@ public final class Inventory {
   }
 
   Call<List<PartitionManifest>> undoneManifests(TopicIdPartition partition) {
+    return readAll(partition, ObjectNames.UNDONE, this::readUndone);
+  }
+
+  /// A damaged list counts as empty, so that its report remains.
+  Call<List<Map.Entry<Uuid, PartitionManifest>>> unresolved(TopicIdPartition partition) {
+    return readAll(
+        partition,
+        ObjectNames.UNRESOLVED,
+        key ->
+            readIntact(key)
+                .map(list ->
+                    Map.entry(
+                        ObjectNames.idOf(key),
+                        list.orElse(PartitionManifest.empty(partition, 0)))));
+  }
+
+  private <T> Call<List<T>> readAll(
+      TopicIdPartition partition, String suffix, Function<String, Call<T>> read) {
     return objects
         .keysIn(lane, ObjectNames.manifests(partition))
-        .flatMap(keys ->
-            Call.all(
-                keys.stream()
-                    .filter(key -> key.endsWith(ObjectNames.UNDONE))
-                    .map(this::readUndone)
-                    .toList()));
+        .flatMap(
+            keys -> Call.all(keys.stream().filter(key -> key.endsWith(suffix)).map(read).toList()));
   }
 
   private Call<PartitionManifest> readUndone(String key) {

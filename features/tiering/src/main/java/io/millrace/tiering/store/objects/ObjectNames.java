@@ -23,6 +23,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.pending          a copy that no manifest lists yet
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-topic.trashed         the topic is in the trash
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.undone           segments that a restore has undone
+/// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.unresolved       those whose trash entry is still there
 /// owners/TOPIC/TOPIC-ID/PARTITION/EPOCH-CLUSTER-ID.owner         the last in order counts
 /// ```
 final class ObjectNames {
@@ -32,6 +33,7 @@ final class ObjectNames {
 
   static final String PENDING = ".pending";
   static final String UNDONE = ".undone";
+  static final String UNRESOLVED = ".unresolved";
   static final String DELETED = "-topic.trashed";
   static final String SEGMENTS = "segments/";
   static final String OWNERS = "owners/";
@@ -71,6 +73,15 @@ final class ObjectNames {
 
   static String undone(RemoteLogSegmentMetadata last) {
     return manifests(last.topicIdPartition()) + last.remoteLogSegmentId().id() + UNDONE;
+  }
+
+  static String unresolved(TopicIdPartition partition, Uuid id) {
+    return manifests(partition) + id + UNRESOLVED;
+  }
+
+  static Uuid idOf(String unresolved) {
+    return Uuid.fromString(
+        unresolved.substring(unresolved.lastIndexOf('/') + 1, unresolved.lastIndexOf('.')));
   }
 
   static String segments(TopicIdPartition partition) {

@@ -78,15 +78,33 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
 
   @Override
   public void writeUndone(PartitionManifest undone, Completion<Done> then) {
-    var content = new ManifestBytes(undone);
-    objects
-        .write(lane, ObjectNames.undone(undone.segments().getLast()), content.length(), content)
-        .start(then);
+    write(ObjectNames.undone(undone.segments().getLast()), undone, then);
+  }
+
+  private void write(String key, PartitionManifest list, Completion<Done> then) {
+    var content = new ManifestBytes(list);
+    objects.write(lane, key, content.length(), content).start(then);
   }
 
   @Override
   public void readUndone(TopicIdPartition partition, Completion<List<PartitionManifest>> then) {
     new Inventory(objects, lane).undoneManifests(partition).start(then);
+  }
+
+  @Override
+  public void writeUnresolved(Uuid id, PartitionManifest saved, Completion<Done> then) {
+    write(ObjectNames.unresolved(saved.partition(), id), saved, then);
+  }
+
+  @Override
+  public void readUnresolved(
+      TopicIdPartition partition, Completion<List<Map.Entry<Uuid, PartitionManifest>>> then) {
+    new Inventory(objects, lane).unresolved(partition).start(then);
+  }
+
+  @Override
+  public void deleteUnresolved(TopicIdPartition partition, Uuid id, Completion<Done> then) {
+    objects.deleteAll(lane, Stream.of(ObjectNames.unresolved(partition, id))).start(then);
   }
 
   @Override

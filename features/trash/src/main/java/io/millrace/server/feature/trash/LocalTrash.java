@@ -10,6 +10,7 @@ import io.millrace.log.trash.Staging;
 import io.millrace.log.trash.TopicPolicy;
 import io.millrace.log.trash.Trash;
 import io.millrace.log.trash.TrashCause;
+import io.millrace.log.trash.TrashImport;
 import io.millrace.log.trash.TrashItem;
 import io.millrace.log.trash.TrashNote;
 import io.millrace.replication.partition.Partition;
@@ -332,6 +333,7 @@ final class LocalTrash {
         () -> {
           for (TrashItem item : trash.items(_ -> true)) {
             if (names.contains(item.name())) {
+              TrashImport.resolve(trash, item);
               trash.purge(item);
             }
           }
