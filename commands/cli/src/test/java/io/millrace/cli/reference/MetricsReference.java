@@ -40,7 +40,7 @@ final class MetricsReference extends MetricSink {
           new Section("Trash", "millrace_(trash|replica_saved)", "operate/trash.md#disk-space"),
           new Section(
               "Disks and background work",
-              "millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
+              "kafka_log_logmanager|millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
               "operate/resources.md#background-work"),
           new Section(
               "Replication",
@@ -52,7 +52,7 @@ final class MetricsReference extends MetricSink {
               "operate/monitoring.md#metrics"),
           new Section(
               "Controller and metadata",
-              "kafka_(controller|server_raft|server_broker_)|millrace_(quorum|cluster)",
+              "kafka_(controller|server_raft|server_broker_|server_metadata)|millrace_(quorum|cluster)",
               "operate/configuration.md#several-nodes"),
           new Section("Quotas", "kafka_server_quota", "secure/quotas.md"),
           new Section("Audit log", "millrace_audit", "secure/audit.md"),

@@ -14,6 +14,7 @@ public final class BatchOpening {
   private final short produceVersion;
   private final long nowMs;
   private boolean isDone;
+  private int receivedBytes;
 
   /// @param config the topic's settings when the batch arrived
   public BatchOpening(LogConfig config, short produceVersion, long nowMs) {
@@ -31,9 +32,15 @@ public final class BatchOpening {
 
   /// @return false if the batch has more than `maxBytes` of records
   boolean run(ByteBuffer bytes, int at, int size, long maxBytes) {
+    receivedBytes = size;
     validator.open(bytes, at, size, config, produceVersion, nowMs, maxBytes);
     isDone = validator.opening() == null;
     return isDone;
+  }
+
+  /// The size of the batch as the client sent it.
+  public int receivedBytes() {
+    return receivedBytes;
   }
 
   long decompressedBytes() {

@@ -55,7 +55,7 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
         result.refuse(refusal.error(), refusal.message());
       }
       if (result.opening == null) {
-        replica.traffic().onProduce(origin, result.error);
+        replica.traffic().onProduce(origin, result.error, length);
       }
       effects.end(replica);
     }

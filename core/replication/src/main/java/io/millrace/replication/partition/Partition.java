@@ -270,7 +270,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     result.refuse(failed.error(), failed.message(), failed.recordErrors());
     synchronized (replica) {
       result.logStartOffset = replica.log().logStartOffset();
-      replica.traffic().onProduce(AppendOrigin.CLIENT, failed.error());
+      replica.traffic().onProduce(AppendOrigin.CLIENT, failed.error(), failed.receivedBytes());
     }
   }
 

@@ -20,6 +20,7 @@ final class Traffic {
   final AtomicLong fetchRequests = new AtomicLong();
   long failedProduceRequests;
   long failedFetchRequests;
+  private long bytesRejected;
 
   TrafficTotals totals() {
     return new TrafficTotals(
@@ -33,7 +34,8 @@ final class Traffic {
         produceRequests,
         fetchRequests.get(),
         failedProduceRequests,
-        failedFetchRequests);
+        failedFetchRequests,
+        bytesRejected);
   }
 
   void onAppend(long records, int bytes) {
@@ -42,10 +44,13 @@ final class Traffic {
   }
 
   /// Counts an append that has its final result.
-  void onProduce(AppendOrigin origin, Errors error) {
+  void onProduce(AppendOrigin origin, Errors error, int bytes) {
     if (origin.isClient()) {
       produceRequests++;
-      failedProduceRequests += isFailure(error) ? 1 : 0;
+      if (error != Errors.NONE) {
+        failedProduceRequests += isFailure(error) ? 1 : 0;
+        bytesRejected += error == Errors.MESSAGE_TOO_LARGE ? bytes : 0;
+      }
     }
   }
 

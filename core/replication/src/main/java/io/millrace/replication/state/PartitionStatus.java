@@ -8,12 +8,16 @@ import org.apache.kafka.common.TopicPartition;
 /// monitoring.
 ///
 /// @param leads whether this broker leads it; the ISR figures and lags mean nothing otherwise
+/// @param leader the leader's broker id, -1 for none
 /// @param offline whether its log directory is lost
 /// @param replicas how many are assigned
 /// @param inSync how many are in the ISR
 /// @param minInSync the effective `min.insync.replicas`
 /// @param underMinRacks whether the ISR spans fewer regions than `min.insync.racks`
+/// @param reassigning whether a reassignment adds or removes replicas
 /// @param bytes on disk
+/// @param retentionBytes the limit on `bytes`; -1 if there is none, or the topic is tiered
+/// @param producers how many producer ids have state in the log
 /// @param traffic since this broker hosts it
 /// @param followerLags records that each follower lacks, by broker id; those never heard of lack
 ///   all
@@ -21,15 +25,21 @@ import org.apache.kafka.common.TopicPartition;
 public record PartitionStatus(
     TopicPartition partition,
     boolean leads,
+    int leader,
     boolean offline,
     int replicas,
     int inSync,
     int minInSync,
     boolean underMinRacks,
+    boolean reassigning,
     long logStartOffset,
     long logEndOffset,
     long highWatermark,
+    long lastStableOffset,
     long bytes,
+    long retentionBytes,
+    int segments,
+    int producers,
     TrafficTotals traffic,
     Map<Integer, Long> followerLags,
     long lag) {
@@ -41,6 +51,11 @@ public record PartitionStatus(
   /// Whether `acks=all` is refused.
   public boolean isUnderMinIsr() {
     return leads && (inSync < minInSync || underMinRacks);
+  }
+
+  /// Offsets that open transactions hide from `read_committed` consumers.
+  public long lastStableOffsetLag() {
+    return highWatermark - lastStableOffset;
   }
 
   public boolean isAtMinIsr() {

@@ -9,6 +9,7 @@ package io.millrace.replication.traffic;
 /// @param fetchRequests looks at the partition for clients and followers
 /// @param failedProduceRequests refused for another reason than a broker's that leads no more, as
 ///   in Kafka
+/// @param bytesRejected of batches above `max.message.bytes`
 public record TrafficTotals(
     long recordsIn,
     long bytesIn,
@@ -20,9 +21,10 @@ public record TrafficTotals(
     long produceRequests,
     long fetchRequests,
     long failedProduceRequests,
-    long failedFetchRequests) {
+    long failedFetchRequests,
+    long bytesRejected) {
 
-  public static final TrafficTotals NONE = new TrafficTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final TrafficTotals NONE = new TrafficTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   @SuppressWarnings("ReferenceEquality") // Each topic's sum begins with this very object.
   public TrafficTotals plus(TrafficTotals more) {
@@ -40,6 +42,7 @@ public record TrafficTotals(
         produceRequests + more.produceRequests,
         fetchRequests + more.fetchRequests,
         failedProduceRequests + more.failedProduceRequests,
-        failedFetchRequests + more.failedFetchRequests);
+        failedFetchRequests + more.failedFetchRequests,
+        bytesRejected + more.bytesRejected);
   }
 }

@@ -11,7 +11,7 @@ class TrafficBookTest {
 
   /// A partition that has taken in so many records, of 10 bytes each.
   private static TrafficBook.Source partition(long records) {
-    return () -> new TrafficTotals(records, 10 * records, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    return () -> new TrafficTotals(records, 10 * records, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
   private TrafficBook.Source hosted(String topic, long records) {

@@ -39,7 +39,7 @@ public final class Labels {
     return namesAndValues[2 * index];
   }
 
-  String value(int index) {
+  public String value(int index) {
     return namesAndValues[2 * index + 1];
   }
 

@@ -43,6 +43,10 @@ public final class BorrowedMetrics {
   /// The figures of a registry of Yammer's.
   public static MetricSource of(MetricsRegistry registry) {
     return out -> {
+      if (out instanceof MetricDetails details) {
+        registry.allMetrics().forEach(details::onYammerMetric);
+        return;
+      }
       SortedMap<String, Family> families = new TreeMap<>();
       for (Map.Entry<MetricName, Metric> entry : registry.allMetrics().entrySet()) {
         add(out.names(), families, entry.getKey(), entry.getValue());
@@ -112,6 +116,10 @@ public final class BorrowedMetrics {
   /// @param domain what its JMX names begin with, `kafka_server`
   public static MetricSource of(Metrics metrics, String domain) {
     return out -> {
+      if (out instanceof MetricDetails details) {
+        metrics.metrics().values().forEach(details::onKafkaMetric);
+        return;
+      }
       SortedMap<String, Family> families = new TreeMap<>();
       for (KafkaMetric metric : metrics.metrics().values()) {
         var id = metric.metricName();

@@ -9,6 +9,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.Names;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +17,17 @@ import java.util.function.ToLongFunction;
 
 /// Connections by listener and by the clients' software: Kafka's `socket-server-metrics`.
 final class ConnectionFigures {
+
+  private record Event(String name, String what, ToLongFunction<OfListener> count) {}
+
+  private static final List<Event> EVENTS =
+      List.of(
+          new Event("connection_creation", "Connections accepted", OfListener::opened),
+          new Event("connection_close", "Connections closed", OfListener::closed),
+          new Event(
+              "failed_authentication",
+              "Failed SASL authentications and TLS handshakes",
+              OfListener::failedAuthentications));
 
   private final RequestPath path;
   private final Clock clock;
@@ -33,13 +45,22 @@ final class ConnectionFigures {
         out.names() == Names.STRIMZI
             ? "kafka_server_socket_server_metrics_"
             : "kafka_server_socketservermetrics_";
-    out.family(prefix + "connection_count", Kind.GAUGE, "Open connections.");
-    connections.listeners().forEach((name, counts) -> out.sample(counts.open(), "listener", name));
-    long now = clock.nanos();
     Map<String, OfListener> last = new TreeMap<>(connections.listeners());
+    // An alert on an increase needs a sample from before the first connection.
+    for (ListenerRole role : ListenerRole.values()) {
+      for (var listener : path.gate(role).lines().keySet()) {
+        last.putIfAbsent(listener.value(), new OfListener(0, 0, 0));
+      }
+    }
+    out.family(prefix + "connection_count", Kind.GAUGE, "Open connections.");
+    last.forEach((name, counts) -> out.sample(counts.open(), "listener", name));
+    long now = clock.nanos();
     Lookback.Mark<Map<String, OfListener>> base = before.ask(last, now);
-    rate(out, prefix + "connection_creation_rate", "accepted", last, base, now, OfListener::opened);
-    rate(out, prefix + "connection_close_rate", "closed", last, base, now, OfListener::closed);
+    for (Event event : EVENTS) {
+      out.family(prefix + event.name + "_total", Kind.COUNTER, event.what + ".");
+      last.forEach((name, counts) -> out.sample(event.count.applyAsLong(counts), "listener", name));
+      rate(out, prefix + event.name + "_rate", event.what, last, base, now, event.count);
+    }
     out.family(
         out.names() == Names.STRIMZI ? prefix + "connections_software" : prefix + "connections",
         Kind.GAUGE,
@@ -53,6 +74,12 @@ final class ConnectionFigures {
                 software.name(),
                 "client_software_version",
                 software.version()));
+    out.family(
+            "kafka_server_delayedoperationpurgatory_purgatorysize",
+            Kind.GAUGE,
+            "Requests that wait for records, replicas or a disk.")
+        .sample(loops.waitingProduces(), "delayedOperation", "Produce")
+        .sample(loops.waitingFetches(), "delayedOperation", "Fetch");
     pauses(out, loops.pauses());
     acceptors(out);
   }
@@ -80,8 +107,7 @@ final class ConnectionFigures {
       Lookback.Mark<Map<String, OfListener>> base,
       long now,
       ToLongFunction<OfListener> of) {
-    out.family(
-        name, Kind.GAUGE, "Connections " + what + " per second, over the last one to two minutes.");
+    out.family(name, Kind.GAUGE, what + " per second, over the last one to two minutes.");
     last.forEach((listener, counts) -> {
       OfListener then = base.value().get(listener);
       long more = of.applyAsLong(counts) - (then == null ? 0 : of.applyAsLong(then));

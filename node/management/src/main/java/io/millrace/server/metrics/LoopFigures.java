@@ -6,6 +6,7 @@ import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.LoopTraffic;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// What the loops that serve connections have counted, added up. A monitor while it is gathered.
 final class LoopFigures {
@@ -14,6 +15,8 @@ final class LoopFigures {
   private final ConnectionCounts connections = new ConnectionCounts();
   private final int[] pauses = new int[Pause.values().length];
   private long heldBytes;
+  private int waitingProduces;
+  private int waitingFetches;
   private int missing;
 
   private LoopFigures(int loops) {
@@ -41,6 +44,8 @@ final class LoopFigures {
     connections.add(loop.connections());
     loop.countPauses(pauses);
     heldBytes += loop.heldBytes();
+    waitingProduces += loop.waitingRequests(ApiKeys.PRODUCE);
+    waitingFetches += loop.waitingRequests(ApiKeys.FETCH);
     return --missing == 0;
   }
 
@@ -55,6 +60,14 @@ final class LoopFigures {
   /// Connections by [Pause#ordinal].
   synchronized int[] pauses() {
     return pauses;
+  }
+
+  synchronized int waitingProduces() {
+    return waitingProduces;
+  }
+
+  synchronized int waitingFetches() {
+    return waitingFetches;
   }
 
   synchronized long heldBytes() {

@@ -71,6 +71,11 @@ final class RequestTimes {
             phase(
                 out, name, help, traffic, base, api -> new TimeCounts().withZeros(api.answers())));
     histograms(out, traffic);
+    if (out instanceof MetricDetails details) {
+      RequestFigures.byRequest(
+          traffic,
+          (request, api) -> details.onRequests(request, api, RequestFigures.named(base, request)));
+    }
   }
 
   private static void phase(

@@ -15,6 +15,7 @@ import io.millrace.runtime.Mailbox;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -133,6 +134,19 @@ public final class LoopContext {
     if (connections.remove(connection)) {
       counts.onClosed(connection.listener().name().value());
     }
+  }
+
+  void onFailedAuthentication(WireConnection connection) {
+    counts.onFailedAuthentication(connection.listener().name().value());
+  }
+
+  /// Counts the requests of an API whose response is not ready. On the loop.
+  public int waitingRequests(ApiKeys api) {
+    int waiting = 0;
+    for (WireConnection connection : connections) {
+      waiting += connection.responses().waiting(api.id);
+    }
+    return waiting;
   }
 
   void resumeAll() {

@@ -51,6 +51,15 @@ public final class ResponseQueue {
     return pending.isEmpty();
   }
 
+  /// How many responses of this API are not ready.
+  int waiting(short api) {
+    int waiting = 0;
+    for (Answer answer : pending) {
+      waiting += answer.api() == api && !answer.isReady() ? 1 : 0;
+    }
+    return waiting;
+  }
+
   /// A request of this API is handled from now on.
   void onRequest(short api) {
     current = api;

@@ -114,6 +114,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
       }
       return true;
     } catch (KafkaException e) {
+      context().onFailedAuthentication(this);
       context().warn(LOG, "closing {}: {}", id, e.getMessage());
       close();
       return false;
@@ -361,6 +362,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     String user = sasl == null ? null : sasl.triedUser();
     RefusedSignIn refusal = new RefusedSignIn(peer(), listener.name().value(), user, reason);
     listener.authentication().refused(refusal);
+    context().onFailedAuthentication(this);
     return path.refusals().isNew(refusal.ofAnyUser());
   }
 

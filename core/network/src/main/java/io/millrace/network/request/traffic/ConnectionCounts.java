@@ -24,9 +24,7 @@ public final class ConnectionCounts {
   }
 
   /// Connections of one listener since the process started.
-  public record OfListener(long opened, long closed) {
-
-    static final OfListener NONE = new OfListener(0, 0);
+  public record OfListener(long opened, long closed, long failedAuthentications) {
 
     /// How many there are now.
     public long open() {
@@ -34,12 +32,16 @@ public final class ConnectionCounts {
     }
 
     OfListener plus(OfListener other) {
-      return new OfListener(opened + other.opened, closed + other.closed);
+      return new OfListener(
+          opened + other.opened,
+          closed + other.closed,
+          failedAuthentications + other.failedAuthentications);
     }
   }
 
-  private static final OfListener OPENED = new OfListener(1, 0);
-  private static final OfListener CLOSED = new OfListener(0, 1);
+  private static final OfListener OPENED = new OfListener(1, 0, 0);
+  private static final OfListener CLOSED = new OfListener(0, 1, 0);
+  private static final OfListener FAILED = new OfListener(0, 0, 1);
 
   private final Map<String, OfListener> listeners = new TreeMap<>();
   private final Map<Software, Long> software = new TreeMap<>();
@@ -50,6 +52,10 @@ public final class ConnectionCounts {
 
   public void onClosed(String listener) {
     listeners.merge(listener, CLOSED, OfListener::plus);
+  }
+
+  public void onFailedAuthentication(String listener) {
+    listeners.merge(listener, FAILED, OfListener::plus);
   }
 
   /// Counts an open connection.

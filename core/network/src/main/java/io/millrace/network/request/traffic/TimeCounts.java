@@ -79,6 +79,15 @@ public final class TimeCounts {
     return sum;
   }
 
+  /// The mean of the values, each raised to `power`; 0 where there are none.
+  public double moment(int power) {
+    double sum = 0;
+    for (int i = PARTS; i < cells.length; i++) {
+      sum += cells[i] * Math.pow((from(i) + from(Math.min(i + 1, LAST))) / 2, power);
+    }
+    return sum / Math.max(1, count());
+  }
+
   /// The value below which this share of all lies, 0 where there are none.
   public double quantile(double share) {
     double rank = share * count();

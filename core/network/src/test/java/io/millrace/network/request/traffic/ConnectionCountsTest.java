@@ -20,7 +20,7 @@ class ConnectionCountsTest {
 
     assertThat(sum.listeners())
         .containsExactlyEntriesOf(
-            java.util.Map.of("PLAINTEXT", new ConnectionCounts.OfListener(4, 2)));
+            java.util.Map.of("PLAINTEXT", new ConnectionCounts.OfListener(4, 2, 0)));
   }
 
   @Test

@@ -33,6 +33,11 @@ public final class ClusterFigures implements MetricSource {
         "Timestamp of the last applied metadata record, in milliseconds since 1970.",
         image.provenance().lastContainedLogTimeMs());
     out.single(
+        "kafka_server_metadataloader_currentmetadataversion",
+        Kind.GAUGE,
+        "The feature level of metadata.version, 0 until it is known.",
+        image.features().metadataVersion().map(it -> (int) it.featureLevel()).orElse(0));
+    out.single(
         "millrace_quorum_leader",
         Kind.GAUGE,
         "The node that leads the metadata quorum, -1 for none.",

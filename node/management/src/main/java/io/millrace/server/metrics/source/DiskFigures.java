@@ -37,6 +37,11 @@ public final class DiskFigures implements MetricSource {
                 space.isFull() || space.freeBytes() == 0));
       }
     }
+    out.single(
+        "kafka_log_logmanager_offlinelogdirectorycount",
+        Kind.GAUGE,
+        "Log directories that are offline.",
+        directories.directories().stream().filter(directory -> !directory.isOnline()).count());
     ofEach(
         out,
         "millrace_log_directory_online",

@@ -7,6 +7,7 @@ import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
+import io.millrace.server.metrics.MetricDetails;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,6 +54,9 @@ public final class PartitionFigures implements MetricSource {
     PartitionRows led = all.only(PartitionStatus::leads);
     partitions(out, all, led);
     ends(out, led);
+    if (out instanceof MetricDetails details) {
+      all.statuses().forEach(details::onReplica);
+    }
   }
 
   private static void replicas(MetricSink out, PartitionRows all) {
@@ -82,6 +86,16 @@ public final class PartitionFigures implements MetricSource {
         "offlinereplicacount",
         "Replicas whose log directory is offline.",
         all.count(PartitionStatus::offline));
+    gauge(
+        out,
+        "reassigningpartitions",
+        "Leader partitions that are being reassigned.",
+        all.count(status -> status.leads() && status.reassigning()));
+    gauge(
+        out,
+        "produceridcount",
+        "Producer ids with state, summed over the replicas on this broker.",
+        all.statuses().stream().mapToLong(PartitionStatus::producers).sum());
   }
 
   private static void gauge(MetricSink out, String name, String help, long value) {
@@ -106,6 +120,11 @@ public final class PartitionFigures implements MetricSource {
         "kafka_cluster_partition_underminisr",
         "1 if the partition refuses acks=all.",
         status -> status.isUnderMinIsr() ? 1 : 0);
+    led.write(
+        out,
+        "kafka_cluster_partition_laststableoffsetlag",
+        "Offsets that open transactions hide from read_committed consumers.",
+        PartitionStatus::lastStableOffsetLag);
     switch (out.names()) {
       case STRIMZI -> {
         led.write(

@@ -54,6 +54,12 @@ final class TopicFigures {
         "failedfetchrequests",
         "Reads that failed.",
         TrafficTotals::failedFetchRequests);
+    write(
+        out,
+        traffic,
+        "bytesrejected",
+        "Bytes of batches above max.message.bytes.",
+        TrafficTotals::bytesRejected);
     none(out, "producemessageconversions");
     none(out, "fetchmessageconversions");
     out.meter("kafka_server_replicamanager_isrshrinks", "ISR shrinks of leader partitions.")
