@@ -200,7 +200,8 @@ final class ManagementAssembly {
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
     var declared = new OverriddenFormat(format.users(), format.features(), format.releaseVersion());
-    new SettingReports(configs, declared, image, world.memory(), audit::lostEvents)
+    var warnings = broker.features().stream().flatMap(it -> it.settingWarnings().stream()).toList();
+    new SettingReports(configs, declared, image, world.memory(), audit::lostEvents, warnings)
         .register(registry);
     health.register(registry);
     access.register(registry);

@@ -1,5 +1,6 @@
 package io.millrace.server.feature;
 
+import io.millrace.admin.report.SettingWarning;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.network.request.connection.ApiTable;
@@ -22,6 +23,11 @@ public interface FeatureInstance extends ImageListener {
   default void registerOperations(OperationRegistry registry) {}
 
   default List<MetricSource> metrics() {
+    return List.of();
+  }
+
+  /// Problems of its configuration, which `health` reports.
+  default List<SettingWarning> settingWarnings() {
     return List.of();
   }
 

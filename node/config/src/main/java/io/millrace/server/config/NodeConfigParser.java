@@ -76,6 +76,8 @@ final class NodeConfigParser {
                   : "Kafka does not know these properties, and they have no effect: ")
               + String.join(", ", unknown));
     }
+    MetricReporters.warnings(properties)
+        .forEach(it -> warnings.add(it.text() + "; " + it.remedy()));
     if (!ignored.isEmpty()) {
       warnings.add("These properties do not apply to Millrace: " + String.join(", ", ignored));
     }

@@ -4,6 +4,7 @@ import io.millrace.admin.report.SettingWarning;
 import io.millrace.network.management.OperationRegistry;
 import io.millrace.runtime.MemoryLimits;
 import io.millrace.server.config.ConfigView;
+import io.millrace.server.config.MetricReporters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,8 @@ public record SettingReports(
     OverriddenFormat format,
     Supplier<MetadataImage> image,
     MemoryLimits memory,
-    LongSupplier lostAuditEvents) {
+    LongSupplier lostAuditEvents,
+    List<SettingWarning> ofFeatures) {
 
   public void register(OperationRegistry registry) {
     registry.perBroker(
@@ -28,6 +30,8 @@ public record SettingReports(
 
   List<SettingWarning> warnings() {
     var warnings = new ArrayList<>(Exposures.of(configs, image.get()));
+    warnings.addAll(ofFeatures);
+    warnings.addAll(MetricReporters.warnings(configs.current().values().originals()));
     warnings.addAll(OverriddenSettings.of(configs, image.get()));
     warnings.addAll(format.warnings(image.get()));
     warnings.addAll(MessageSizeCheck.of(configs, image.get(), memory));

@@ -123,7 +123,8 @@ class SettingReportsTest {
     configs.onImage(delta, image, null);
 
     assertThat(
-            new SettingReports(configs, NO_FORMAT, () -> image, MemoryLimits.USUAL, () -> 0)
+            new SettingReports(
+                    configs, NO_FORMAT, () -> image, MemoryLimits.USUAL, () -> 0, List.of())
                 .warnings())
         .hasSize(command == null ? 0 : 1)
         .allMatch(warning -> warning.remedy().endsWith("millrace config " + command));
@@ -246,6 +247,25 @@ class SettingReportsTest {
     return delta.apply(MetadataProvenance.EMPTY);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "metric.reporters=com.linkedin.kafka.cruisecontrol.metricsreporter.CruiseControlMetricsReporter,"
+        + " so Cruise Control gets no metrics",
+    "kafka.metrics.reporters=com.example.Graphite, com.example.Graphite in kafka.metrics.reporters",
+    "metric.reporters=org.apache.kafka.common.metrics.JmxReporter,"
+  })
+  void theStartAndHealthNameAReporterThatIsNotRun(String setting, String expected)
+      throws Exception {
+    ConfigView configs = configs("localhost", "PLAINTEXT", setting);
+
+    for (List<String> warnings : List.of(warnings(configs, 0), configs.node().warnings())) {
+      assertThat(warnings)
+          .filteredOn(it -> it.contains("is not run"))
+          .hasSize(expected == null ? 0 : 1)
+          .allMatch(it -> it.contains(expected));
+    }
+  }
+
   private static List<String> warnings(ConfigView configs, long lostAuditEvents) {
     var reports =
         new SettingReports(
@@ -253,7 +273,8 @@ class SettingReportsTest {
             NO_FORMAT,
             () -> MetadataImage.EMPTY,
             MemoryLimits.USUAL,
-            () -> lostAuditEvents);
+            () -> lostAuditEvents,
+            List.of());
     return reports.warnings().stream().map(SettingWarning::text).toList();
   }
 
