@@ -2,9 +2,11 @@
 # says which board needs which job: keep those that you use, since each fetches and stores the metrics once more.
 #
 # Set metrics.listener=0.0.0.0:9404 on every node, or an address of your own, and list the nodes here.
+# The alerts need one value of strimzi_io_cluster per cluster, the same in every job.
 
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
 
 rule_files:
   - alerts.yml
@@ -34,9 +36,10 @@ scrape_configs:
         labels:
           env: dev
           kafka_cluster: my-cluster
+          strimzi_io_cluster: my-cluster
 
   # The same boards look for controllers under a job of their own. A node that is both is fetched twice, and
-  # only what controllers tell is kept here.
+  # only the metrics that a dedicated controller also has are kept here.
   - job_name: kafka-controller
     params:
       names: [confluent]
@@ -44,7 +47,8 @@ scrape_configs:
       - targets: ['127.0.0.1:9404']
         labels:
           env: dev
+          strimzi_io_cluster: my-cluster
     metric_relabel_configs:
       - source_labels: [__name__]
-        regex: 'kafka_controller_.+|kafka_server_raft_metrics_.+|process_.+|jvm_.+'
+        regex: 'kafka_controller_.+|kafka_server_raft_metrics_.+|millrace_log_directory_.+|process_.+|jvm_.+'
         action: keep

@@ -14,9 +14,6 @@ import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.monitoring.Board.Panel;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -137,38 +134,6 @@ class BoardsTest {
     return text.endsWith("Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
   }
 
-  @Test
-  void theAlertsKnowTheirMetricsAndAreSilent() throws IOException {
-    List<String> alerts = new ArrayList<>();
-    List<String> faults = new ArrayList<>();
-    Map<String, TreeSet<String>> served = served("");
-    // Without a share group, these families have no samples.
-    Pattern.compile("# TYPE (millrace_share_\\w+)")
-        .matcher(scrape(CLUSTER.nodes().getFirst().path("metrics_port").asInt(), ""))
-        .results()
-        .forEach(family -> served.putIfAbsent(family.group(1), new TreeSet<>()));
-    for (JsonNode group : prometheus().rules()) {
-      for (JsonNode rule : group.path("rules")) {
-        String name = rule.path("name").asText();
-        alerts.add(name);
-        if (!rule.path("health").asText().matches("ok|unknown")
-            || rule.path("state").asText().equals("firing")) {
-          faults.add(rule.toString());
-        }
-        Matcher metric =
-            Pattern.compile("\\b(kafka|millrace)_\\w+").matcher(rule.path("query").asText());
-        while (metric.find()) {
-          if (!served.containsKey(metric.group())) {
-            faults.add(name + ": no " + metric.group());
-          }
-        }
-      }
-    }
-
-    assertThat(alerts).hasSizeGreaterThan(10);
-    assertThat(faults).isEmpty();
-  }
-
   /// What boards ask for, and where it is: under whose names, or why nowhere.
   @Test
   void everyMetricOfBoardsIsServedOrLeftOutForAReason() throws IOException {
@@ -231,7 +196,7 @@ class BoardsTest {
   private static Map<String, TreeSet<String>> served(String query) throws IOException {
     Map<String, TreeSet<String>> served = new TreeMap<>();
     for (JsonNode node : CLUSTER.nodes()) {
-      Matcher sample = SAMPLE.matcher(scrape(node.path("metrics_port").asInt(), query));
+      Matcher sample = SAMPLE.matcher(Prometheus.scrape(node.path("metrics_port").asInt(), query));
       while (sample.find()) {
         TreeSet<String> labels = served.computeIfAbsent(sample.group(1), _ -> new TreeSet<>());
         if (sample.group(2) != null) {
@@ -240,12 +205,5 @@ class BoardsTest {
       }
     }
     return served;
-  }
-
-  private static String scrape(int port, String query) throws IOException {
-    try (InputStream in =
-        URI.create("http://127.0.0.1:" + port + "/metrics" + query).toURL().openStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 }

@@ -38,10 +38,14 @@ final class Prometheus implements AutoCloseable {
 
   /// Scrapes these ports of the loopback address every second.
   static Prometheus start(List<Integer> metricsPorts) throws IOException {
+    return start(configured(metricsPorts), shipped("alerts.yml"));
+  }
+
+  static Prometheus start(String configuration, String rules) throws IOException {
     Path directory = Suite.scratchDirectory("prometheus");
     Path config = directory.resolve("prometheus.yml");
-    Files.copy(SHIPPED.resolve("alerts.yml"), directory.resolve("alerts.yml"));
-    Files.writeString(config, configured(metricsPorts));
+    Files.writeString(directory.resolve("alerts.yml"), rules);
+    Files.writeString(config, configuration);
     Program.ofSystem("promtool", PACKAGE, "check", "config", config.toString())
         .run()
         .expectSuccess();
@@ -61,13 +65,21 @@ final class Prometheus implements AutoCloseable {
   }
 
   /// The shipped file with nothing changed but where the nodes are and how often they are asked.
-  private static String configured(List<Integer> metricsPorts) throws IOException {
-    String shipped = Files.readString(SHIPPED.resolve("prometheus.yml"));
+  static String configured(List<Integer> metricsPorts) throws IOException {
     String targets =
         metricsPorts.stream().map(at -> "'127.0.0.1:" + at + "'").collect(Collectors.joining(", "));
-    return shipped
+    return shipped("prometheus.yml")
         .replace("'127.0.0.1:9404'", targets)
         .replace("scrape_interval: 15s", "scrape_interval: 1s");
+  }
+
+  static String shipped(String file) throws IOException {
+    return Files.readString(SHIPPED.resolve(file));
+  }
+
+  /// A node's metrics, without Prometheus.
+  static String scrape(int port, String query) throws IOException {
+    return get(port, "/metrics" + query);
   }
 
   /// The samples that a query gives now.
@@ -76,12 +88,11 @@ final class Prometheus implements AutoCloseable {
     return JSON.readTree(get("/api/v1/query?query=" + encoded)).path("data").path("result");
   }
 
-  /// The rules of the configuration, with their health.
-  JsonNode rules() throws IOException {
-    return JSON.readTree(get("/api/v1/rules")).path("data").path("groups");
+  private String get(String path) throws IOException {
+    return get(port, path);
   }
 
-  private String get(String path) throws IOException {
+  private static String get(int port, String path) throws IOException {
     try (InputStream in = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
