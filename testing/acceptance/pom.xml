@@ -187,6 +187,18 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <id>jmx-exporter</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${acceptance.skip}</skip>
+              <outputDirectory>${old.clients.dir}/jmx-exporter</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.prometheus.jmx</groupId><artifactId>jmx_prometheus_javaagent</artifactId><version>1.0.1</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <!-- An S3 server, and a plugin for tiered storage. -->
           <execution>
             <id>tiering</id>

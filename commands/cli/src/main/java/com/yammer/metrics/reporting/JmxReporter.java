@@ -9,8 +9,8 @@ import com.yammer.metrics.core.MetricsRegistryListener;
 /// first of the class path.
 ///
 /// Kafka's controller names its metrics through `KafkaYammerMetrics`, whose initializer starts a
-/// reporter. Yammer's would bring up the JVM's platform beans, a tenth of a start (decision 10).
-/// Millrace has no metrics in JMX. Whoever attaches, such as `jconsole`, finds the JVM's beans.
+/// reporter. Yammer's would bring up the JVM's platform beans, a tenth of a start (decision 10). If
+/// JMX is used, `io.millrace.export.jmx` publishes a node's metrics.
 public class JmxReporter extends AbstractReporter implements MetricsRegistryListener {
 
   public JmxReporter(MetricsRegistry registry) {

@@ -20,12 +20,15 @@ final class Variables {
   /// Options of Kafka's start scripts and images that have no equivalent.
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
-          "KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*|JMX_(PORT|HOSTNAME|OPTS)|LOG_DIR|GC_LOG_ENABLED"
+          "KAFKA_(JMX|LOG4J|TOOLS_LOG4J)_.*|JMX_(HOSTNAME|OPTS)|LOG_DIR|GC_LOG_ENABLED"
               + "|EXTRA_ARGS|KAFKA_DEBUG|JAVA_DEBUG_(PORT|OPTS)|DEBUG_SUSPEND_FLAG"
               + "|KAFKA_(BASE|VOLUME|DATA|CONF|CERTS|INITSCRIPTS)_DIR|KAFKA_CONF_FILE"
               + "|KAFKA_(DAEMON_(USER|GROUP)|SKIP_KRAFT_STORAGE_INIT)"
               + "|KAFKA_CLIENT_(LISTENER(_NAME)?|SASL_MECHANISM)"
               + "|(BROKER_ID|HOSTNAME|PORT|RACK)_COMMAND");
+
+  /// The launcher applies these to every node.
+  private static final Pattern JMX = Pattern.compile("KAFKA_JMX_(PORT|HOSTNAME|OPTS)");
 
   /// Former names that Bitnami's image still accepts. [DataDirectory] handles `KAFKA_LOGS_DIRS`.
   private static final Map<String, String> BITNAMI_ALIASES =
@@ -40,6 +43,9 @@ final class Variables {
 
   Variables(Map<String, String> environment) {
     environment.forEach((name, value) -> {
+      if (JMX.matcher(name).matches()) {
+        return;
+      }
       if (UNSUPPORTED.matcher(name).matches()) {
         if (!value.isBlank() && !isUnrelated(name, value)) {
           unsupported.add(name);

@@ -5,6 +5,8 @@ import io.millrace.cli.command.Version;
 import io.millrace.cli.logging.ProcessLoggers;
 import io.millrace.console.WebConsole;
 import io.millrace.export.Exports;
+import io.millrace.export.jmx.JmxOptions;
+import io.millrace.export.jmx.JmxView;
 import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.NodeView;
@@ -112,8 +114,10 @@ final class NodeProcess {
         ProcessLoggers.ofThisProcess().copyTo(exports::line);
         exports.startSenders();
       }
-      Node node = Node.start(config, format.options(), List.of(exports));
+      JmxView jmx = new JmxView(new JmxOptions(System.getProperties()));
+      Node node = Node.start(config, format.options(), List.of(exports, jmx));
       exports.startMetrics(node.view());
+      jmx.publish(node.view(), Version::kafka);
       return node;
     } catch (InvalidConfiguration e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), "", e);

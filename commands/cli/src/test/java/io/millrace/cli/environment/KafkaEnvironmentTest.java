@@ -146,20 +146,14 @@ class KafkaEnvironmentTest {
             "KAFKA_UI_SERVICE_HOST=127.0.0.1",
             "KAFKA_SERVICE_PORT_TCP_CLIENT=9092",
             "KAFKA_OPTS=-Da=b",
-            "KAFKA_JMX_PORT=9101");
+            "KAFKA_JMX_PORT=9101",
+            "KAFKA_LOG4J_OPTS=-Da=b");
     assertThat(environment.properties()).isEmpty();
-    assertThat(environment.warnings()).singleElement().asString().endsWith(": KAFKA_JMX_PORT");
+    assertThat(environment.warnings()).singleElement().asString().endsWith(": KAFKA_LOG4J_OPTS");
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "JMX_PORT",
-    "KAFKA_JMX_OPTS",
-    "LOG_DIR",
-    "EXTRA_ARGS",
-    "BROKER_ID_COMMAND",
-    "KAFKA_DATA_DIR"
-  })
+  @CsvSource({"KAFKA_LOG4J_OPTS", "LOG_DIR", "EXTRA_ARGS", "BROKER_ID_COMMAND", "KAFKA_DATA_DIR"})
   void anUnsupportedVariableIsNamedWithAndWithoutFromEnv(String name) {
     assertThat(read(name + "=1").warnings())
         .isEqualTo(KafkaEnvironment.unusedWarning(Map.of(name, "1")))

@@ -28,6 +28,7 @@ class ReferenceTest {
   private static final String MARKER = "<!-- The rest is generated: see CONTRIBUTING.md. -->\n";
 
   private static MetricsReference metrics;
+  private static JmxReference beans;
   private static JsonNode api;
 
   @BeforeAll
@@ -49,6 +50,7 @@ class ReferenceTest {
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
         api = new ManagementClient(admin, 60_000).read(OpenApi.OPERATION, new NoParameters()).get();
         node.view().metrics().get().write(metrics);
+        beans = new JmxReference(node.view().metrics().get());
       }
     }
     // The export module adds these sources to a node.
@@ -64,6 +66,11 @@ class ReferenceTest {
   @Test
   void theMetricsAreCurrent() throws IOException {
     assertCurrent("metrics.md", metrics.markdown());
+  }
+
+  @Test
+  void theMBeansAreCurrent() throws Exception {
+    assertCurrent("jmx.md", beans.markdown(metrics.markdown()));
   }
 
   @Test

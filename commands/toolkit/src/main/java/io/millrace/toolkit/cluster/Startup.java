@@ -93,6 +93,7 @@ public final class Startup {
     return new Launcher("node " + node.id(), Launcher.millrace(arguments), cluster.outputFile(node))
         .in(cluster.directory())
         .withJvmOptions(options)
+        .withVariable("MILLRACE_JMX_PORT_OFFSET", Integer.toString(node.id() - 1))
         .start()
         .process();
   }

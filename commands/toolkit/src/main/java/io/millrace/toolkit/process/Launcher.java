@@ -47,6 +47,11 @@ public final class Launcher {
     return this;
   }
 
+  public Launcher withVariable(String variable, String value) {
+    builder.environment().put(variable, value);
+    return this;
+  }
+
   public Launcher withoutVariables(Predicate<String> names) {
     builder.environment().keySet().removeIf(names);
     return this;

@@ -12,8 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +71,59 @@ class LauncherTest {
           "the cluster id", () -> admin.describeCluster().clusterId().get(), "dev-1"::equals);
       node.terminate().awaitEnd(Await.PATIENCE).expectSuccess();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "start, JMX_PORT=9101, 'port=9101 rmi.port=9101 authenticate=false ssl=false'",
+    "dev, KAFKA_JMX_PORT=9101, 'port=9101 rmi.port=9101 authenticate=false ssl=false'",
+    "start, JMX_PORT=1 KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.rmi.port=2, port=1 rmi.port=2",
+    "start, JMX_PORT=1 KAFKA_OPTS=-Dcom.sun.management.jmxremote.authenticate=true,"
+        + " port=1 rmi.port=1 authenticate=true ssl=false",
+    "start, KAFKA_JMX_PORT=tcp://127.0.0.1:9101,",
+    "start --check, JMX_PORT=9101,",
+    "health, JMX_PORT=9101 MILLRACE_OPTS=-Dcom.sun.management.jmxremote.port=9101,",
+    "connect start, JMX_PORT=1 MILLRACE_OPTS=-Dcom.sun.management.jmxremote.port=2, port=2"
+  })
+  void onlyAServerOpensAJmxPort(String command, String variables, @Nullable String expected)
+      throws IOException {
+    Map<String, String> remote = new HashMap<>();
+    Pattern.compile("-Dcom.sun.management.jmxremote.(\\S+)=(\\S+)")
+        .matcher(javaArguments(command, variables))
+        .results()
+        .forEach(option -> remote.put(option.group(1), option.group(1) + "=" + option.group(2)));
+
+    assertThat(remote.values())
+        .containsExactlyInAnyOrder(expected == null ? new String[0] : expected.split(" "));
+  }
+
+  @Test
+  void onlyANodeLoadsTheJmxExporter() throws IOException {
+    String agent = "KAFKA_OPTS=-javaagent:jmx_prometheus_javaagent.jar=9404:rules.yml";
+
+    assertThat(javaArguments("start --from-env", agent))
+        .contains("-javaagent:", "-Dmillrace.jmx=true");
+    assertThat(javaArguments("kafka-run-class Tool", agent)).doesNotContain("-javaagent:");
+    assertThat(javaArguments("start", "KAFKA_OPTS="))
+        .doesNotContain("-Dmillrace.jmx", "management");
+  }
+
+  /// What the launcher passes to `java`.
+  private String javaArguments(String command, String variables) throws IOException {
+    Path jdk = Files.createDirectories(directory.resolve("jdk/bin")).getParent();
+    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+    Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$@\"\n")
+        .toFile()
+        .setExecutable(true);
+    Program launcher =
+        Millrace.command(command.split(" "))
+            .with("JAVA_HOME", jdk.toString())
+            .with("MILLRACE_AOT", "off");
+    for (String variable : variables.split(" ")) {
+      String[] assignment = variable.split("=", 2);
+      launcher.with(assignment[0], assignment[1]);
+    }
+    return launcher.run().expectSuccess().out();
   }
 
   @Test

@@ -1,5 +1,5 @@
-/// Monitoring: a real Prometheus scrapes three nodes under load with the configuration that the
-/// distribution has, and the queries of the usual boards get data.
+/// Monitoring with real tools: the queries of the usual dashboards get data from Prometheus, the
+/// shipped alerts follow their faults, and the JMX exporter finds the MBeans of Kafka.
 @NullMarked
 package io.millrace.acceptance.monitoring;
 
