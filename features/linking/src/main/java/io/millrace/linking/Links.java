@@ -20,7 +20,7 @@ import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.sync.MirrorCompaction;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
@@ -58,7 +58,7 @@ public final class Links {
 
   private final LinkHost host;
   private final LinkCoordinator coordinator;
-  private final TailSaver tails;
+  private final SideTopicSaver tails;
   private final LeaseRenewer leases;
   private final MirrorCompaction compaction;
   private final SwitchRecorder switches;
@@ -84,7 +84,7 @@ public final class Links {
             settings,
             settings.remotes().isEmpty() ? sharedLoop : broker.world().dedicatedLoop("links"));
     coordinator = new LinkCoordinator(host);
-    tails = new TailSaver(host);
+    tails = new SideTopicSaver(host);
     leases = new LeaseRenewer(host);
     compaction = new MirrorCompaction(host);
     switches = new SwitchRecorder(host);

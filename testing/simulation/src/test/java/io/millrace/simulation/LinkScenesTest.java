@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import io.millrace.simulation.scene.ClosedCutScenes;
 import io.millrace.simulation.scene.DeletedLinkScenes;
+import io.millrace.simulation.scene.DeletedSwitchScenes;
 import io.millrace.simulation.scene.GroupOwnerScenes;
 import io.millrace.simulation.scene.IncompleteMirrorScenes;
 import io.millrace.simulation.scene.LastBatchScenes;
@@ -42,6 +43,7 @@ class LinkScenesTest {
         LinkPermissionScenes.class,
         SwitchScenes.class,
         SwitchOffsetScenes.class,
+        DeletedSwitchScenes.class,
         DeletedLinkScenes.class,
         IncompleteMirrorScenes.class,
         LinkStorageScenes.class,

@@ -69,10 +69,18 @@ final class LinkReportCommand extends LinkCommand {
             .formatted(tail.sideTopic(), tail.clusterId(), Instant.ofEpochMilli(tail.savedAtMs())));
     if (tail.unverifiedRecords() > 0) {
       print(
-          "    not counted: %s with the header %s, at offsets that the source has compacted. Replay these only if a cluster was restored."
+          "    not counted: %s with the header %s, at offsets that the source has compacted or deleted. %s"
               .formatted(
                   Counts.of(tail.unverifiedRecords(), "earlier record"),
-                  LinkReport.UNVERIFIED_HEADER));
+                  LinkReport.UNVERIFIED_HEADER,
+                  tail.uncertain()
+                      ? "Some may have diverged."
+                      : "Replay these only if a cluster was restored."));
+    }
+    if (tail.compactedOffsets() > 0) {
+      print(
+          "    not saved: %s that compaction had removed"
+              .formatted(Counts.of(tail.compactedOffsets(), "diverged offset")));
     }
   }
 }

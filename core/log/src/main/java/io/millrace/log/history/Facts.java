@@ -6,7 +6,7 @@ package io.millrace.log.history;
 /// @param election how the other copy's leader was elected
 /// @param discardedFrom the offset from which a failover removes records on purpose; the maximum if
 ///   none does
-/// @param failedOver whether it ends with writes that a failover has given up
+/// @param failedOver whether it may end with writes that a failover has given up
 /// @param acceptsUnreadable whether the operator accepts that unreadable batches are not compared
 public record Facts(
     long startOffset,

@@ -27,6 +27,7 @@ public final class Policy {
       TRIMMED             COPY      COPY      WAIT    COPY      CONTINUE
       TRIMMED_FAILED_OVER COPY      CONTINUE  WAIT    TRUNCATE  CONTINUE
       COMPACTED           CONTINUE  CONTINUE  WAIT    CONTINUE  COPY
+      COMPACTED_SWITCHED  CONTINUE  CONTINUE  WAIT    TRUNCATE  COPY
       UNREADABLE          WAIT      CONTINUE  WAIT    WAIT      COPY
       UNREADABLE_ACCEPTED WAIT      CONTINUE  WAIT    CONTINUE  COPY
       OTHER_SIZE          TRUNCATE  CONTINUE  READ    WAIT      COPY
@@ -44,6 +45,7 @@ public final class Policy {
     TRIMMED,
     TRIMMED_FAILED_OVER,
     COMPACTED,
+    COMPACTED_SWITCHED,
     UNREADABLE,
     UNREADABLE_ACCEPTED,
     OTHER_SIZE,
@@ -82,7 +84,7 @@ public final class Policy {
     if (comparison instanceof Unknown unknown) {
       return switch (unknown.reason()) {
         case TRIMMED -> facts.failedOver() ? Row.TRIMMED_FAILED_OVER : Row.TRIMMED;
-        case COMPACTED -> Row.COMPACTED;
+        case COMPACTED -> facts.failedOver() ? Row.COMPACTED_SWITCHED : Row.COMPACTED;
         case UNREADABLE -> facts.acceptsUnreadable() ? Row.UNREADABLE_ACCEPTED : Row.UNREADABLE;
         case OTHER_SIZE ->
             facts.corruption() == Facts.Corruption.LOST_WHILE_ELIGIBLE

@@ -2,11 +2,9 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.history.Decision;
 import io.millrace.log.history.Decision.SaveThenTruncate;
-import io.millrace.log.history.Histories;
 import io.millrace.log.history.Receipt;
 import io.millrace.log.history.TruncationDriver;
 import io.millrace.log.history.TruncationDriver.Saved;
@@ -50,15 +48,6 @@ public final class LogRewrites {
   /// consumers detect the truncation as after an unclean election.
   public void cutAsLeader(int leaderEpoch, CutPoint point) {
     new Cut(leaderEpoch, point, true).run();
-  }
-
-  /// The first offset at which this log differs from an upstream log that reports this diverging
-  /// epoch. Does not block.
-  public long divergence(EpochEnd upstreamEnd) {
-    synchronized (replica) {
-      return Histories.commonEndLimit(
-          replica.log().epochs(), replica.log().logEndOffset(), upstreamEnd);
-    }
   }
 
   /// Lets a replica lead that its policy has delayed in this epoch.

@@ -41,8 +41,9 @@ public record LinkReport(
   /// `none`, `committed` or `open`. Records of aborted transactions are not saved.
   public static final String TRANSACTION_HEADER = "millrace.link.transaction";
 
-  /// `true` on a record below the divergence whose offset the source has compacted. It was mirrored
-  /// and then superseded, unless a cluster has reused its leader epoch after a restore.
+  /// `true` on a record below the divergence whose offset the source has compacted or deleted. It
+  /// was mirrored, unless its tail is uncertain, or a cluster has reused its leader epoch after a
+  /// restore.
   public static final String UNVERIFIED_HEADER = "millrace.link.unverified";
 
   /// One truncation of one partition.
@@ -57,6 +58,8 @@ public record LinkReport(
   ///   includes all later ones
   /// @param producerIds at most 100
   /// @param unreadableOffsets the number given up with missing or damaged remote segments
+  /// @param compactedOffsets the number of diverged offsets that compaction had emptied
+  /// @param uncertain whether a trim or compaction has made it unknown which records diverged
   public record SavedTail(
       String clusterId,
       String topic,
@@ -70,7 +73,9 @@ public record LinkReport(
       List<Long> producerIds,
       String sideTopic,
       long savedAtMs,
-      long unreadableOffsets) {}
+      long unreadableOffsets,
+      long compactedOffsets,
+      boolean uncertain) {}
 
   /// The part of one cluster.
   public static LinkReport of(

@@ -69,6 +69,8 @@ public record LinkStatus(
   /// @param drained writes are refused, all records are replicated, and no transaction is open
   /// @param verified the source has confirmed that this log is a prefix of its own
   /// @param sourceEndOffset the source's high watermark at the last contact
+  /// @param startOffset the log start in this cluster; null from an earlier release
+  /// @param lastLeaderEpoch of the last record; null if unknown
   public record LinkedPartitionStatus(
       String topic,
       int partition,
@@ -80,7 +82,9 @@ public record LinkStatus(
       boolean drained,
       boolean verified,
       @Nullable String error,
-      @Nullable Long sourceEndOffset) {
+      @Nullable Long sourceEndOffset,
+      @Nullable Long startOffset,
+      @Nullable Integer lastLeaderEpoch) {
 
     public TopicPartition id() {
       return new TopicPartition(topic, partition);

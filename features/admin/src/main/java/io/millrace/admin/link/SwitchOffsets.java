@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
 public record SwitchOffsets(int epoch, LinkState from, long timeMs, List<PartitionEnd> partitions) {
 
   /// @param endOffset null if unknown, or if a former primary only mirrored the partition
-  /// @param sourceEndOffset at the last contact; null if unknown
+  /// @param sourceEndOffset at the last contact; in a former primary, the log end of its successor
+  ///   at the switch. Null if unknown
+  /// @param lastLeaderEpoch of the new primary's last record at the switch; null if unknown
   public record PartitionEnd(
-      TopicPartition partition, @Nullable Long endOffset, @Nullable Long sourceEndOffset) {
+      TopicPartition partition,
+      @Nullable Long endOffset,
+      @Nullable Long sourceEndOffset,
+      @Nullable Integer lastLeaderEpoch) {
 
     /// The source is known to have reached this offset.
     long reached() {

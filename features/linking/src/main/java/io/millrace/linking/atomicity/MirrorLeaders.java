@@ -7,11 +7,19 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.LedgerInvariants;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
+import io.millrace.linking.tail.TailBounds;
+import io.millrace.log.history.Comparison.Diverged;
+import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.Role;
 import io.millrace.metadata.link.PartitionCut;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -52,21 +59,17 @@ public final class MirrorLeaders {
   public static final Operation<LinkName, List<Truncated>> TRUNCATE =
       Operation.internal("links/broker/truncate", LinkName.class, new TypeReference<>() {});
 
-  /// @param aborted the first offsets of the transactions that are open there and not kept, by
-  ///   producer id
-  private record Target(long offset, Map<Long, Long> aborted) {}
-
   private final LinkHost host;
-  private final TailSaver tails;
+  private final SideTopicSaver tails;
   private final Set<TopicPartition> truncating = new HashSet<>();
 
-  public MirrorLeaders(LinkHost host, TailSaver tails) {
+  public MirrorLeaders(LinkHost host, SideTopicSaver tails) {
     this.host = host;
     this.tails = tails;
   }
 
   public CompletableFuture<List<TransactionScan>> scan(ScanRequest request) {
-    return onWorker(() -> {
+    return host.onWorker(() -> {
       List<TransactionScan> scans = new ArrayList<>();
       int batches = 0;
       for (ScanPosition from : request.positions()) {
@@ -101,17 +104,16 @@ public final class MirrorLeaders {
     }
     boolean lostRecords = log.endOffset() < cut.offset();
     return (lostRecords
-            ? tails.rewindGroups(partition, log, log.endOffset())
+            ? tails.rewindGroups(new LocalLog(partition, log), log.endOffset())
             : completedFuture(null))
-        .thenCompose(_ -> onWorker(() -> findTarget(partition, log, cut)))
+        .thenCompose(_ -> host.onWorker(() -> findTarget(partition, log, cut)))
         .thenApply(target -> {
-          if (target.offset >= log.endOffset()) {
+          if (target.divergence() >= log.endOffset()) {
             return new PartitionLink(partition).isReplicated(log);
           }
-          LedgerInvariants.checkCut(log.topic(), cut, target.offset);
+          LedgerInvariants.checkCut(log.topic(), cut, target.divergence());
           if (truncating.add(id)) {
-            tails
-                .truncate(partition, log, target.offset, target.aborted)
+            saveAndCut(new LocalLog(partition, log), target)
                 .whenComplete((_, failure) -> {
                   truncating.remove(id);
                   if (failure != null) {
@@ -128,7 +130,25 @@ public final class MirrorLeaders {
         .thenApply(done -> done ? Optional.of(new Truncated(id, lostRecords)) : Optional.empty());
   }
 
-  private static Target findTarget(
+  private CompletableFuture<Void> saveAndCut(LocalLog local, TailBounds tail) {
+    long offset = tail.divergence();
+    long end = local.position().endOffset();
+    Facts facts = Facts.ofCommitted(local.position().startOffset(), end);
+    return Policy.decide(Role.MIRROR, Diverged.byEpochs(offset), facts)
+            instanceof SaveThenTruncate decision
+        ? tails.saveThen(
+            local,
+            decision,
+            tail,
+            _ ->
+                tails
+                    .rewindGroups(local, offset)
+                    .thenCompose(_ -> tails.cut(local, new CutPoint.LeaderEndsBelow(end, offset))))
+        : completedFuture(null);
+  }
+
+  /// The transactions that are open at the target are aborted, unless the cut commits them.
+  private static TailBounds findTarget(
       Partition partition, PartitionLink.Position log, PartitionCut cut) {
     Map<Long, Long> open = new TreeMap<>();
     long offset = cut.resumeOffset();
@@ -137,7 +157,7 @@ public final class MirrorLeaders {
       for (TransactionScan.ScannedBatch batch : scan.batches()) {
         if (batch.kind() == TransactionScan.BatchKind.COMMIT && batch.offset() >= cut.offset()) {
           cut.committing().forEach(open::remove);
-          return new Target(batch.offset(), open);
+          return TailBounds.exact(batch.offset(), open);
         }
         switch (batch.kind()) {
           case DATA -> open.putIfAbsent(batch.producerId(), batch.offset());
@@ -150,15 +170,10 @@ public final class MirrorLeaders {
       }
       offset = scan.nextOffset();
     }
-    return new Target(log.endOffset(), Map.of());
+    return TailBounds.exact(log.endOffset(), Map.of());
   }
 
   private @Nullable Partition hosted(TopicPartition id) {
     return host.broker().partitions().table().partition(id);
-  }
-
-  private <T> CompletableFuture<T> onWorker(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, host.broker().world().workers())
-        .whenCompleteAsync((_, _) -> {}, host.loop());
   }
 }

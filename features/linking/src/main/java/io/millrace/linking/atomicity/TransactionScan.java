@@ -2,12 +2,11 @@ package io.millrace.linking.atomicity;
 
 import io.millrace.linking.cut.LogEvent;
 import io.millrace.linking.cut.ProducerEpoch;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadRequest;
-import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,15 +63,8 @@ public record TransactionScan(
       return new TransactionScan(
           id, List.of(ScannedBatch.gapBelow(log.startOffset())), log.startOffset());
     }
-    var request = new ReadRequest();
-    request.currentLeaderEpoch = log.leaderEpoch();
-    request.fetchOffset = from;
-    request.maxBytes = MAX_BYTES;
-    request.minOneBatch = true;
-    request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadResult();
-    partition.read(request, answer);
-    if (!(answer.takeSlice() instanceof FileSlice slice)) {
+    if (!(new LocalLog(partition, log).read(from, MAX_BYTES).takeSlice()
+        instanceof FileSlice slice)) {
       return new TransactionScan(id, List.of(), from);
     }
     try {

@@ -13,7 +13,7 @@ import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
@@ -100,10 +100,10 @@ public final class LinkCoordinator {
             updates.add(LinkUpdate.of(Put.of(image, LinkedTopic.TABLE, name, null)));
           }
         });
-    LinkStore.table(image, TailSaver.TABLE)
+    LinkStore.table(image, SideTopicSaver.TABLE)
         .forEach((key, json) -> {
           if (image.topics().getTopic(ApiJson.read(SavedTail.class, json).sideTopic()) == null) {
-            updates.add(LinkUpdate.of(Put.of(image, TailSaver.TABLE, key, null)));
+            updates.add(LinkUpdate.of(Put.of(image, SideTopicSaver.TABLE, key, null)));
           }
         });
     for (String table :

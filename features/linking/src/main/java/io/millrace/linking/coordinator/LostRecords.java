@@ -3,7 +3,7 @@ package io.millrace.linking.coordinator;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public record LostRecords(LinkHost host, Link link) {
 
   public long count() {
-    return TailSaver.saved(host.image(), link.name()).stream()
+    return SideTopicSaver.saved(host.image(), link.name()).stream()
         .filter(this::wasMirrored)
         .mapToLong(tail -> tail.records() - tail.unverifiedRecords())
         .sum();

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -161,7 +162,7 @@ final class Switchover {
         .thenCompose(review -> {
           List<Risk> open = review.unaccepted(last().accepted());
           return open.isEmpty()
-              ? completeSwitch(link, logs)
+              ? completePromotion(logs)
               : waitFor(
                   "consent to a new risk, "
                       + open.getFirst().describe()
@@ -188,7 +189,7 @@ final class Switchover {
         .thenCompose(condition ->
             condition.isPresent()
                 ? waitFor(condition.get())
-                : host.brokers().partitions(link).thenCompose(logs -> completeSwitch(link, logs)));
+                : host.brokers().partitions(link).thenCompose(logs -> completePromotion(logs)));
   }
 
   /// FAILED_OVER.
@@ -240,10 +241,16 @@ final class Switchover {
           waitingFor = "a remote that leads to the new primary";
           return host.findRemote(last().remote())
               .thenCompose(remote ->
-                  completeSwitch(
-                      link.withSpec(link.spec().withRemote(remote.name())).withRemoteSupport(true),
-                      logs));
+                  Demotion.read(host, link, remote)
+                      .thenCompose(demotion -> completeDemotion(remote.name(), demotion, logs)));
         });
+  }
+
+  private CompletableFuture<Void> completeDemotion(
+      String remote, Demotion demotion, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    Link definition = link.withSpec(link.spec().withRemote(remote)).withRemoteSupport(true);
+    return host.update(link, demotion.gaps(host, link, logs))
+        .thenCompose(_ -> completeSwitch(definition, logs, demotion::entry));
   }
 
   CompletableFuture<Void> waitFor(String condition) {
@@ -266,7 +273,9 @@ final class Switchover {
   }
 
   private SwitchOffsets offsets(
-      MetadataImage image, Map<TopicPartition, LinkedPartitionStatus> logs) {
+      MetadataImage image,
+      Map<TopicPartition, LinkedPartitionStatus> logs,
+      Function<LinkedPartitionStatus, PartitionEnd> entry) {
     List<PartitionEnd> ends = new ArrayList<>();
     Map<String, LinkedTopic> topics = link.topics(image);
     for (TopicIdPartition id : link.partitions(image)) {
@@ -275,20 +284,33 @@ final class Switchover {
               != (link.state() == LinkState.DEMOTED);
       ends.add(
           changesRole && logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
-              ? new PartitionEnd(log.id(), log.endOffset(), log.sourceEndOffset())
-              : new PartitionEnd(id.topicPartition(), null, null));
+              ? entry.apply(log)
+              : new PartitionEnd(id.topicPartition(), null, null, null));
     }
     return new SwitchOffsets(link.epoch(), link.state(), host.nowMs(), ends);
   }
 
+  private CompletableFuture<Void> completePromotion(
+      Map<TopicPartition, LinkedPartitionStatus> logs) {
+    return completeSwitch(
+        link,
+        logs,
+        log ->
+            new PartitionEnd(
+                log.id(), log.endOffset(), log.sourceEndOffset(), log.lastLeaderEpoch()));
+  }
+
   /// Changes the role of this cluster, and records the offsets at which it did.
   private CompletableFuture<Void> completeSwitch(
-      Link definition, Map<TopicPartition, LinkedPartitionStatus> logs) {
+      Link definition,
+      Map<TopicPartition, LinkedPartitionStatus> logs,
+      Function<LinkedPartitionStatus, PartitionEnd> entry) {
     LedgerEntry next = completion(last());
     MetadataImage image = host.image();
     var ledger = new Ledger(image, definition);
     List<LinkUpdate> updates =
-        new ArrayList<>(List.of(ledger.append(next), ledger.addSwitch(next, offsets(image, logs))));
+        new ArrayList<>(
+            List.of(ledger.append(next), ledger.addSwitch(next, offsets(image, logs, entry))));
     if (link.state() == LinkState.DEMOTED) {
       updates.add(CutStore.delete(image, link.name()));
       updates.add(

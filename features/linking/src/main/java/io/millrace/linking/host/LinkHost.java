@@ -309,6 +309,12 @@ public final class LinkHost {
         updates, update -> writer.write(LinkUpdate.merge(List.of(unchanged, update))));
   }
 
+  /// For work that blocks.
+  public <T> CompletableFuture<T> onWorker(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, broker.world().workers())
+        .whenCompleteAsync((_, _) -> {}, loop);
+  }
+
   /// Runs a step on the loop, unless the broker has stopped by then.
   public void after(long delayMs, Runnable step) {
     loop.schedule(

@@ -4,6 +4,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.plan.Risk;
+import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
@@ -22,6 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The part of a ledger that lists the offsets that a mirror lacks. A leader stores an entry before
 /// it changes its log. Keys are `LINK TOPIC-ID PARTITION`.
@@ -36,6 +39,7 @@ public record Gaps(MetadataImage image, Link link) {
   /// fetched.
   static final String STARTED = "started";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Gaps.class);
   private static final int MAX_PER_PARTITION = 20;
 
   public List<LinkGap> all() {
@@ -44,10 +48,22 @@ public record Gaps(MetadataImage image, Link link) {
         .toList();
   }
 
-  /// May be repeated after a crash, with the same or a higher end.
-  public LinkUpdate add(TopicIdPartition id, long from, long to, long nowMs) {
+  /// Empty if the range is empty or already listed. It replaces a gap that it extends.
+  public List<LinkUpdate> add(TopicIdPartition id, long from, long to, long nowMs) {
     List<LinkGap> gaps = new ArrayList<>(parse(LinkStore.get(image, TABLE, key(id))));
-    gaps.removeIf(gap -> gap.fromOffset() == from && gap.toOffset() <= to);
+    if (from >= to
+        || gaps.stream().anyMatch(it -> it.fromOffset() == from && it.toOffset() == to)) {
+      return List.of();
+    }
+    LOG.warn(
+        "{}: offsets {} to {} were deleted before they were mirrored",
+        id.topicPartition(),
+        from,
+        to - 1);
+    gaps.removeIf(gap ->
+        gap.fromOffset() == from
+            ? gap.toOffset() <= to
+            : gap.fromOffset() > from && gap.toOffset() == to);
     gaps.add(new LinkGap(id.topic(), id.partition(), from, to, to - from, nowMs, false));
     if (gaps.size() > MAX_PER_PARTITION) {
       LinkGap first = gaps.removeFirst();
@@ -62,7 +78,7 @@ public record Gaps(MetadataImage image, Link link) {
               second.foundAtMs(),
               second.acknowledged()));
     }
-    return LinkUpdate.of(Put.of(image, TABLE, key(id), ApiJson.write(gaps)));
+    return List.of(LinkUpdate.of(Put.of(image, TABLE, key(id), ApiJson.write(gaps))));
   }
 
   public List<LinkUpdate> acknowledge() {
@@ -93,10 +109,16 @@ public record Gaps(MetadataImage image, Link link) {
     return LinkStore.get(image, STARTED, link.name() + " " + topicId) != null;
   }
 
-  /// Whether all partitions have matched the source since the topic last became a mirror.
-  public boolean hasMatchedSource(LinkedTopic topic) {
-    return String.valueOf(topic.sinceLeaderEpoch())
-        .equals(LinkStore.get(image, STARTED, link.name() + " " + topic.topicId()));
+  /// Whether this cluster was the topic's primary, and not all partitions have matched the source
+  /// since.
+  public boolean isHealing(LinkedTopic topic) {
+    return topic.isFormerPrimary()
+        && !String.valueOf(topic.sinceLeaderEpoch())
+            .equals(LinkStore.get(image, STARTED, link.name() + " " + topic.topicId()));
+  }
+
+  public boolean hasUnmatchedWrites(PartitionLink.Position log) {
+    return log.endsWithLocalWrites() && isHealing(log.topic());
   }
 
   /// Adds the topics that have started, and removes those that have left the link.

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -155,6 +156,18 @@ public record Ledger(MetadataImage image, Link link) {
           }
         });
     return topics;
+  }
+
+  /// Null unless this cluster's last switch was a demotion that included the partition.
+  public SwitchOffsets.@Nullable PartitionEnd demotion(TopicPartition partition) {
+    return switchSequences().reversed().stream()
+        .limit(1)
+        .map(this::switchAt)
+        .filter(last -> last.from() == LinkState.DEMOTED)
+        .flatMap(last -> last.partitions().stream())
+        .filter(end -> end.partition().equals(partition))
+        .findFirst()
+        .orElse(null);
   }
 
   private SwitchOffsets switchAt(int sequence) {

@@ -4,12 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.partition.Partition;
@@ -35,7 +36,7 @@ public final class LinkMirror {
   private static final int STALE_MS = 2_000;
 
   private final LinkHost host;
-  private final TailSaver tails;
+  private final SideTopicSaver tails;
   private final PartitionChanges changes;
   private final List<MirrorShard> shards = new ArrayList<>();
   private final LongAdder fetchedBytes = new LongAdder();
@@ -48,7 +49,7 @@ public final class LinkMirror {
   private volatile Map<Partition, MirrorPartition> mirrored = Map.of();
   private volatile String metadataError = "The source has not responded yet.";
 
-  public LinkMirror(LinkHost host, Link link, TailSaver tails) {
+  public LinkMirror(LinkHost host, Link link, SideTopicSaver tails) {
     this.host = host;
     this.link = link;
     this.tails = tails;
@@ -163,8 +164,12 @@ public final class LinkMirror {
     fetchedBytes.add(bytes);
   }
 
-  Truncation truncation(
-      Partition partition, PartitionLink.Position position, RemoteMetadata metadata) {
+  LogComparer comparer(LocalLog local, RemoteMetadata metadata, boolean waived) {
+    var source = new SourceLog(host.remote(link), metadata, local.partition().id());
+    return new LogComparer(host, link, local, source, waived);
+  }
+
+  MirrorRepair repair(LocalLog local, RemoteMetadata metadata, boolean waived) {
     link.requireCurrent(host.image());
     if (!link.state().fetches()) {
       throw new InvalidRequestException("The link has stopped mirroring.");
@@ -173,8 +178,7 @@ public final class LinkMirror {
       throw new InvalidRequestException(
           "This cluster's metadata was restored, and may lack a switch, so nothing is truncated. If it was the primary, run failover. Otherwise confirm the restore; health shows the command.");
     }
-    return new Truncation(
-        host, link, host.ledger(link).last(), metadata, tails, partition, position);
+    return new MirrorRepair(comparer(local, metadata, waived), tails);
   }
 
   public List<LinkedPartitionStatus> status() {
@@ -194,7 +198,9 @@ public final class LinkMirror {
                 log.drained(),
                 mirror != null && mirror.verified,
                 mirror == null ? null : mirror.error,
-                mirror == null ? null : mirror.sourceEnd()));
+                mirror == null ? null : mirror.sourceEnd(),
+                log.startOffset(),
+                log.lastEpoch() < 0 ? null : log.lastEpoch()));
       }
     }
     return rows;

@@ -247,7 +247,7 @@ final class MirrorFetcher {
   private void handle(PartitionResponse response) {
     if (response.lacksOverlap()) {
       // The source is downloading the batch, or other partitions have filled the response.
-      LastBatchCheck check = response.partition().lastBatch;
+      Verification check = response.partition().verification;
       check.onUnreadable(shard.nanos());
       if (!check.isPending()) {
         add(response.partition());

@@ -20,7 +20,7 @@ final class MirrorPartition {
   final Partition partition;
   final PartitionLink link;
   final Key key;
-  final LastBatchCheck lastBatch = new LastBatchCheck(this);
+  final Verification verification = new Verification(this);
 
   @Nullable MirrorFetcher fetcher;
   int leaderEpoch;
@@ -133,12 +133,12 @@ final class MirrorPartition {
   void onInterrupted() {
     updatedBy = null;
     uninterrupted = false;
-    lastBatch.require();
+    verification.require();
   }
 
   /// The source's log does not continue this one.
   void onMismatch() {
-    lastBatch.require();
+    verification.require();
     confirmedBy = null;
     verified = false;
     sourceEnd = -1;

@@ -1,6 +1,7 @@
 package io.millrace.linking.mirror;
 
 import io.millrace.linking.partition.PartitionLink;
+import io.millrace.log.history.Batch;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.Pipelining;
 import java.util.Collection;
@@ -114,9 +115,11 @@ final class MirrorSession {
             .setFetchOffset(position.endOffset())
             .setLastFetchedEpoch(position.lastEpoch())
             .setPartitionMaxBytes(MAX_BYTES);
-    if (partition.lastBatch.overlap instanceof BatchIdentity last) {
-      entry.setFetchOffset(last.lastOffset()).setPartitionMaxBytes(last.size());
-    } else if (partition.lastBatch.isPending()) {
+    if (partition.verification.overlap instanceof Batch last) {
+      entry
+          .setFetchOffset(last.lastOffset())
+          .setPartitionMaxBytes(partition.verification.overlapBytes);
+    } else if (partition.verification.isPending()) {
       // The records will be discarded.
       entry.setPartitionMaxBytes(1);
     } else if (partition.streaming) {

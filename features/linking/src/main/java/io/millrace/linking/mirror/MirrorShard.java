@@ -7,6 +7,8 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.atomicity.CutStore;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Gaps;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
@@ -74,6 +77,11 @@ final class MirrorShard {
     return host.nowMs() - CaughtUpTimes.storedMs(host.image(), partition.key.topicId());
   }
 
+  boolean hasUnmatchedWrites(MirrorPartition partition) {
+    return partition.link.position() instanceof PartitionLink.Position log
+        && new Gaps(host.image(), mirror.link()).hasUnmatchedWrites(log);
+  }
+
   void onBytes(int bytes) {
     mirror.onBytes(bytes);
   }
@@ -92,8 +100,8 @@ final class MirrorShard {
     }
     for (MirrorPartition partition : next) {
       if (!assigned.contains(partition)) {
-        if (partition.lastBatch.isReported() && wasResumedAcceptingUnknown()) {
-          partition.lastBatch.waive();
+        if (partition.verification.isReported() && wasResumedAcceptingUnknown()) {
+          partition.verification.waive();
         }
         partition.error = null;
       }
@@ -158,7 +166,7 @@ final class MirrorShard {
         unsettled.add(partition);
       }
       partition.hadRecords |= !position.isEmpty();
-      partition.lastBatch.maybeStart(position);
+      partition.verification.maybeStart(position);
       fetchers
           .computeIfAbsent(leader, _ -> new MirrorFetcher(this, leader, metadata))
           .add(partition);
@@ -176,17 +184,20 @@ final class MirrorShard {
   }
 
   /// Stops fetching until the log has been truncated.
-  void repair(MirrorPartition partition, Function<Truncation, CompletableFuture<?>> action) {
+  void repair(MirrorPartition partition, Function<MirrorRepair, CompletableFuture<?>> action) {
     if (source instanceof RemoteMetadata metadata
         && partition.link.position() instanceof PartitionLink.Position position
         && position.leaderEpoch() == partition.leaderEpoch) {
+      boolean waived = partition.verification.isWaived();
       partition.onMismatch();
       handOver(
           partition,
           () ->
               CutStore.invalidate(host, mirror.link(), partition.partition.topicPartition())
                   .thenCompose(_ ->
-                      action.apply(mirror.truncation(partition.partition, position, metadata))));
+                      action.apply(
+                          mirror.repair(
+                              new LocalLog(partition.partition, position), metadata, waived))));
     } else {
       delay(partition, 0);
     }
@@ -194,32 +205,43 @@ final class MirrorShard {
 
   /// Compares the last record that both logs still have. The leader epochs must match already.
   void compareRecords(MirrorPartition partition, long sourceStart) {
-    if (!(source instanceof RemoteMetadata metadata)) {
+    if (!(source instanceof RemoteMetadata metadata)
+        || !(partition.link.position() instanceof PartitionLink.Position log)) {
       delay(partition, 0);
       return;
     }
-    boolean waived = partition.lastBatch.isWaived();
-    long from = Math.max(sourceStart, partition.partition.logStartOffset());
-    long to = partition.partition.logEndOffset();
+    var local = new LocalLog(partition.partition, log);
+    boolean waived = partition.verification.isWaived();
+    boolean precedesSwitch = partition.verification.precedesSwitch;
     // A failure requires the whole check again.
-    partition.lastBatch.inconclusive = false;
+    partition.verification.inconclusive = false;
     partition.verified = false;
     handOver(
         partition,
-        () ->
-            new SourceComparison(
-                    host, host.remote(mirror.link()), metadata, partition.partition, waived)
-                .commonEnd(from, to));
+        () -> mirror.comparer(local, metadata, waived).findSwitchInGap(sourceStart, precedesSwitch),
+        verified -> {
+          if (verified < log.endOffset()) {
+            partition.onMismatch();
+            repair(partition, repair -> repair.toSwitchInGap(verified, sourceStart));
+          } else {
+            delay(partition, 0);
+          }
+        });
   }
 
   private void handOver(MirrorPartition partition, Supplier<CompletableFuture<?>> work) {
+    handOver(partition, () -> work.get().thenApply(_ -> partition), _ -> delay(partition, 0));
+  }
+
+  private <T> void handOver(
+      MirrorPartition partition, Supplier<CompletableFuture<T>> work, Consumer<T> then) {
     detach(partition);
     completedFuture(partition)
         .thenComposeAsync(_ -> work.get(), host.loop())
         .whenCompleteAsync(
-            (_, failure) -> {
+            (result, failure) -> {
               if (assigned.contains(partition) && failure == null) {
-                delay(partition, 0);
+                then.accept(result);
               } else if (assigned.contains(partition)) {
                 retry(partition, Requests.reason(failure));
               }

@@ -4,6 +4,7 @@ import io.millrace.linking.partition.PartitionLink;
 import io.millrace.log.append.BatchFraming;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.history.Batch;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;
@@ -22,7 +23,7 @@ record PartitionResponse(
 
   /// Whether the source has the offsets of the batch to compare, but has not sent them.
   boolean lacksOverlap() {
-    return partition.lastBatch.overlap instanceof BatchIdentity last
+    return partition.verification.overlap instanceof Batch last
         && fetched.error == Errors.NONE
         && fetched.divergingEpoch < 0
         && fetched.recordsLength < BatchHeader.SIZE
@@ -31,7 +32,7 @@ record PartitionResponse(
 
   void apply() {
     boolean outOfRange = fetched.error == Errors.OFFSET_OUT_OF_RANGE;
-    if (partition.lastBatch.overlap instanceof BatchIdentity last) {
+    if (partition.verification.overlap instanceof Batch last) {
       compare(last);
     } else if (partition.streaming && (outOfRange || fetched.divergingEpoch >= 0)) {
       // Only a response about the current log end may truncate.
@@ -42,23 +43,24 @@ record PartitionResponse(
       retry();
     } else if (fetched.divergingEpoch >= 0) {
       var sourceEnd = new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset);
-      boolean waived = partition.lastBatch.isWaived() && partition.error != null;
-      shard.repair(partition, truncation -> truncation.toDivergence(sourceEnd, waived));
+      shard.repair(partition, repair -> repair.toDivergence(sourceEnd));
     } else if (fetched.logStartOffset < partition.partition.logStartOffset()
         && partition.link.position() instanceof PartitionLink.Position log
         && log.skipsRecordsFrom(fetched.logStartOffset)) {
       restartAtSourceStart();
-    } else if (partition.lastBatch.inconclusive) {
+    } else if (partition.verification.inconclusive) {
       shard.compareRecords(partition, fetched.logStartOffset);
-    } else if (!partition.lastBatch.isPending()) {
+    } else if (!partition.verification.isPending()) {
       append();
-    } else if (fetched.logStartOffset >= partition.sentOffset) {
-      // The source has deleted all records that could be compared.
-      partition.lastBatch.finish();
-      fetcher.add(partition);
-    } else {
-      partition.lastBatch.onUnreadable(shard.nanos());
+    } else if (fetched.logStartOffset < partition.sentOffset) {
+      partition.verification.onUnreadable(shard.nanos());
       shard.backOff(partition);
+    } else if (shard.hasUnmatchedWrites(partition)) {
+      restartAtSourceStart();
+    } else {
+      // The source has deleted all records that could be compared.
+      partition.verification.finish();
+      fetcher.add(partition);
     }
   }
 
@@ -71,10 +73,10 @@ record PartitionResponse(
     partition.hadRecords &= !partition.verified;
     boolean groupsRewound = partition.hadRecords;
     boolean hasFetched = partition.hasFetched;
-    shard.repair(partition, truncation -> truncation.toSourceStart(groupsRewound, hasFetched));
+    shard.repair(partition, repair -> repair.toSourceStart(groupsRewound, hasFetched));
   }
 
-  private void compare(BatchIdentity last) {
+  private void compare(Batch last) {
     if (fetched.error != Errors.NONE
         && fetched.error != Errors.OFFSET_OUT_OF_RANGE
         && fetched.error != Errors.CORRUPT_MESSAGE
@@ -83,26 +85,19 @@ record PartitionResponse(
       retry();
     } else if (fetched.recordsLength < BatchHeader.SIZE) {
       // The check stays pending during a fetch at the log end.
-      partition.lastBatch.overlap = null;
+      partition.verification.overlap = null;
+      fetcher.add(partition);
+    } else if (partition.verification.accepts(
+        last, Batch.ofHeader(records.clear(), fetched.recordsAt))) {
       fetcher.add(partition);
     } else {
-      compare(last, BatchIdentity.of(records.clear(), fetched.recordsAt));
-    }
-  }
-
-  private void compare(BatchIdentity last, BatchIdentity atSource) {
-    if (last.conflictsWith(atSource)) {
       stopAtConflict();
-    } else {
-      partition.lastBatch.finish();
-      partition.lastBatch.inconclusive = !last.equals(atSource) && partition.link.mayBeCompacted();
-      fetcher.add(partition);
     }
   }
 
   private void stopAtConflict() {
     partition.onMismatch();
-    shard.retry(partition, LastBatchCheck.CONFLICT);
+    shard.retry(partition, Verification.CONFLICT);
   }
 
   private void append() {
@@ -114,8 +109,7 @@ record PartitionResponse(
             : MissedTombstones.overdueMs(partition, offset, fetched, records, shard);
     if (overdueMs > 0) {
       if (shard.stateAgeMs() <= overdueMs) {
-        boolean waived = partition.lastBatch.isWaived();
-        shard.repair(partition, truncation -> truncation.copyAgain(waived));
+        shard.repair(partition, MirrorRepair::copyAgain);
       } else {
         // A new copy leaves the mirror empty at first, so an operator must request it.
         partition.onMismatch();
@@ -132,7 +126,7 @@ record PartitionResponse(
       case STALE -> shard.delay(partition, partition.link.awaitsCatalog() ? CATALOG_WAIT_NANOS : 0);
       case SPANS_START -> {
         CutPoint within = CutPoint.Within.firstOf(offset, fetched, records);
-        shard.repair(partition, truncation -> truncation.cut(within));
+        shard.repair(partition, repair -> repair.cut(within));
       }
       case UNLIKE -> stopAtConflict();
       case REFUSED, FAILED, REFILLS, COPY_AGAIN -> shard.retry(partition, describeRefusal(offset));

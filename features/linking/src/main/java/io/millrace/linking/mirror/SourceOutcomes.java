@@ -2,9 +2,6 @@ package io.millrace.linking.mirror;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.linking.remote.RemoteCluster;
-import io.millrace.linking.remote.RemoteMetadata;
-import io.millrace.linking.remote.Requests;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,7 +9,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -24,26 +20,22 @@ import org.apache.kafka.common.requests.FetchResponse;
 ///
 /// The source lists an aborted transaction only until compaction removes it, and its current
 /// `cleanup.policy` does not show whether that has happened. An unlisted ABORT marker is therefore
-/// matched against the local log. If compaction may have removed markers too, each transaction
+/// matched against the local log. If the markers may have been removed too, each transaction
 /// without a COMMIT marker counts as aborted.
 final class SourceOutcomes {
   private static final int FETCH_BYTES = 64 << 10;
 
-  private final RemoteCluster remote;
-  private final RemoteMetadata source;
-  private final TopicIdPartition id;
+  private final SourceLog source;
   private final long divergence;
   private final Map<Long, Long> aborted = new TreeMap<>();
   private final Set<Long> committed = new TreeSet<>();
   private final Set<Long> unlistedAborts = new TreeSet<>();
   private boolean sawGap;
 
-  SourceOutcomes(
-      RemoteCluster remote, RemoteMetadata source, TopicIdPartition id, long divergence) {
-    this.remote = remote;
+  SourceOutcomes(SourceLog source, long divergence, long sourceStart) {
     this.source = source;
-    this.id = id;
     this.divergence = divergence;
+    this.sawGap = divergence < sourceStart;
   }
 
   /// The transactions that begin below the divergence and that the source has aborted at or above
@@ -52,7 +44,7 @@ final class SourceOutcomes {
   /// @param findOpen returns the same for all open transactions, by reading the whole local log
   CompletableFuture<Map<Long, Long>> findAborted(
       Supplier<CompletableFuture<Map<Long, Long>>> findOpen) {
-    return fetchMarkers(divergence)
+    return (sawGap ? completedFuture(null) : fetchMarkers(divergence))
         .thenCompose(_ ->
             sawGap || !unlistedAborts.isEmpty()
                 ? findOpen.get()
@@ -74,14 +66,9 @@ final class SourceOutcomes {
   }
 
   private CompletableFuture<Void> fetchMarkers(long offset) {
-    var request =
-        Requests.oneBatch(id.topicId(), id.partition(), offset, IsolationLevel.READ_COMMITTED);
-    request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(FETCH_BYTES);
-    return remote
-        .send(source.leader(id), Requests.byTopicId(request))
-        .thenCompose(response ->
-            onFetched(
-                offset, Requests.fetched(response, "read the source's aborted transactions")));
+    return source
+        .fetch(offset, FETCH_BYTES, IsolationLevel.READ_COMMITTED)
+        .thenCompose(fetched -> onFetched(offset, fetched));
   }
 
   private CompletableFuture<Void> onFetched(long offset, PartitionData fetched) {

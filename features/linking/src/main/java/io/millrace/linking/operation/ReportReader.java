@@ -25,7 +25,7 @@ import io.millrace.linking.state.PeerOperations.ReportRequest;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import io.millrace.linking.sync.TopicVisibility;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.network.management.OperationContext;
@@ -97,7 +97,7 @@ public record ReportReader(LinkHost host) {
 
   private LinkReport stored(String name, List<String> reasons) {
     MetadataImage image = host.image();
-    List<SavedTail> tails = TailSaver.saved(image, name);
+    List<SavedTail> tails = SideTopicSaver.saved(image, name);
     if (!(Link.find(image, name) instanceof Link link)) {
       return LinkReport.of(name, reasons, tails, List.of(), List.of());
     }
@@ -115,6 +115,10 @@ public record ReportReader(LinkHost host) {
           "The loss is unknown: "
               + unreadable
               + " diverged offset(s) were unreadable and are not saved. Replay the others, and delete the side topics.");
+    }
+    if (tails.stream().anyMatch(SavedTail::uncertain)) {
+      pending.add(
+          "The loss is unknown: a trim or compaction has removed the records that show which ones diverged. Review the side topics, replay the records that you need, and delete the side topics.");
     }
     if (ledger.hasLostPrimary()) {
       pending.add(

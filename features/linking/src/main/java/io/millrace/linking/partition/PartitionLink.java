@@ -46,6 +46,11 @@ public record PartitionLink(Partition partition) {
       return startOffset == endOffset;
     }
 
+    /// Whether the last record is from before this cluster gave up the primary role.
+    public boolean endsWithLocalWrites() {
+      return !isEmpty() && topic.isFormerPrimary() && lastEpoch < topic.sinceLeaderEpoch();
+    }
+
     /// Whether the mirror has deleted all its records, up to an offset above the source's log
     /// start. No leader epoch is left to show which of those offsets the source has reused.
     public boolean skipsRecordsFrom(long sourceStart) {

@@ -88,7 +88,9 @@ public final class PartitionChanges {
             row.drained(),
             row.verified(),
             row.error(),
-            row.sourceEndOffset())
+            row.sourceEndOffset(),
+            row.startOffset(),
+            row.lastLeaderEpoch())
         : row;
   }
 }

@@ -35,9 +35,7 @@ final class Tail {
   /// Takes the place of the leader epoch when unverified records are counted.
   private static final int UNVERIFIED = Integer.MIN_VALUE;
 
-  private final long cutOffset;
-  private final long verifiedEnd;
-  private final Map<Long, Long> aborted;
+  private final TailBounds bounds;
 
   /// By producer id and marker offset: whether the transaction was committed.
   private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
@@ -54,33 +52,34 @@ final class Tail {
   private long records;
   private long unverified;
   private long committed;
+  private long compacted;
 
-  /// @param verifiedEnd records from here to the cut are saved as unverified
-  /// @param aborted the transactions below the cut that will be aborted: first offset by producer
-  ///   id
-  Tail(long cutOffset, long verifiedEnd, Map<Long, Long> aborted) {
-    this.cutOffset = cutOffset;
-    this.verifiedEnd = verifiedEnd;
-    this.aborted = aborted;
+  Tail(TailBounds bounds) {
+    this.bounds = bounds;
   }
 
   long firstOffset() {
-    return aborted.values().stream().reduce(verifiedEnd, Math::min);
+    return bounds.aborted().values().stream().reduce(bounds.verifiedEnd(), Math::min);
   }
 
   private boolean includes(RecordBatch batch) {
-    return batch.lastOffset() >= verifiedEnd || hasDiverged(batch);
+    return batch.lastOffset() >= bounds.verifiedEnd() || hasDiverged(batch);
   }
 
   private boolean hasDiverged(RecordBatch batch) {
     return batch.lastOffset()
-        >= Math.min(cutOffset, aborted.getOrDefault(batch.producerId(), cutOffset));
+        >= Math.min(
+            bounds.divergence(), bounds.aborted().getOrDefault(batch.producerId(), Long.MAX_VALUE));
   }
 
   /// @return the offset to read next
   long scan(MemoryRecords batches, long offset) {
     long next = offset;
     for (RecordBatch batch : batches.batches()) {
+      if (batch.lastOffset() >= bounds.divergence()) {
+        long from = Math.max(next, bounds.divergence());
+        compacted += batch.nextOffset() - from - countFrom(from, batch);
+      }
       next = batch.nextOffset();
       if (!includes(batch)) {
         continue;
@@ -160,7 +159,7 @@ final class Tail {
         clusterId,
         partition.topic(),
         partition.partition(),
-        cutOffset,
+        bounds.divergence(),
         endOffset,
         records,
         unverified,
@@ -169,7 +168,19 @@ final class Tail {
         List.copyOf(producers),
         LinkReport.sideTopicOf(partition.topic()),
         nowMs,
-        skipped.entrySet().stream().mapToLong(it -> it.getValue() - it.getKey()).sum());
+        skipped.entrySet().stream().mapToLong(it -> it.getValue() - it.getKey()).sum(),
+        compacted,
+        isUncertain());
+  }
+
+  /// A compacted tail that has no record left may have had tombstones.
+  private boolean isUncertain() {
+    return (bounds.mayDivergeEarlier() && unverified > 0)
+        || (compacted > 0 && records == unverified)
+        || (bounds.abortsPresumed()
+            && bounds.aborted().keySet().stream()
+                .map(markers::get)
+                .anyMatch(it -> it != null && it.firstEntry().getValue()));
   }
 
   /// Adds records from `offset` on, about as many as fit one batch.

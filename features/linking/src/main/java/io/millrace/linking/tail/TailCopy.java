@@ -4,37 +4,25 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
-import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
-import io.millrace.log.LogRead;
-import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.ReadRequest;
-import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.remote.RemoteLog;
-import io.millrace.runtime.FileSlice;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Reads one tail from the log, on workers, and writes it to the side topic.
-record TailCopy(
-    LinkHost host,
-    Partition partition,
-    PartitionLink.Position log,
-    Tail tail,
-    UnreadableRanges unreadable) {
+record TailCopy(LinkHost host, LocalLog local, Tail tail, UnreadableRanges unreadable) {
   private static final int READ_BYTES = 1 << 20;
   private static final int REMOTE_POLL_MS = 50;
 
@@ -42,12 +30,15 @@ record TailCopy(
     return read(firstOffset(), tail::scan, () -> false)
         .thenApply(_ ->
             tail.summarize(
-                clusterName(), partition.topicPartition(), log.endOffset(), host.nowMs()));
+                clusterName(),
+                local.partition().topicPartition(),
+                local.position().endOffset(),
+                host.nowMs()));
   }
 
   /// Includes the incarnation if both clusters have the same id.
   private String clusterName() {
-    return Link.find(host.image(), log.topic().link()) instanceof Link link
+    return Link.find(host.image(), local.position().topic().link()) instanceof Link link
             && link.remoteClusterId().equals(host.clusterId())
         ? host.identity().qualifiedId()
         : host.clusterId();
@@ -57,12 +48,12 @@ record TailCopy(
   CompletableFuture<Map<Long, Long>> openTransactions() {
     Map<Long, Long> open = new TreeMap<>();
     return read(
-            log.startOffset(),
+            local.position().startOffset(),
             (batches, offset) -> {
               long next = offset;
               for (RecordBatch batch : batches.batches()) {
                 if (batch.baseOffset() >= tail.firstOffset()) {
-                  return log.endOffset();
+                  return local.position().endOffset();
                 }
                 if (batch.isControlBatch()) {
                   open.remove(batch.producerId());
@@ -73,13 +64,15 @@ record TailCopy(
               }
               return next;
             },
-            () -> new PartitionLink(partition).transactionalEnd() <= log.startOffset())
+            () ->
+                new PartitionLink(local.partition()).transactionalEnd()
+                    <= local.position().startOffset())
         .thenApply(_ -> open);
   }
 
   /// Appends the records that the side topic lacks.
   CompletableFuture<SideWriter> write() {
-    return SideTopic.open(host, partition.topicPartition())
+    return SideTopic.open(host, local.partition().topicPartition())
         .thenCompose(side -> side.startOffset().thenApply(start -> new SideWriter(side, start)))
         .thenCompose(writer -> writeFrom(firstOffset(), writer));
   }
@@ -97,31 +90,18 @@ record TailCopy(
   }
 
   private long firstOffset() {
-    return Math.max(log.startOffset(), tail.firstOffset());
-  }
-
-  int epochAt(long offset) {
-    AtomicInteger epoch = new AtomicInteger();
-    Errors error =
-        partition
-            .query(
-                log.leaderEpoch(), (stored, _) -> epoch.set(stored.epochs().epochForOffset(offset)))
-            .error();
-    Requests.check(error.code(), "read " + partition.topicPartition());
-    return epoch.get();
+    return Math.max(local.position().startOffset(), tail.firstOffset());
   }
 
   /// @param consumer gets batches and the offset that was requested, and returns the next offset
   /// @return the offset at which reading stopped
   private CompletableFuture<Long> read(
       long offset, BiFunction<MemoryRecords, Long, Long> consumer, BooleanSupplier enough) {
-    if (offset >= log.endOffset() || enough.getAsBoolean()) {
+    if (offset >= local.position().endOffset() || enough.getAsBoolean()) {
       unreadable.requireNone();
       return completedFuture(offset);
     }
-    return CompletableFuture.supplyAsync(
-            () -> readOnce(offset, consumer), host.broker().world().workers())
-        .whenCompleteAsync((_, _) -> {}, host.loop())
+    return host.onWorker(() -> readOnce(offset, consumer))
         .thenCompose(next ->
             completedFuture(next)
                 .thenComposeAsync(
@@ -137,7 +117,7 @@ record TailCopy(
     }
     next = consumer.apply(load(offset), offset);
     if (next == offset
-        && partition.unreadableRemoteRange(offset) instanceof RemoteLog.Range range) {
+        && local.partition().unreadableRemoteRange(offset) instanceof RemoteLog.Range range) {
       unreadable.add(range);
       return range.to();
     }
@@ -146,24 +126,13 @@ record TailCopy(
 
   /// Empty while a remote segment is being downloaded, or is unreadable.
   private MemoryRecords load(long offset) {
-    var request = new ReadRequest();
-    request.currentLeaderEpoch = log.leaderEpoch();
-    request.fetchOffset = offset;
-    request.maxBytes = READ_BYTES;
-    request.minOneBatch = true;
-    request.isolation = ReadRequest.Isolation.LOG_END;
-    var answer = new ReadResult();
-    partition.read(request, answer);
-    if (answer.error() != Errors.KAFKA_STORAGE_ERROR
-        || partition.unreadableRemoteRange(offset) == null) {
-      Requests.check(answer.error().code(), "read " + partition.topicPartition());
-    }
     try {
-      return answer.takeSlice() instanceof FileSlice slice
-          ? new LogRead.Data(slice, false).loadRecords()
-          : MemoryRecords.EMPTY;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return Objects.requireNonNullElse(local.records(offset, READ_BYTES), MemoryRecords.EMPTY);
+    } catch (KafkaStorageException e) {
+      if (local.partition().unreadableRemoteRange(offset) == null) {
+        throw e;
+      }
+      return MemoryRecords.EMPTY;
     }
   }
 }

@@ -40,6 +40,6 @@ class PartitionChangesTest {
 
   private static LinkedPartitionStatus row(int partition, long end, long rpoMs) {
     return new LinkedPartitionStatus(
-        "orders", partition, end, null, 0L, rpoMs, false, false, true, null, end);
+        "orders", partition, end, null, 0L, rpoMs, false, false, true, null, end, 0L, 0);
   }
 }

@@ -1,7 +1,9 @@
 package io.millrace.linking.tail;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.admin.link.LinkReport.SavedTail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,11 +15,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TailTest {
   @Test
   void aMarkerAfterSkippedOffsetsDoesNotAbortEarlierRecords() {
-    var tail = new Tail(0, 0, Map.of());
+    var tail = new Tail(TailBounds.exact(0, Map.of()));
     var data =
         MemoryRecords.withTransactionalRecords(
             Compression.NONE, 7, (short) 0, 0, new SimpleRecord(new byte[1]));
@@ -32,5 +36,36 @@ class TailTest {
     assertThat(saved)
         .map(it -> Utils.utf8(List.of(it.headers()).getLast().value()))
         .containsExactly("open");
+  }
+
+  @Test
+  void aTailIsUncertainIfCompactionHasLeftNoRecord() {
+    var abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+    var marker = MemoryRecords.withEndTransactionMarker(5, 0, 0, 7, (short) 0, abort);
+    var data = MemoryRecords.withRecords(5L, Compression.NONE, new SimpleRecord(new byte[1]));
+
+    assertThat(
+            List.of(
+                summarize(TailBounds.exact(2, Map.of()), marker),
+                summarize(TailBounds.exact(2, Map.of()), data)))
+        .map(SavedTail::records, SavedTail::compactedOffsets, SavedTail::uncertain)
+        .containsExactly(tuple(0L, 3L, true), tuple(1L, 3L, false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMMIT, true", "ABORT, false"})
+  void aPresumedAbortMattersOnlyIfTheTransactionWasCommitted(
+      ControlRecordType end, boolean uncertain) {
+    var marker =
+        MemoryRecords.withEndTransactionMarker(
+            1, 0, 0, 7, (short) 0, new EndTransactionMarker(end, 0));
+
+    assertThat(summarize(new TailBounds(1, 1, Map.of(7L, 0L), false, true), marker).uncertain())
+        .isEqualTo(uncertain);
+  }
+
+  private static SavedTail summarize(TailBounds bounds, MemoryRecords batch) {
+    var tail = new Tail(bounds);
+    return tail.summarize("east", new TopicPartition("orders", 0), tail.scan(batch, 0), 0);
   }
 }

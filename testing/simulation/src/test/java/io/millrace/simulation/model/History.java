@@ -284,7 +284,9 @@ final class History {
               List.of(),
               "",
               0,
-              unreadableOffsets));
+              unreadableOffsets,
+              0,
+              false));
       return this;
     }
 

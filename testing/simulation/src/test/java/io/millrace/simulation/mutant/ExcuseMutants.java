@@ -15,7 +15,8 @@ final class ExcuseMutants {
       in("log.compact.KeyOffsets", "put").calls("addExact", "max");
   private static final Edit TRIMS_EVERYTHING =
       in("server.api.data.RecordDeletion", "delete").takes("offset", -1L);
-  private static final Edit DROPS_TAIL = in("linking.tail.TailSaver", "copy").takes("records", 0L);
+  private static final Edit DROPS_TAIL =
+      in("linking.tail.SideTopicSaver", "copy").takes("records", 0L);
   private static final Edit IGNORES_LEASE =
       in("linking.partition.LinkLimits", "lacksLease").returns(false);
 

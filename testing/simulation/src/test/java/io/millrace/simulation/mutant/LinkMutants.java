@@ -32,6 +32,17 @@ final class LinkMutants {
       step 1 at 4 west links/failover link=east-west
       """;
 
+  private static final String TRIMMING =
+      """
+      scenario nodes=1 clusters=2 seconds=5 workloads=none
+      topic events partitions=4
+      client idempotent events
+      step 0 at 1.5 east wan-cut for=3
+      step 1 at 2 west links/failover link=east-west
+      step 2 at 4 west delete-records topic=events partition=0 offset=-1
+      step 3 at 4 east delete-records topic=events partition=1 offset=-1
+      """;
+
   private LinkMutants() {}
 
   static List<Mutant> all() {
@@ -57,7 +68,7 @@ final class LinkMutants {
         scene(
             "a retention gap at the source is not recognized",
             "MirrorScenes.onlyTheSourceMovesTheLogStart",
-            in("linking.mirror.Truncation", "toSourceStart").takes("longValue", 0L)),
+            in("linking.mirror.MirrorRepair", "toSourceStart").takes("longValue", 0L)),
         scene(
             "the mirror deletes what the source still has",
             OFFSETS,
@@ -69,7 +80,7 @@ final class LinkMutants {
         scene(
             "healing keeps a log that was compacted in favor of an undone transaction",
             "LinkStorageScenes.healingRestoresAValueThatAnUndoneTransactionHadReplaced",
-            in("linking.mirror.Truncation", "firstAffectedByCompaction")
+            in("linking.mirror.MirrorRepair", "firstAffectedByCompaction")
                 .takes("mayBeCompacted", false)),
         scene(
             "a share group is copied into a diverged tail",
@@ -86,7 +97,7 @@ final class LinkMutants {
         scene(
             "a restored source is appended to the mirror",
             "LostHistoryScenes.aRestoredSourceWithOtherRecordsStopsItsMirror",
-            in("linking.mirror.BatchIdentity", "conflictsWith").returns(false)),
+            in("linking.mirror.Verification", "accepts").doesNotCall("decide")),
         scene(
             "the RPO of an idle partition grows",
             "MirrorGuardScenes.anIdlePartitionStaysCurrentWhenItsLeaderEpochRises",
@@ -110,7 +121,7 @@ final class LinkMutants {
         scene(
             "records that the source lost are truncated without a report",
             "ClosedCutScenes.recordsThatTheSourceLostAreSavedAndTheCutStartsAgain",
-            in("linking.tail.TailSaver", "copy").takes("records", 0L)),
+            in("linking.tail.SideTopicSaver", "copy").takes("records", 0L)),
         scene(
             "a tail continues after the records of another",
             "TailScenes.anUnfinishedTailWithAHigherStartHidesNoRecord",
@@ -126,11 +137,11 @@ final class LinkMutants {
         scene(
             "healing trusts the leader epochs of a compacted log",
             "TailScenes.recordsBelowATailAreSavedIfTheSourceHasCompactedTheirOffsets",
-            in("linking.mirror.Truncation", "verifyBelow").takes("mayBeCompacted", false)),
+            in("linking.mirror.LogComparer", "verifyBelow").takes("mayBeCompacted", false)),
         scene(
             "healing trusts a log that was compacted after an undone abort",
             "TailScenes.aTailThatAbortedATransactionLeavesNoGapInACompactedLog",
-            in("linking.mirror.Truncation", "mayUndoAbort").returns(false)),
+            in("linking.mirror.MirrorRepair", "mayUndoAbort").returns(false)),
         scene(
             "group offsets pass the log end",
             OFFSETS,
@@ -188,10 +199,29 @@ final class LinkMutants {
                 COPYING,
                 in("linking.cut.ClosedCut", "applyGroupOffsets").isEmpty())
             .caught(1, Set.of("GroupsSkipNothing")),
+        Mutant.of(
+                PREFIX + "mirrored records are saved as diverged after a trim",
+                TRIMMING,
+                in("linking.ledger.Ledger", "demotion").isEmpty(),
+                in("linking.tail.Tail", "hasDiverged").returns(true))
+            .caught(1, Set.of("ReportsAreExact")),
+        Mutant.of(
+                PREFIX + "a report omits a deleted tail",
+                TRIMMING,
+                in("linking.ledger.Gaps", "add").confuses(2, 4))
+            .caught(1, Set.of("ReportsAreExact")),
+        scene(
+            "a tail follows a trim of the new primary",
+            "DeletedSwitchScenes.onlyTheTailIsSavedAfterTheNewPrimaryHasTrimmed",
+            in("linking.mirror.MirrorShard", "hasUnmatchedWrites").returns(false)),
+        scene(
+            "a mirror trusts an epoch that ends in a compacted gap",
+            "DeletedSwitchScenes.aSecondMirrorDropsATailAtOffsetsThatItsSourceHasCompacted",
+            in("linking.mirror.MirrorShard", "compareRecords").misreads("precedesSwitch", false)),
         seeded(
                 "a former primary drops its tail",
                 2,
-                in("linking.tail.TailSaver", "copy").takes("records", 0L))
+                in("linking.tail.SideTopicSaver", "copy").takes("records", 0L))
             .caught(1, Set.of("KeptOrReported")),
         seeded("a primary ignores its lease", 3, in(LIMITS, "lacksLease").returns(false))
             .caught(1, Set.of("OneClusterWrites")));

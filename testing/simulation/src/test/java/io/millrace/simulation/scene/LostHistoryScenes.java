@@ -5,8 +5,10 @@ import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkState;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -46,7 +48,10 @@ public final class LostHistoryScenes {
     pair.failOver();
     List.of(expected).subList(1, expected.length).forEach(value -> pair.write(pair.west, value));
 
-    assertThat(pair.heal().records()).isEqualTo(4 - logStart);
+    LinkReport report = DeletedSwitchScenes.healWithGap(pair);
+
+    assertThat(report.records()).isEqualTo(4 - logStart);
+    assertThat(report.gaps()).map(LinkGap::offsets).containsExactly(logStart - 1);
 
     pair.reverseTo(pair.east);
     pair.east.cluster.nodes().forEach(SimulatedNode::kill);

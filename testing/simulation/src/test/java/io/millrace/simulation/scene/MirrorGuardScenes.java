@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
-import io.millrace.linking.tail.TailSaver;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
@@ -58,7 +58,7 @@ public final class MirrorGuardScenes {
     west.commit("moved", ORDERS, 4);
 
     pair.clusters.heal();
-    pair.await(() -> !TailSaver.saved(pair.east.cluster.image(), LINK.name()).isEmpty());
+    pair.await(() -> !SideTopicSaver.saved(pair.east.cluster.image(), LINK.name()).isEmpty());
     crashEast(pair);
     pair.await(() -> pair.east.leaderReplica(ORDERS).logEndOffset() != 3);
     crashEast(pair);

@@ -1,6 +1,21 @@
 package io.millrace.linking.mirror;
 
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
+import io.millrace.log.format.BatchHeader;
+import io.millrace.log.history.Batch;
+import io.millrace.log.history.Comparison;
+import io.millrace.log.history.Comparison.Reason;
+import io.millrace.log.history.Comparison.Same;
+import io.millrace.log.history.Comparison.Unknown;
+import io.millrace.log.history.Decision;
+import io.millrace.log.history.Decision.Keep;
+import io.millrace.log.history.EpochJumps;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Histories;
+import io.millrace.log.history.Policy;
+import io.millrace.log.history.Role;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// The comparison of a mirror's last batch with the source's, which follows each interruption.
 /// Nothing is appended while it is pending. If either side cannot read the batch, the mirror still
 /// fetches at its log end, because a truncation or the source's retention may make it irrelevant.
-final class LastBatchCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(LastBatchCheck.class);
+final class Verification {
+  private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
   private static final long NEVER = Long.MIN_VALUE;
 
   /// Allows for a download from remote storage, or a repair.
@@ -32,12 +47,17 @@ final class LastBatchCheck {
   private long waivedEndOffset = -1;
 
   /// The last batch, while it is being fetched again.
-  @Nullable BatchIdentity overlap;
+  @Nullable Batch overlap;
+
+  int overlapBytes;
 
   /// Compaction has changed the batch in either cluster, so earlier records must be compared.
   boolean inconclusive;
 
-  LastBatchCheck(MirrorPartition mirror) {
+  /// The source's next batch has the leader epoch of a later primary.
+  boolean precedesSwitch;
+
+  Verification(MirrorPartition mirror) {
     this.mirror = mirror;
   }
 
@@ -54,14 +74,37 @@ final class LastBatchCheck {
   void maybeStart(PartitionLink.Position log) {
     overlap = null;
     try {
-      if (pending && !log.isEmpty()) {
-        overlap = BatchIdentity.read(mirror.partition, log.endOffset() - 1);
+      if (pending
+          && !log.isEmpty()
+          && new LocalLog(mirror.partition, log).header(log.endOffset() - 1)
+              instanceof ByteBuffer header) {
+        overlap = Batch.ofHeader(header, 0);
+        overlapBytes = BatchHeader.sizeInBytes(header, 0);
       }
       pending = overlap != null;
       readLocally = true;
     } catch (KafkaStorageException _) {
       readLocally = false;
     }
+  }
+
+  /// Finishes the check, unless the mirror must stop.
+  boolean accepts(Batch last, Batch atSource) {
+    Comparison result = Histories.compareBatches(last, atSource);
+    if (decide(result) == Keep.WAIT) {
+      return false;
+    }
+    // After a later epoch, the fetch at the log end locates the divergence.
+    finish();
+    inconclusive = !(result instanceof Same) && mirror.link.mayBeCompacted();
+    precedesSwitch = atSource.leaderEpoch() - last.leaderEpoch() >= EpochJumps.FAILOVER;
+    return true;
+  }
+
+  private Decision decide(Comparison result) {
+    Facts facts =
+        Facts.ofCommitted(mirror.partition.logStartOffset(), mirror.partition.logEndOffset());
+    return Policy.decide(Role.MIRROR, result, facts.withAcceptedRisks(false, isWaived()));
   }
 
   void finish() {
@@ -77,7 +120,7 @@ final class LastBatchCheck {
     if (nowNanos - unreadableSinceNanos < GRACE_NANOS) {
       return;
     }
-    if (isWaived()) {
+    if (decide(new Unknown(Reason.UNREADABLE, 0)) == Keep.CONTINUE) {
       LOG.warn(
           "{} continues at offset {} without comparing its last batch with the source's",
           mirror.partition,

@@ -5,9 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.linking.state.Link;
+import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.log.history.Receipt;
+import io.millrace.log.history.TruncationDriver;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
@@ -19,30 +23,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Truncates mirrors: first copies the records to the side topic, then stores the report entry,
-/// rewinds group offsets, and cuts. Any leader can repeat this after a crash. One tail is saved at
-/// a time, which bounds memory.
-public final class TailSaver {
+/// Saves the tails of mirrors in side topics, and truncates them. A save copies the records, then
+/// stores the report entry. Any leader can repeat it after a crash. One tail is saved at a time,
+/// which bounds memory.
+public final class SideTopicSaver {
   /// [SavedTail] by `LINK TOPIC-ID PARTITION OFFSET EPOCH`. An entry lasts as long as its side
   /// topic.
   public static final String TABLE = LinkStore.TAILS_TABLE;
 
-  private static final Logger LOG = LoggerFactory.getLogger(TailSaver.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SideTopicSaver.class);
 
   /// Identifies a tail: a mirror's log only grows within a leader epoch.
-  private record TailId(
-      String link,
-      int leaderEpoch,
-      long offset,
-      long verifiedEnd,
-      long endOffset,
-      Map<Long, Long> aborted) {}
+  private record TailId(String link, int leaderEpoch, long endOffset, TailBounds bounds) {}
 
   private record Saved(TailId tail, SideWriter writer) {}
 
@@ -54,7 +55,7 @@ public final class TailSaver {
   private final RewindRequests rewinds;
   private CompletableFuture<?> last = completedFuture(null);
 
-  public TailSaver(LinkHost host) {
+  public SideTopicSaver(LinkHost host) {
     this.host = host;
     this.rewinds = new RewindRequests(host);
   }
@@ -70,52 +71,37 @@ public final class TailSaver {
         .toList();
   }
 
-  /// Fails or has no effect if the log has changed since `log`.
-  ///
-  /// @param aborted the transactions below the offset that will be aborted: first offset by
-  ///   producer id
-  public CompletableFuture<Void> truncate(
-      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
-    return save(partition, log, offset, aborted)
-        .thenCompose(_ -> rewindGroups(partition, log, offset))
-        .thenCompose(
-            _ -> cut(partition, log, new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
-  }
-
-  /// Saves and reports without truncating.
-  public CompletableFuture<?> save(
-      Partition partition, PartitionLink.Position log, long offset, Map<Long, Long> aborted) {
-    return save(partition, log, offset, offset, aborted);
-  }
-
-  /// @param verifiedEnd records from here to the offset are saved too, and marked as unverified
-  public CompletableFuture<?> save(
-      Partition partition,
-      PartitionLink.Position log,
-      long offset,
-      long verifiedEnd,
-      Map<Long, Long> aborted) {
-    return enqueue(() -> copy(partition, log, offset, verifiedEnd, aborted));
+  /// Saves and reports the tail, and then lets the caller truncate it with [#cut].
+  public CompletableFuture<Void> saveThen(
+      LocalLog local,
+      SaveThenTruncate decision,
+      TailBounds tail,
+      Function<Receipt, CompletableFuture<Void>> truncate) {
+    return TruncationDriver.run(
+        decision,
+        (_, then) ->
+            enqueue(() -> copy(local, tail))
+                .thenCompose(_ -> then.apply(TruncationDriver.Saved.SIDE_TOPIC)),
+        truncate);
   }
 
   /// The first offsets of the transactions that are open at this offset, by producer id.
-  public CompletableFuture<Map<Long, Long>> openTransactions(
-      Partition partition, PartitionLink.Position log, long offset) {
-    return enqueue(
-        () -> newCopy(partition, log, new Tail(offset, offset, Map.of())).openTransactions());
+  public CompletableFuture<Map<Long, Long>> openTransactions(LocalLog local, long offset) {
+    return enqueue(() -> newCopy(local, TailBounds.exact(offset, Map.of())).openTransactions());
   }
 
-  private TailCopy newCopy(Partition partition, PartitionLink.Position log, Tail tail) {
-    UnreadableRanges ranges = unreadable.get(partition.id());
+  private TailCopy newCopy(LocalLog local, TailBounds tail) {
+    PartitionLink.Position log = local.position();
+    UnreadableRanges ranges = unreadable.get(local.partition().id());
     if (ranges == null || ranges.leaderEpoch != log.leaderEpoch()) {
       ranges =
           new UnreadableRanges(
               log.leaderEpoch(),
               () -> host.ledger(Link.require(host.image(), log.topic().link())).last());
-      unreadable.put(partition.id(), ranges);
+      unreadable.put(local.partition().id(), ranges);
     }
     ranges.beginAttempt();
-    return new TailCopy(host, partition, log, tail, ranges);
+    return new TailCopy(host, local, new Tail(tail), ranges);
   }
 
   private <T> CompletableFuture<T> enqueue(Supplier<CompletableFuture<T>> task) {
@@ -127,15 +113,17 @@ public final class TailSaver {
 
   /// Lowers all group offsets to this one. It precedes the cut: a crash then leaves the divergence
   /// to be found again, and no group has read the new records yet.
-  public CompletableFuture<?> rewindGroups(
-      Partition partition, PartitionLink.Position log, long offset) {
-    return rewinds.add(new TruncationPoint(partition.topicPartition(), log.leaderEpoch(), offset));
+  public CompletableFuture<?> rewindGroups(LocalLog local, long offset) {
+    return rewinds.add(
+        new TruncationPoint(
+            local.partition().topicPartition(), local.position().leaderEpoch(), offset));
   }
 
   /// Truncates without saving, and starts the next leader epoch. Fails if the side topic has lost
-  /// records of the preceding [#save].
-  public CompletableFuture<Void> cut(
-      Partition partition, PartitionLink.Position log, CutPoint point) {
+  /// records of the preceding save.
+  public CompletableFuture<Void> cut(LocalLog local, CutPoint point) {
+    Partition partition = local.partition();
+    PartitionLink.Position log = local.position();
     return confirm(partition, log)
         .thenRunAsync(
             () -> partition.rewrites().cutAsLeader(log.leaderEpoch(), point),
@@ -163,32 +151,27 @@ public final class TailSaver {
                 new EpochRaise(partition.id().topic(), partition.id().partition(), epoch)));
   }
 
-  private CompletableFuture<Void> copy(
-      Partition partition,
-      PartitionLink.Position log,
-      long offset,
-      long verifiedEnd,
-      Map<Long, Long> aborted) {
-    var id =
-        new TailId(
-            log.topic().link(), log.leaderEpoch(), offset, verifiedEnd, log.endOffset(), aborted);
+  private CompletableFuture<Void> copy(LocalLog local, TailBounds tail) {
+    Partition partition = local.partition();
+    PartitionLink.Position log = local.position();
+    long offset = tail.divergence();
+    var id = new TailId(log.topic().link(), log.leaderEpoch(), log.endOffset(), tail);
     if (awaitingCut.get(partition.id()) instanceof Saved saved && saved.tail.equals(id)) {
       return completedFuture(null);
     }
-    var copy = newCopy(partition, log, new Tail(offset, verifiedEnd, aborted));
+    var copy = newCopy(local, tail);
     String key =
-        log.topic().link()
-            + " "
-            + partition.id().topicId()
-            + " "
-            + partition.id().partition()
-            + " "
-            + offset
-            + " "
-            + copy.epochAt(offset);
+        Stream.of(
+                id.link,
+                partition.id().topicId(),
+                partition.id().partition(),
+                offset,
+                local.epochAt(offset))
+            .map(String::valueOf)
+            .collect(Collectors.joining(" "));
     return copy.scan()
         .thenCompose(summary -> {
-          if (summary.records() == 0 && summary.unreadableOffsets() == 0) {
+          if (summary.records() == 0 && summary.unreadableOffsets() == 0 && !summary.uncertain()) {
             return completedFuture(null);
           }
           return copy.write()
