@@ -42,7 +42,13 @@ final class ClustersConverge {
           // A third cluster reports the switches of the other two as errors.
           if (end.operator.switches().isEmpty() || end.program.topology().links().size() == 1) {
             require(!view.warnsOfLinks() || awaitsRevocation(end, link), view, link);
-            view.reports().values().forEach(report -> require(report.complete(), view, report));
+            view.reports()
+                .values()
+                .forEach(report ->
+                    require(
+                        report.complete() || ReportsAreExact.mayBeUncertain(end, report),
+                        view,
+                        report));
           }
         }
         if (end.operator.isPrimary(view.name())) {

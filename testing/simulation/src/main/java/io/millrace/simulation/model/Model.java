@@ -124,6 +124,7 @@ public final class Model {
     var end = new FinalState(this, views);
     KeptOrReported.check(end);
     restores.check(end);
+    ReportsAreExact.check(end);
     TransactionsStayWhole.check(end);
     OneClusterWrites.check(end);
     MirrorsStopAtDivergence.check(end);
