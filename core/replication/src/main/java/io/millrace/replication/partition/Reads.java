@@ -134,6 +134,8 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
     if (request.replicaId < 0) {
       end = replica.history().endForConsumer(replica.view(), end, request.fetchOffset);
+    } else {
+      end = replica.history().endForFollower(replica.view(), end);
     }
     if (!end.isDefined() || request.fetchOffset < replica.log().logStartOffset()) {
       return request.fetchOffset < replica.log().logStartOffset()

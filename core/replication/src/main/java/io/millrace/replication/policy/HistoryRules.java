@@ -50,6 +50,11 @@ public interface HistoryRules {
     return end;
   }
 
+  /// The end of an epoch as it is reported to a follower.
+  default EpochEnd endForFollower(GuardedReplica replica, EpochEnd end) {
+    return end;
+  }
+
   /// Whether a follower must restart at its leader's log start, although their epochs agree.
   default boolean mustCopyAgain(
       GuardedReplica replica, long fetchOffset, FetchedPartition fetched, ByteBuffer bytes) {

@@ -52,6 +52,11 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
         : end;
   }
 
+  @Override
+  public EpochEnd endForFollower(GuardedReplica replica, EpochEnd end) {
+    return limits.isPromoted(replica) ? new SwitchOffset(replica, limits).limitDeleted(end) : end;
+  }
+
   /// The leader of a mirror may have copied its source again without this replica. Leader epochs do
   /// not show that, because the new copy has the same ones.
   @Override

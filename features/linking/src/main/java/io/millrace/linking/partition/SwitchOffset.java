@@ -47,6 +47,17 @@ record SwitchOffset(GuardedReplica replica, LinkLimits limits) {
         : end;
   }
 
+  /// Ends a deleted mirrored epoch at the recorded offset, instead of the log start. A follower that
+  /// has missed the failover would take its undone records for trimmed ones otherwise, and keep them
+  /// in the trash in place of those.
+  EpochEnd limitDeleted(EpochEnd end) {
+    if (end.epoch() >= firstLocalEpoch() || end.endOffset() > replica.log().logStartOffset()) {
+      return end;
+    }
+    long recorded = limits.recordedSwitchOffset(replica);
+    return recorded >= 0 && recorded < end.endOffset() ? new EpochEnd(end.epoch(), recorded) : end;
+  }
+
   /// Whether the log ended at the bound, with a mirrored batch, when this leader's epoch began.
   private boolean tookOverAt(long bound) {
     return hasMirroredEpoch() && replica.leaderEpochStart() == bound;
