@@ -129,6 +129,7 @@ public final class Node implements AutoCloseable {
     List<MetricSource> sources = new ArrayList<>(assembly.metrics());
     sources.add(new ProcessFigures(world.clock(), world.loops().size()));
     sources.add(new JvmFigures());
+    sources.add(new StallMetrics(world));
     NodeRoutes all =
         new NodeRoutes(
             this::state,

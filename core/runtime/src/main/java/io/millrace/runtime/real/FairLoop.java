@@ -9,6 +9,7 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ final class FairLoop extends SingleThreadIoEventLoop {
   private final Runnable serve = turns::serve;
   private final SendBurst burst = new SendBurst(System::nanoTime);
   private final TimeSlice slice = TimeSlice.prompt();
+  private volatile @Nullable LoopStalls stalls;
+  private long turnStartNanos;
+  private long socketNanos;
 
   private FairLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers) {
     super(
@@ -73,6 +77,11 @@ final class FairLoop extends SingleThreadIoEventLoop {
     return wakeUps;
   }
 
+  /// Null until its thread has started.
+  @Nullable LoopStalls stalls() {
+    return stalls;
+  }
+
   /// As [#execute], but another loop of the group leaves the wake-up to its [WakeUps].
   void post(Runnable task) {
     FairLoop caller = CURRENT.get();
@@ -93,7 +102,20 @@ final class FairLoop extends SingleThreadIoEventLoop {
   @Override
   protected void run() {
     CURRENT.set(this);
+    stalls = new LoopStalls(Thread.currentThread().getName());
+    turnStartNanos = System.nanoTime();
     super.run();
+  }
+
+  /// Makes Netty call [#reportActiveIoTime]. Whether it suspends a loop depends on a field instead.
+  @Override
+  protected boolean isSuspensionSupported() {
+    return true;
+  }
+
+  @Override
+  protected void reportActiveIoTime(long nanos) {
+    socketNanos = nanos;
   }
 
   @Override
@@ -104,6 +126,8 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   @Override
   protected int runIo() {
+    Objects.requireNonNull(stalls).onTurn(turnStartNanos, System.nanoTime());
+    socketNanos = 0;
     slice.maybeAsk();
     if (turns.nextRound()) {
       execute(serve); // With a task queued, the look does not wait.
@@ -112,6 +136,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
     try {
       return super.runIo();
     } finally {
+      turnStartNanos = System.nanoTime() - socketNanos;
       wakeUps.run();
       burst.close();
     }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,6 +180,14 @@ public final class RealWorld implements World, AutoCloseable {
   @Override
   public MemoryLimits memory() {
     return memory;
+  }
+
+  /// Of the connection loops and the control loop, as far as they have started.
+  public List<LoopStalls.Summary> stalls() {
+    return Stream.concat(loops.stream(), Stream.of(controlLoop))
+        .flatMap(loop -> Stream.ofNullable(loop.netty().stalls()))
+        .map(stalls -> stalls.summary(System.nanoTime()))
+        .toList();
   }
 
   /// Collects the garbage of the start. Else the first collection comes some hundred milliseconds
