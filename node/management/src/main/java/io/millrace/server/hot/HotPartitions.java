@@ -89,7 +89,7 @@ public final class HotPartitions implements ImageListener {
     this.image = image;
     this.lane = lane;
     this.loop = world.loops().getLast();
-    this.survey = new LeaderSurvey(peers, loop);
+    this.survey = new LeaderSurvey(peers, loop, lane);
     var sampler = new KeySampler(world.dedicatedWorkers("key-sampler", SAMPLER_THREADS));
     this.windows = new TrafficWindows(sampler, world.clock().nanos(), world.clock().wallMs());
   }

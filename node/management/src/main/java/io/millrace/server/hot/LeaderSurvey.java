@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.config.ConfigResource;
@@ -33,18 +34,20 @@ final class LeaderSurvey {
 
   private final Peers peers;
   private final EventLoop loop;
+  private final Executor lane;
 
   /// @param loop a connection loop
-  LeaderSurvey(Peers peers, EventLoop loop) {
+  /// @param lane parses and merges the responses, which would stall the loop's clients
+  LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
     this.peers = peers;
     this.loop = loop;
+    this.lane = lane;
   }
 
   /// Asks each broker for its resources.
   ///
   /// @param questions names of resources, by broker
-  /// @param onEnd gets the answers that came, once, on the connection loop or on the caller's
-  ///   thread
+  /// @param onEnd gets the answers that came, once, in the lane or on the caller's thread
   void ask(
       MetadataImage image,
       Map<Integer, List<String>> questions,
@@ -70,14 +73,14 @@ final class LeaderSurvey {
           pending.remove(id);
           if (pending.isEmpty()) {
             client.close();
-            onEnd.accept(answers);
+            lane.execute(() -> onEnd.accept(answers));
           }
         };
     questions.forEach((id, resources) ->
         client.onComplete(
             client
                 .send(id, request(resources), DescribeConfigsResponseData.class)
-                .thenApply(response -> read(id, response)),
+                .thenApplyAsync(response -> read(id, response), lane),
             traffic -> {
               answers.add(traffic);
               onDone.accept(id);
