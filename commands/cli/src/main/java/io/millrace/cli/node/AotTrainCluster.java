@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Three nodes of this process as a cluster, for the AOT cache: each is stopped, and later killed,
-/// while another process writes. So a node has done all that a failover asks of it.
+/// Three nodes of this process as a cluster, for the AOT cache. They serve a load of small
+/// requests, which yields the method profiles. Then each is stopped, and later killed, while
+/// another process writes keyed records. So a node has done all that a failover asks of it.
 ///
 /// The first class that the cache lacks makes the JVM open the jars before it. That holds an event
 /// loop for some 40 ms, while clients wait. `-Xlog:class+load` names such classes.
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class AotTrainCluster {
   private static final int NODES = 3;
   private static final int PATIENCE_SECONDS = 120;
+  private static final int POLL_MS = 100;
 
   /// Between two records. They come all the time and quickly: a leader that is stopped has some
   /// that not all followers have, so that the others cut their logs.
@@ -75,9 +77,9 @@ final class AotTrainCluster {
       Process writer =
           commands
               .with(null, "--replicated", bootstrap())
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
+      awaitLoad(writer);
       Thread feed = Thread.ofPlatform().name("feed").start(() -> feed(writer.getOutputStream()));
       try {
         TimeUnit.MILLISECONDS.sleep(CALM_MS);
@@ -95,6 +97,16 @@ final class AotTrainCluster {
       return writer.exitValue();
     } finally {
       close();
+    }
+  }
+
+  /// The writer prints a line after its load. If it exits instead, its status tells.
+  private static void awaitLoad(Process writer) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    while (writer.isAlive()
+        && writer.getInputStream().available() == 0
+        && System.nanoTime() - deadline < 0) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
     }
   }
 

@@ -143,9 +143,11 @@ public final class AotTrainCommand implements Callable<Integer> {
         command.add(flag);
       }
     }
-    if (cache != null) {
-      command.add(OWN_CACHE + cache);
-    }
+    // Commands end too soon to gain from profiles, and C2 would take CPU time from the nodes.
+    command.addAll(
+        cache == null
+            ? List.of("-XX:TieredStopAtLevel=1")
+            : List.of(OWN_CACHE + cache, "-XX:-AOTRecordTraining"));
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add(main.getName());

@@ -1,11 +1,16 @@
 package io.millrace.cli.node;
 
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.load.LoadRun;
+import io.millrace.toolkit.load.client.LoadShape;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,6 +25,13 @@ import picocli.CommandLine.Parameters;
 public final class AotTrainCommands implements Callable<Integer> {
   /// Some batches of each partition.
   private static final int RECORDS = 2_000;
+
+  /// Enough requests of one record for the nodes' JVM to optimize their path.
+  private static final LoadShape LOAD = new LoadShape(100, 48, 24, 1_000);
+
+  private static final int LOAD_RATE = 2_000;
+  private static final int LOAD_SECONDS = 5;
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(20);
 
   /// Runs a command line as a process of its own would.
   @FunctionalInterface
@@ -40,7 +52,7 @@ public final class AotTrainCommands implements Callable<Integer> {
 
   @Option(
       names = "--replicated",
-      description = "Write what comes in to a topic with three replicas until the input ends.")
+      description = "Run a short load, print a line, and write the input to three replicas.")
   boolean replicated;
 
   @Override
@@ -49,6 +61,9 @@ public final class AotTrainCommands implements Callable<Integer> {
   }
 
   private int writeWhatComes() {
+    load();
+    console.line("loaded");
+    console.flush();
     command(
         "", "topic", "create", "replicated", "-p", "6", "-c", "min.insync.replicas=2", "-b", at);
     try (ScheduledExecutorService beside = Executors.newScheduledThreadPool(2)) {
@@ -63,6 +78,20 @@ public final class AotTrainCommands implements Callable<Integer> {
     command("", "quorum", "describe", "-b", at);
     consume("replicated", "consumer", 1);
     return ExitCode.OK;
+  }
+
+  /// The topic stays: its deletion would add 800 classes to the cache, and so to every start.
+  private void load() {
+    var load = new LoadRun(Map.of("bootstrap.servers", at), LOAD, "load-", LOAD_TIMEOUT);
+    try {
+      load.createTopic(LoadRun.DEFAULT_REPLICAS);
+      load.connect(1);
+      console.note(load.run(LOAD_RATE, LOAD_SECONDS).description());
+    } catch (CommandFailure e) {
+      console.failure(e);
+    } finally {
+      load.stop();
+    }
   }
 
   private int usual() {
