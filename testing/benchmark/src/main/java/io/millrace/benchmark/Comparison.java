@@ -38,6 +38,8 @@ final class Comparison {
           Metric.CPU_SECONDS_PER_GB,
           Metric.CPU_MICROS_PER_REQUEST,
           Metric.P99_MS,
+          Metric.WORST_P99_MS,
+          Metric.SETTLE_SECONDS,
           Metric.GAP_MAX_MS,
           Metric.RSS_MB);
 
@@ -69,7 +71,7 @@ final class Comparison {
   }
 
   private Report.Row run(Row row) throws IOException {
-    if (!row.hasFloor() || options.noFloor || alternates(row)) {
+    if (!row.hasFloor() || options.noFloor || options.checksRelease() || alternates(row)) {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
@@ -138,7 +140,7 @@ final class Comparison {
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
-    int wanted = asAsked ? runs : Math.min(runs, row.mostRuns());
+    int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.mostRuns());
     for (int round = 1; round <= 2 * wanted && wanting(seats, wanted); round++) {
       List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;

@@ -6,6 +6,7 @@ import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
 import io.millrace.benchmark.report.Publication;
+import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
 import io.millrace.benchmark.row.Row;
@@ -24,7 +25,7 @@ import picocli.CommandLine.ParseResult;
 
 /// The program behind `millrace bench`. The table goes to standard output, progress to standard
 /// error. Exit codes: 0, every row is a result; 1, a run failed; 2, wrong usage; 3, a row was too
-/// noisy to be a result; 4, `--check` has found a regression.
+/// noisy to be a result, or a check is inconclusive; 4, `--check` has found a regression.
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
@@ -80,14 +81,15 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    KnownRatios known = options.check == null ? null : known(options.check);
+    KnownRatios known =
+        options.check == null || options.checksRelease() ? null : known(options.check);
     if (known != null) {
       options.rows.addAll(known.rows());
     }
     if (options.publish != null && options.rows.isEmpty() && options.sets.isEmpty()) {
       options.sets.add(RowSet.PUBLISHED);
     }
-    List<Row> rows = chosen();
+    List<Row> rows = options.checksRelease() ? checkedRows() : chosen();
     if (options.list) {
       rows.forEach(row -> System.out.printf("%-14s %s%n", row.name(), row.title()));
       return 0;
@@ -96,6 +98,11 @@ public final class Main implements Callable<Integer> {
     if (kafkas > 1 || options.against.size() - kafkas > 1) {
       throw new ParameterException(
           spec.commandLine(), "--against takes kafka and one path at most");
+    }
+    if (options.checksRelease() && !hasTwoBuilds()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--check needs a file of ratios, or only --against PATH with another millrace command");
     }
     checkPage();
     if (options.publish != null) {
@@ -122,12 +129,41 @@ public final class Main implements Callable<Integer> {
     if (report.failed()) {
       return FAILED;
     }
+    if (options.checksRelease()) {
+      var check = new ReleaseCheck(report);
+      System.err.println(check.text());
+      return switch (check.verdict()) {
+        case PASSED -> 0;
+        case INCONCLUSIVE -> NOISY;
+        case WORSE -> WORSE;
+      };
+    }
     if (!report.rows().stream().allMatch(Report.Row::isResult)) {
       return NOISY;
     }
     List<String> regressions = known == null ? List.of() : known.regressions(report);
     regressions.forEach(line -> System.err.println("bench: " + line));
     return regressions.isEmpty() ? 0 : WORSE;
+  }
+
+  private boolean hasTwoBuilds() {
+    return options.against.size() == 1
+        && !List.of("kafka", "none").contains(options.against.getFirst())
+        && !options.millrace.equals("none");
+  }
+
+  /// `--rows` and `--set` narrow them, for example to repeat an inconclusive row.
+  private List<Row> checkedRows() {
+    boolean all = options.rows.isEmpty() && options.sets.isEmpty();
+    List<Row> rows =
+        (all ? Rows.all() : chosen())
+            .stream().filter(row -> ReleaseCheck.rows().contains(row.name())).toList();
+    if (rows.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--check has limits only for " + String.join(", ", ReleaseCheck.rows()));
+    }
+    return rows;
   }
 
   private KnownRatios known(Path file) {

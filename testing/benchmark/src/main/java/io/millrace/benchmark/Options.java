@@ -11,6 +11,8 @@ public final class Options {
   private static final int FULL_RUNS = 3;
   private static final int QUICK_RUNS = 2;
   private static final int MAX_WARM_UP_SECONDS = 150;
+  private static final int CHECK_WARM_UP_SECONDS = 20;
+  private static final int CHECKED_STARTS = 7;
 
   /// How the outcome is printed.
   public enum Format {
@@ -53,7 +55,8 @@ public final class Options {
       names = "--max-warm-up",
       paramLabel = "SECONDS",
       description =
-          "Longest wait for JIT compilation to settle (default: 150, with --quick one run).")
+          "Longest wait for JIT compilation to settle (default: 150; 20 for"
+              + " --check without a file; one run with --quick).")
   @Nullable Integer maxWarmUp;
 
   @Option(
@@ -72,9 +75,12 @@ public final class Options {
 
   @Option(
       names = "--check",
+      arity = "0..1",
+      fallbackValue = "",
       paramLabel = "FILE",
       description =
-          "Run the rows that FILE has ratios for, and fail where one is over 10 %% worse.")
+          "Fail if start, memory, one node, the fleet load or failover is worse than in the build"
+              + " of --against. With FILE: if one of its ratios is over 10 %% worse.")
   @Nullable Path check;
 
   @Option(
@@ -146,8 +152,21 @@ public final class Options {
     return runs != null ? runs : quick ? QUICK_RUNS : FULL_RUNS;
   }
 
+  /// A start is short, and varies by as much as a check tolerates.
+  int runs(String row) {
+    return checksRelease() && runs == null && !quick && row.endsWith("start")
+        ? CHECKED_STARTS
+        : runs();
+  }
+
+  /// Whether `--check` has no file.
+  boolean checksRelease() {
+    return check != null && check.toString().isEmpty();
+  }
+
   int maxWarmUpSeconds() {
-    return maxWarmUp != null ? maxWarmUp : quick ? 0 : MAX_WARM_UP_SECONDS;
+    int usual = checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
+    return maxWarmUp != null ? maxWarmUp : quick ? 0 : usual;
   }
 
   Format format() {

@@ -36,6 +36,7 @@ import io.millrace.benchmark.replicated.ReplicatedRow;
 import io.millrace.benchmark.replicated.SmallBatchesRow;
 import io.millrace.benchmark.replicated.SteadyRow;
 import io.millrace.benchmark.replicated.TransactionsRow;
+import io.millrace.benchmark.rolling.RollingRestartRow;
 import io.millrace.benchmark.row.CommitsRow;
 import io.millrace.benchmark.row.FetchRow;
 import io.millrace.benchmark.row.FirstStartRow;
@@ -214,8 +215,11 @@ public final class Rows {
         new CommitsRow(),
         new FleetRow(false),
         new FleetRow(true),
+        FleetRow.paced(),
         new ProductionRow(),
         new ColdStartRow(),
+        new RollingRestartRow(RollingRestartRow.Load.FLEET),
+        new RollingRestartRow(RollingRestartRow.Load.PRODUCTION),
         new KeyedRow("keyed-2k", KeyedLoad.plain(2_000)),
         new KeyedRow("keyed-20k", KeyedLoad.plain(20_000)),
         new LoopBalanceRow(),

@@ -15,7 +15,19 @@ class OptionsTest {
         .containsExactly("a,b/millrace", "kafka");
   }
 
+  @Test
+  void checkComparesWithAReleaseUnlessItHasAFile() {
+    assertThat(options("--check", "--against", "old/millrace").checksRelease()).isTrue();
+    assertThat(options("--against", "old/millrace", "--check").checksRelease()).isTrue();
+    assertThat(options("--check", "ratios.txt").checksRelease()).isFalse();
+    assertThat(options().checksRelease()).isFalse();
+  }
+
+  private static Options options(String... words) {
+    return CommandLine.populateCommand(new Options(), words);
+  }
+
   private static List<String> against(String... words) {
-    return CommandLine.populateCommand(new Options(), words).against;
+    return options(words).against;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.row.Row;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class RowSetTest {
   void everySetNamesAtMost25ExistingRows() {
     List<String> all = Rows.all().stream().map(Row::name).toList();
 
-    assertThat(all).doesNotHaveDuplicates();
+    assertThat(all).doesNotHaveDuplicates().containsAll(ReleaseCheck.rows());
     for (RowSet set : RowSet.values()) {
       assertThat(set.rowNames()).isSubsetOf(all).hasSizeBetween(1, 25);
     }

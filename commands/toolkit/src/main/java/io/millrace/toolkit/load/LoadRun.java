@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -122,7 +123,7 @@ public final class LoadRun implements AutoCloseable {
   }
 
   public Step run(double rate, double seconds) {
-    return run(rate, seconds, Double.POSITIVE_INFINITY);
+    return run(rate, seconds, () -> false);
   }
 
   /// @param seconds the length of a confirming step
@@ -133,23 +134,32 @@ public final class LoadRun implements AutoCloseable {
         firstRate,
         (rate, isLong) -> {
           double length = isLong ? seconds : Math.min(seconds, SHORT_STEP_SECONDS);
-          Step step = run(rate, length, search.targetMs());
+          Step step = runWithin(rate, length, search.targetMs());
           listener.accept(step);
           return step;
         });
   }
 
   /// Ends early once the p99 is certain to miss the target, which also spares the cluster.
-  private Step run(double rate, double seconds, double targetMs) {
+  private Step runWithin(double rate, double seconds, double targetMs) {
+    double allowedLate =
+        0.01 * records(rate, seconds) * Math.ceilDiv(shape.subscriptions(), shape.partitions());
+    return run(rate, seconds, () -> tally.slowerThan(targetMs) > allowedLate);
+  }
+
+  private static long records(double rate, double seconds) {
+    return Math.max(1, Math.round(rate * seconds));
+  }
+
+  /// @param endsEarly called after each sample; it may read the [#timeline]
+  public Step run(double rate, double seconds, BooleanSupplier endsEarly) {
     Fleet clients = Objects.requireNonNull(fleet, "not connected");
-    long records = Math.max(1, Math.round(rate * seconds));
-    double allowedLate = 0.01 * records * Math.ceilDiv(shape.subscriptions(), shape.partitions());
     String label = Counts.grouped(Math.round(rate)) + " records/s";
     timeline.mark(label);
     tally.reset();
     long[] cpuBefore = clients.cpuNanos();
     long startNanos = System.nanoTime();
-    clients.start(rate, records);
+    clients.start(rate, records(rate, seconds));
     long progressNanos = startNanos;
     for (var backlog = new Fleet.Backlog(true, false, 0); !backlog.isEmpty(); ) {
       pause(progressNanos, ExitCode.FAILED);
@@ -161,7 +171,7 @@ public final class LoadRun implements AutoCloseable {
           || (!backlog.isWaiting() && (backlog.lag() < lag || backlog.lag() == 0))) {
         progressNanos = System.nanoTime();
       }
-      if (Double.isFinite(targetMs) && tally.slowerThan(targetMs) > allowedLate) {
+      if (endsEarly.getAsBoolean()) {
         clients.cancel();
       }
     }

@@ -61,6 +61,12 @@ public final class BrokerCluster implements AutoCloseable {
     }
   }
 
+  /// Stops a node with SIGTERM, waits for its exit and starts it; returns before it serves.
+  public void restart(int id) throws IOException {
+    node(id).stop();
+    node(id).begin();
+  }
+
   public int size() {
     return nodes.size();
   }

@@ -11,6 +11,8 @@ import org.apache.kafka.common.Uuid;
 /// Apache Kafka as it ships: the flags of its start script, the settings of its
 /// `config/server.properties`, one node that is broker and controller.
 public final class KafkaBroker {
+  public static final String NAME = "kafka";
+
   /// What `kafka-server-start.sh` and `kafka-run-class.sh` give the JVM.
   static final List<String> JVM_FLAGS =
       List.of(
@@ -30,7 +32,7 @@ public final class KafkaBroker {
       KafkaLibrary library, Path directory, List<String> moreJvmFlags) throws IOException {
     NodePlan single = NodePlan.single(directory);
     return new BrokerUnderTest(
-        "kafka",
+        NAME,
         "Apache Kafka " + library.version(),
         launch(
             library,

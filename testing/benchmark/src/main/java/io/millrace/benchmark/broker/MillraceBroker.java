@@ -40,10 +40,14 @@ public final class MillraceBroker {
     if (!moreJvmFlags.isEmpty()) {
       environment.put(OPTIONS, String.join(" ", moreJvmFlags));
     }
-    makeAotCache(command, directory);
     List<String> start =
         List.of(command.toAbsolutePath().toString(), "start", "-c", properties.toString());
-    List<String> jvm = jvmCommand(start, environment, single);
+    List<String> first = jvmCommand(start, environment, single);
+    boolean isCached = first.stream().anyMatch(word -> word.startsWith("-XX:AOTCache="));
+    if (!isCached) {
+      makeAotCache(command, directory);
+    }
+    List<String> jvm = isCached ? first : jvmCommand(start, environment, single);
     return new BrokerUnderTest(
         name,
         "Millrace, " + command,

@@ -149,7 +149,7 @@ public final class Topology implements AutoCloseable {
   }
 
   /// Gives every partition back to its first replica.
-  void electPreferred() {
+  public void electPreferred() {
     await(
         "preferred leaders",
         () -> {
@@ -188,6 +188,16 @@ public final class Topology implements AutoCloseable {
   /// Waits until every partition is as wanted.
   public void awaitEach(String what, Predicate<State> wanted) {
     await(what, () -> partitions().stream().allMatch(wanted));
+  }
+
+  /// Waits until every partition has this many replicas in sync, and pauses before each request.
+  public void awaitInSync(int replicas, Duration interval) {
+    await(
+        "all replicas in sync",
+        () -> {
+          pause(interval);
+          return partitions().stream().allMatch(state -> state.isr().size() == replicas);
+        });
   }
 
   List<State> partitions() throws IntermittentException {
@@ -248,7 +258,7 @@ public final class Topology implements AutoCloseable {
     throw new LoadException("waited in vain for " + what, last);
   }
 
-  static void pause(Duration time) {
+  public static void pause(Duration time) {
     try {
       TimeUnit.NANOSECONDS.sleep(time.toNanos());
     } catch (InterruptedException e) {

@@ -5,49 +5,60 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.TlsCluster;
 import io.millrace.benchmark.failover.ClusterRow;
-import io.millrace.benchmark.failover.Topology;
-import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.proc.ClusterMeter;
 import io.millrace.benchmark.proc.ThreadCpu;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.RateSearch;
 import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
-import io.millrace.toolkit.load.client.Verdict;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
 /// Measures CPU and latency at a fixed rate, latency at a lower one, and the highest rate with a
 /// p99 below 10 ms. All runs of a broker share its cluster, topic and clients.
 public final class FleetRow extends ClusterRow {
-  private static final double RATE = 2_000;
+  public static final int RATE = 2_000;
+
+  private static final int PACED_RATE = 1_000;
   private static final double LOW_RATE = 500;
   private static final RateSearch SEARCH = new RateSearch(10, 250, 10_000_000);
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final boolean tls;
+  private final boolean searches;
   private final LoadShape shape;
-  private final Map<BrokerUnderTest, LoadRun> loads = new HashMap<>();
+  private final Map<BrokerUnderTest, FleetLoad> loads = new HashMap<>();
 
   public FleetRow(boolean tls) {
     this(tls, LoadShape.FLEET);
   }
 
   FleetRow(boolean tls, LoadShape shape) {
+    this(tls, true, shape);
+  }
+
+  private FleetRow(boolean tls, boolean searches, LoadShape shape) {
     this.tls = tls;
+    this.searches = searches;
     this.shape = shape;
+  }
+
+  /// Measures only at a fixed rate, which leaves one of two cores idle.
+  public static FleetRow paced() {
+    return new FleetRow(false, false, LoadShape.FLEET);
+  }
+
+  private int rate() {
+    return searches ? RATE : PACED_RATE;
   }
 
   @Override
   public String name() {
-    return tls ? "secure-fleet" : "fleet";
+    return (tls ? "secure-" : "") + (searches ? "" : "paced-") + "fleet";
   }
 
   @Override
@@ -56,7 +67,7 @@ public final class FleetRow extends ClusterRow {
         .formatted(
             tls ? "TLS on every connection" : "no TLS",
             shape.description(),
-            Counts.grouped((long) RATE));
+            Counts.grouped(rate()));
   }
 
   @Override
@@ -78,35 +89,34 @@ public final class FleetRow extends ClusterRow {
   @Override
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
-    Map<String, Object> settings = cluster(trial).clientSettings();
-    // Each timeout closes a connection, and so costs a starting node another TLS handshake.
-    settings.put("request.timeout.ms", 5_000);
-    try (var topology = new Topology(settings, name())) {
-      topology.awaitNodes(NODES);
-    }
-    var load = new LoadRun(cluster(trial).clientSettings(), shape, name() + "-", TIMEOUT);
-    loads.put(trial.broker(), load);
-    load.createTopic(NODES);
-    load.connect(LoadRun.defaultThreads());
+    loads.put(trial.broker(), FleetLoad.connect(cluster(trial), shape, name()));
   }
 
   @Override
   public Measurement warmUp(Trial trial) {
     Measurement run = atFixedRate(trial, trial.scale().seconds());
-    return new Measurement(run.values(), run.foreign(), check(trial));
+    return new Measurement(run.values(), run.foreign(), prepared(loads, trial).check());
   }
 
   @Override
   public Measurement run(Trial trial) {
-    LoadRun load = prepared(loads, trial);
+    FleetLoad fleet = prepared(loads, trial);
+    LoadRun load = fleet.generator();
     // In a full run, as long as the interval of Millrace's flushes.
     double seconds = 2 * trial.scale().seconds();
     Measurement fixed = atFixedRate(trial, seconds);
+    if (!searches) {
+      return new Measurement(
+          fixed.values(),
+          fixed.foreign(),
+          fixed.checked() + "; " + fleet.check(),
+          fixed.threadCosts());
+    }
     Step low = note(trial, load.run(LOW_RATE, seconds / 2));
     RateSearch.Result found =
         load.search(
             SEARCH,
-            fixed.value(Metric.P99_MS) < SEARCH.targetMs() ? 2 * RATE : RATE / 2,
+            fixed.value(Metric.P99_MS) < SEARCH.targetMs() ? 2 * RATE : RATE / 2.0,
             seconds,
             step -> note(trial, step));
     Map<Metric, Double> values = new HashMap<>(fixed.values());
@@ -115,13 +125,13 @@ public final class FleetRow extends ClusterRow {
     return new Measurement(
         values,
         fixed.foreign(),
-        String.join("; ", fixed.checked(), found.description(), check(trial)),
+        String.join("; ", fixed.checked(), found.description(), fleet.check()),
         fixed.threadCosts());
   }
 
   private Measurement atFixedRate(Trial trial, double seconds) {
     ClusterMeter meter = meterWithoutAllocation(cluster(trial));
-    Step step = prepared(loads, trial).run(RATE, seconds);
+    Step step = prepared(loads, trial).generator().run(rate(), seconds);
     Usage usage = meter.stop();
     note(trial, step);
     long records = Math.max(1, step.acknowledged());
@@ -144,14 +154,6 @@ public final class FleetRow extends ClusterRow {
         values, usage.foreign(), step.description(), Trial.threadCosts(usage, bytes));
   }
 
-  private String check(Trial trial) {
-    Verdict verdict = prepared(loads, trial).verdict();
-    if (!verdict.passed()) {
-      throw new LoadException(verdict.description());
-    }
-    return verdict.description();
-  }
-
   private Step note(Trial trial, Step step) {
     System.err.printf("bench: %-13s %-9s %s%n", name(), trial.broker().name(), step.description());
     return step;
@@ -160,11 +162,9 @@ public final class FleetRow extends ClusterRow {
   @Override
   public void finish(Trial trial) throws IOException {
     try {
-      if (loads.remove(trial.broker()) instanceof LoadRun load) {
+      if (loads.remove(trial.broker()) instanceof FleetLoad load) {
         load.close();
       }
-    } catch (CommandFailure e) {
-      throw new LoadException(e.message(), e);
     } finally {
       super.finish(trial);
     }

@@ -4,26 +4,34 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.failover.Topology;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.load.SteadyLoad;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Trial;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.DoublePredicate;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /// The topic and clients of a [KeyedLoad]. They last for all runs on a cluster, because new
 /// partitions and connections would restart JIT compilation.
-final class KeyedClients implements AutoCloseable {
+public final class KeyedClients implements SteadyLoad {
+  private final String topic;
   private final KeyedLoad load;
   private final KeyedProducers producers;
   private final List<ConsumerGroup> groups = new ArrayList<>();
   private final Recorder latencies = new Recorder(3);
 
   /// @param hasCoordinator false for the floor, whose consumers join no group
-  KeyedClients(BrokerCluster cluster, String topic, KeyedLoad load, boolean hasCoordinator) {
+  public KeyedClients(BrokerCluster cluster, String topic, KeyedLoad load, boolean hasCoordinator) {
+    this.topic = topic;
     this.load = load;
     // Each timeout closes a connection, and so costs a starting node another TLS handshake.
     Map<String, Object> admin = cluster.clientSettings();
@@ -47,7 +55,7 @@ final class KeyedClients implements AutoCloseable {
     }
   }
 
-  void awaitAssignment() {
+  public void awaitAssignment() {
     groups.forEach(ConsumerGroup::awaitAssignment);
   }
 
@@ -55,11 +63,45 @@ final class KeyedClients implements AutoCloseable {
   Outcome run(double rate, double seconds) {
     long start = System.nanoTime();
     long count = Math.round(rate * seconds);
-    Ledger acknowledged = producers.send(count, rate);
+    Ledger acknowledged = producers.send(count, rate, () -> false);
     groups.forEach(group -> group.awaitAll(acknowledged));
     Histogram interval = new Histogram(3);
     interval.add(latencies.getIntervalHistogram());
     return new Outcome(count, (System.nanoTime() - start) / 1e9, interval);
+  }
+
+  @Override
+  public String topic() {
+    return topic;
+  }
+
+  /// The producers get a thread of their own, because they may block for more than a second.
+  @Override
+  public String runUntil(double rate, DoublePredicate isLast) {
+    var hasEnded = new AtomicBoolean();
+    CompletableFuture<Ledger> sent =
+        CompletableFuture.supplyAsync(
+            () -> producers.send(Math.round(rate * MAX_SECONDS), rate, hasEnded::get),
+            Thread.ofPlatform().name("producers").daemon()::start);
+    try {
+      long dueNanos = System.nanoTime();
+      Histogram second;
+      do {
+        dueNanos += TimeUnit.SECONDS.toNanos(1);
+        Topology.pause(Duration.ofNanos(dueNanos - System.nanoTime()));
+        second = latencies.getIntervalHistogram();
+      } while (!sent.isDone() && !isLast.test(p99Ms(second)));
+    } finally {
+      hasEnded.set(true);
+    }
+    Ledger acknowledged = sent.join();
+    groups.forEach(group -> group.awaitAll(acknowledged));
+    latencies.reset();
+    return "%,d records read once by each group".formatted(acknowledged.records());
+  }
+
+  private static double p99Ms(Histogram nanos) {
+    return nanos.getTotalCount() == 0 ? Double.NaN : nanos.getValueAtPercentile(99) / 1e6;
   }
 
   Measurement measurement(Outcome outcome, Usage usage) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -53,12 +54,13 @@ final class KeyedProducers implements AutoCloseable {
     return ByteBuffer.wrap(value).getLong();
   }
 
-  /// Sends `count` records at `rate` per second, and waits for their acknowledgements.
+  /// Sends `count` records at `rate` per second, or until `endsEarly`, and waits for their
+  /// acknowledgements.
   ///
   /// @return all records acknowledged so far
-  Ledger send(long count, double rate) {
+  Ledger send(long count, double rate, BooleanSupplier endsEarly) {
     long start = System.nanoTime();
-    for (long i = 0; i < count && failure == null; i++) {
+    for (long i = 0; i < count && failure == null && !endsEarly.getAsBoolean(); i++) {
       long due = start + (long) (i * 1e9 / rate);
       while (due - System.nanoTime() > 0) {
         LockSupport.parkNanos(due - System.nanoTime());

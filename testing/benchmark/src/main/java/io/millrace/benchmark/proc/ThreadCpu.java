@@ -117,7 +117,7 @@ public record ThreadCpu(Map<Long, Entry> threads) {
     return new Modes(user / ProcStat.TICKS_PER_SECOND, kernel / ProcStat.TICKS_PER_SECOND);
   }
 
-  double compilerSeconds() {
+  public double compilerSeconds() {
     return secondsByPool().getOrDefault(COMPILER, 0.0);
   }
 

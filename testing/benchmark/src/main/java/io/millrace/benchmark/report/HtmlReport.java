@@ -3,9 +3,12 @@ package io.millrace.benchmark.report;
 import io.millrace.admin.plot.Balance;
 import io.millrace.admin.plot.Html;
 import io.millrace.admin.plot.Page;
+import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The report as a page: for each row its figures, and a bar that says who is better and how much.
 public final class HtmlReport {
@@ -42,9 +45,16 @@ public final class HtmlReport {
       page.table(1, head(), row.metrics().stream().map(metric -> line(row, metric)).toList());
       for (int i = 0; i < row.logs().size(); i++) {
         page.note(report.brokers().get(i) + ": " + Table.verdict(row.logs().get(i)));
+        row.logs().get(i).latency().ifPresent(plot -> page.plot(plot).note(legend(plot)));
       }
     }
     return page;
+  }
+
+  private static String legend(TimePlot plot) {
+    return IntStream.range(0, plot.marks().size())
+        .mapToObj(i -> (i + 1) + " " + plot.marks().get(i).text())
+        .collect(Collectors.joining(", ", plot.name() + ": ", ""));
   }
 
   private List<String> head() {

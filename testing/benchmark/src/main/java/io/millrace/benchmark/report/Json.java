@@ -3,6 +3,8 @@ package io.millrace.benchmark.report;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.admin.plot.TimePlot;
+import java.util.Arrays;
 import java.util.Locale;
 
 /// The report as one line of JSON, single runs included.
@@ -30,7 +32,7 @@ public final class Json {
     return root.toString();
   }
 
-  private static void broker(Report.Row row, RunLog log, ObjectNode node) {
+  private void broker(Report.Row row, RunLog log, ObjectNode node) {
     ObjectNode medians = node.putObject("medians");
     for (Metric metric : row.metrics()) {
       log.figure(metric).ifPresent(value -> medians.put(key(metric), value));
@@ -46,6 +48,12 @@ public final class Json {
       run.values().forEach((metric, value) -> values.put(key(metric), value));
       values.put("foreign", run.foreign());
       values.put("checked", run.checked());
+      if (run.latency() instanceof TimePlot latency) {
+        ArrayNode seconds = values.putArray("p99_ms_by_second");
+        Arrays.stream(latency.values())
+            .forEach(ms -> seconds.add(Double.isNaN(ms) ? null : Double.valueOf(ms)));
+        values.set("events", mapper.valueToTree(latency.marks()));
+      }
     }
     ArrayNode failures = node.putArray("failures");
     log.failures().forEach(failures::add);

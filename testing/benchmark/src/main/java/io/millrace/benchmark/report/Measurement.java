@@ -1,8 +1,10 @@
 package io.millrace.benchmark.report;
 
+import io.millrace.admin.plot.TimePlot;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The outcome of one run of one row on one broker.
 ///
@@ -10,13 +12,23 @@ import java.util.Objects;
 /// @param foreign share of the machine (0 to 1) that other work took during the run
 /// @param checked what the run read back to believe its own figures, in words
 /// @param threadCosts CPU seconds per GB by thread pool, if the row reports them
+/// @param latency the p99 of each second, if the row reports it
 public record Measurement(
-    Map<Metric, Double> values, double foreign, String checked, Map<String, Double> threadCosts) {
+    Map<Metric, Double> values,
+    double foreign,
+    String checked,
+    Map<String, Double> threadCosts,
+    @Nullable TimePlot latency) {
   /// The JIT compilers' largest share of the broker's CPU time in a warm run.
   public static final double WARM_JIT_PERCENT = 5;
 
   public Measurement(Map<Metric, Double> values, double foreign, String checked) {
     this(values, foreign, checked, Map.of());
+  }
+
+  public Measurement(
+      Map<Metric, Double> values, double foreign, String checked, Map<String, Double> threadCosts) {
+    this(values, foreign, checked, threadCosts, null);
   }
 
   public Measurement {
@@ -31,7 +43,11 @@ public record Measurement(
   public Measurement with(Map<Metric, Double> more) {
     Map<Metric, Double> all = new EnumMap<>(values);
     all.putAll(more);
-    return new Measurement(all, foreign, checked, threadCosts);
+    return new Measurement(all, foreign, checked, threadCosts, latency);
+  }
+
+  public Measurement withLatency(TimePlot plot) {
+    return new Measurement(values, foreign, checked, threadCosts, plot);
   }
 
   /// Whether other work took more than `limit` (0 to 1) of the machine, so that the run is not a

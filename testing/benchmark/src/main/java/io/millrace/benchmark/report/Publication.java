@@ -1,5 +1,6 @@
 package io.millrace.benchmark.report;
 
+import io.millrace.admin.plot.TimePlot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,12 +79,18 @@ public final class Publication {
     rows.forEach((published, row) -> {
       Metric metric = published.metrics.getFirst();
       List<BarPlot.Bar> bars = new ArrayList<>();
+      List<double[]> latencies = new ArrayList<>();
       for (String column : columns) {
         if (log(row, column) instanceof RunLog log) {
           bars.add(
               new BarPlot.Bar(
                   column + ": " + cell(log, metric),
                   log.isResult() ? log.figure(metric).orElse(0) : 0));
+          latencies.add(
+              log.latency()
+                  .filter(_ -> log.isResult())
+                  .map(TimePlot::values)
+                  .orElse(new double[0]));
         }
       }
       plot.addGroup(
@@ -91,6 +98,7 @@ public final class Publication {
           "%s, %s (%s is better)"
               .formatted(metric.label(), metric.unit(), metric.moreIsBetter() ? "more" : "less"),
           bars);
+      plot.addLatencies(latencies);
     });
     return plot.svg();
   }

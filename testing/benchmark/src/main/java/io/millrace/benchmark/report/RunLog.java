@@ -1,5 +1,6 @@
 package io.millrace.benchmark.report;
 
+import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,6 +86,11 @@ public final class RunLog {
     return sorted;
   }
 
+  /// The latency over time in the last run that counts.
+  Optional<TimePlot> latency() {
+    return runs.isEmpty() ? Optional.empty() : Optional.ofNullable(counted().getLast().latency());
+  }
+
   /// Whether the JIT compilers were still busy in the measured runs.
   boolean includesCompilation() {
     return figure(Metric.JIT_PERCENT).orElse(0) > Measurement.WARM_JIT_PERCENT;
@@ -98,6 +104,12 @@ public final class RunLog {
   /// changes between rounds by more than two builds differ, so this says more than a ratio of
   /// medians.
   public OptionalDouble ratioOfPairs(RunLog other, Metric metric) {
+    double[] sorted = sortedRatios(other, metric);
+    return sorted.length == 0 ? OptionalDouble.empty() : median(sorted);
+  }
+
+  /// The ratio of each round in which both runs were quiet.
+  double[] sortedRatios(RunLog other, Metric metric) {
     DoubleStream.Builder ratios = DoubleStream.builder();
     for (int i = 0; i < Math.min(runs.size(), other.runs.size()); i++) {
       Measurement ours = runs.get(i);
@@ -110,8 +122,7 @@ public final class RunLog {
         ratios.add(own / base);
       }
     }
-    double[] sorted = ratios.build().sorted().toArray();
-    return sorted.length == 0 ? OptionalDouble.empty() : median(sorted);
+    return ratios.build().sorted().toArray();
   }
 
   private static OptionalDouble median(double[] sorted) {

@@ -2,6 +2,7 @@ package io.millrace.benchmark.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.plot.TimePlot;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,21 @@ class PublicationTest {
         .contains("| 10.000 | no result | no result |")
         .doesNotContain("77.0");
     assertThat(publication.svg()).contains("kafka: no result").doesNotContain("77.0");
+  }
+
+  @Test
+  void everyFormatShowsLatencyOverTime() {
+    double[] p99Ms = {10, Double.NaN, 1_000, 1};
+    var plot = new TimePlot("p99", "ms", true, 1, p99Ms, List.of(new TimePlot.Mark(1, "a stop")));
+    var log = new RunLog(0.1);
+    log.add(new Measurement(Map.of(Metric.WORST_P99_MS, 1_000.0), 0, "").withLatency(plot));
+    var row = new Report.Row("rolling-restart-fleet", "", List.of(log));
+    var report = new Report(Map.of(), List.of("millrace"), List.of(row));
+
+    assertThat(new Publication(report).svg()).contains("points='290,136 475,88 567,160'");
+    assertThat(HtmlReport.of(report).toString()).contains("class=\"plot\"", "p99: 1 a stop");
+    assertThat(new Json().of(report))
+        .contains("[10.0,null,1000.0,1.0]", "{\"second\":1.0,\"text\":\"a stop\"}");
   }
 
   private static Publication publication(RunLog millrace, RunLog kafka, RunLog floor) {

@@ -1,0 +1,72 @@
+package io.millrace.benchmark.rolling;
+
+import io.millrace.admin.plot.TimePlot;
+import io.millrace.benchmark.broker.BrokerCluster;
+import io.millrace.benchmark.failover.Topology;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// Restarts each node as an operator does. It waits until the node is in sync, leaves the cluster
+/// some time to return its leaderships, and then elects the preferred leaders that remain.
+final class Restarts implements Callable<Restarts.Log> {
+  /// Describing all partitions more often would add to the load.
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  private final BrokerCluster cluster;
+  private final String topic;
+  private final Duration calm;
+  private final long originNanos;
+
+  /// Times are seconds since the origin.
+  ///
+  /// @param lastNodeSecond when the last node was listed as a broker again
+  record Log(List<TimePlot.Mark> marks, double lastNodeSecond) {
+    double endSecond() {
+      return marks.getLast().second();
+    }
+  }
+
+  /// @param calm the wait before the first stop, and before each election
+  Restarts(BrokerCluster cluster, String topic, Duration calm, long originNanos) {
+    this.cluster = cluster;
+    this.topic = topic;
+    this.calm = calm;
+    this.originNanos = originNanos;
+  }
+
+  @Override
+  public Log call() throws IOException {
+    var settings = cluster.clientSettings();
+    settings.put("request.timeout.ms", 5_000);
+    List<TimePlot.Mark> marks = new ArrayList<>();
+    double listed = 0;
+    try (var topology = new Topology(settings, topic)) {
+      topology.awaitInSync(cluster.size(), POLL);
+      Topology.pause(calm.minusNanos(System.nanoTime() - originNanos));
+      for (int id = 1; id <= cluster.size(); id++) {
+        marks.add(new TimePlot.Mark(second(), "node " + id + " stops"));
+        cluster.restart(id);
+        topology.awaitNodes(cluster.size());
+        listed = second();
+        marks.add(new TimePlot.Mark(listed, "node " + id + " is back"));
+        topology.awaitInSync(cluster.size(), POLL);
+        marks.add(new TimePlot.Mark(second(), "node " + id + " is in sync"));
+        Topology.pause(calm);
+        marks.add(new TimePlot.Mark(second(), "preferred election"));
+        topology.electPreferred();
+        if (id < cluster.size()) {
+          // So that the plot separates an election from the next stop.
+          Topology.pause(calm.dividedBy(5));
+        }
+      }
+    }
+    return new Log(marks, listed);
+  }
+
+  private double second() {
+    return (System.nanoTime() - originNanos) / 1e9;
+  }
+}
