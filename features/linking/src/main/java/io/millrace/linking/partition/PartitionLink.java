@@ -83,7 +83,10 @@ public record PartitionLink(Partition partition) {
         log.epochs().epochForOffset(log.logEndOffset() - 1),
         limits.isPromoted(replica) ? new SwitchOffset(replica, limits).known() : -1,
         limits.writeError(replica) == Errors.NONE && !limits.lacksLease(replica),
-        topic.mode() == Mode.FENCED && replica.lastStableOffset() == log.logEndOffset());
+        topic.mode() == Mode.FENCED
+            && replica.lastStableOffset() == log.logEndOffset()
+            // The stable offset passes an open transaction whose records were deleted.
+            && log.producers().firstUnstableOffset() < 0);
   }
 
   /// Null unless this leader knows a switch offset that differs from the recorded one.
