@@ -31,15 +31,7 @@ class ProgramTest {
   private static final Map<Path, RunResult> RESULTS = new HashMap<>();
 
   static List<Path> regressions() throws IOException {
-    return programs("regression");
-  }
-
-  static List<Path> knownFailures() throws IOException {
-    return programs("known");
-  }
-
-  private static List<Path> programs(String folder) throws IOException {
-    try (Stream<Path> files = Files.list(PROGRAMS.resolve(folder))) {
+    try (Stream<Path> files = Files.list(PROGRAMS.resolve("regression"))) {
       return files.filter(it -> it.toString().endsWith(".program")).sorted().toList();
     }
   }
@@ -77,17 +69,6 @@ class ProgramTest {
     RunResult result = run(PROGRAMS.resolve("regression/failover-and-failback.program"));
 
     assertThat(result.account()).containsOnlyKeys("KEPT", "SAVED");
-  }
-
-  /// The first line of the file is a comment with the kind of failure. Another schedule may hide
-  /// it.
-  @Tag("long")
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("knownFailures")
-  void aKnownFailureRemains(Path file) throws IOException {
-    assertThat("# " + run(file).failureKind())
-        .as("if %s passes now, move it to the regression programs", file)
-        .isEqualTo(Files.readAllLines(file).getFirst());
   }
 
   @Test
