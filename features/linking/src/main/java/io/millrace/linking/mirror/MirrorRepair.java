@@ -174,15 +174,16 @@ final class MirrorRepair {
         });
   }
 
-  /// Offsets that the source had deleted before this cluster began to mirror it are no gap.
+  /// Offsets that the source had deleted before this cluster first mirrored the topic are no gap.
   private CompletableFuture<?> recordGap(long sourceStart, boolean hasFetched) {
     boolean begins =
-        (log.endOffset() == 0 && !gaps().hasStarted(partition.id().topicId()))
-            || (gaps().isHealing(log.topic())
-                && comparer.demotion() instanceof PartitionEnd demotion
-                && demotion.endOffset() instanceof Long end
-                && log.endOffset() <= end);
-    return begins && !hasFetched ? completedFuture(null) : addGap(log.endOffset(), sourceStart);
+        !hasFetched
+            && !gaps().hasStarted(partition.id().topicId())
+            && (log.endOffset() == 0
+                || (comparer.demotion() instanceof PartitionEnd demotion
+                    && demotion.endOffset() instanceof Long end
+                    && log.endOffset() <= end));
+    return begins ? completedFuture(null) : addGap(log.endOffset(), sourceStart);
   }
 
   /// Without a recorded switch offset, the demotion could not report the records that this cluster

@@ -133,7 +133,7 @@ public final class ThirdClusterScenes {
     pair.write(pair.west, "b");
     pair.write(pair.west, "c");
 
-    pair.heal();
+    DeletedSwitchScenes.healWithGap(pair);
 
     pair.await(() -> north.values(ORDERS).equals(List.of("a", "b", "c")));
     assertThat(admin.committed("local")).isZero();
