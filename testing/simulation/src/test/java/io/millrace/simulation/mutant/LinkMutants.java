@@ -208,7 +208,7 @@ final class LinkMutants {
         Mutant.of(
                 PREFIX + "a report omits a deleted tail",
                 TRIMMING,
-                in("linking.ledger.Gaps", "add").confuses(2, 4))
+                in("linking.ledger.Gaps", "add").takes("anyMatch", true))
             .caught(1, Set.of("ReportsAreExact")),
         scene(
             "a tail follows a trim of the new primary",
