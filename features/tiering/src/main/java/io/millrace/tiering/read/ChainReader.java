@@ -89,9 +89,28 @@ public record ChainReader(Chain chain, RemoteCache cache, Runnable wake) {
     if (offset < gapEnd && !chain.gapsAreLost()) {
       return new RemoteLog.Range(offset, gapEnd);
     }
-    return link != null && cache.isLost(link.segment())
-        ? new RemoteLog.Range(Math.min(offset, link.from()), Math.min(link.to(), endOffset))
+    if (link == null) {
+      return null;
+    }
+    if (cache.isLost(link.segment())) {
+      return new RemoteLog.Range(Math.min(offset, link.from()), Math.min(link.to(), endOffset));
+    }
+    return link.to() < endOffset
+            && isExhausted(link, offset)
+            && unreadableAt(link.to(), endOffset) instanceof RemoteLog.Range next
+        ? new RemoteLog.Range(offset, next.to())
         : null;
+  }
+
+  /// Compaction may have removed the last batches of a partial link. A read then fails on the next
+  /// link.
+  private boolean isExhausted(Chain.Link link, long offset) {
+    try {
+      return link.isPartial()
+          && findIn(link, offset, link.to(), ANY_TIME, _ -> RemoteRead.None.FULL) == null;
+    } catch (NotCached | IOException _) {
+      return false;
+    }
   }
 
   private RemoteRead find(long offset, long endOffset, long timestampMs, Use use) {
