@@ -25,6 +25,13 @@ public final class MillraceBroker {
   private static final String TEMPLATE = "millrace.properties";
   private static final String OPTIONS = "MILLRACE_OPTS";
 
+  /// Builds the cache unless the launcher already uses one.
+  private static final String AOT_CACHE =
+      """
+      MILLRACE_OPTS=-XX:+PrintCommandLineFlags "$0" --version | grep -q -e -XX:AOTCache= \\
+        || "$0" aot-cache
+      """;
+
   private MillraceBroker() {}
 
   /// Writes the configuration below `directory`, starts once, and says how to start again.
@@ -40,14 +47,10 @@ public final class MillraceBroker {
     if (!moreJvmFlags.isEmpty()) {
       environment.put(OPTIONS, String.join(" ", moreJvmFlags));
     }
+    makeAotCache(command, directory);
     List<String> start =
         List.of(command.toAbsolutePath().toString(), "start", "-c", properties.toString());
-    List<String> first = jvmCommand(start, environment, single);
-    boolean isCached = first.stream().anyMatch(word -> word.startsWith("-XX:AOTCache="));
-    if (!isCached) {
-      makeAotCache(command, directory);
-    }
-    List<String> jvm = isCached ? first : jvmCommand(start, environment, single);
+    List<String> jvm = jvmCommand(start, environment, single);
     return new BrokerUnderTest(
         name,
         "Millrace, " + command,
@@ -129,7 +132,8 @@ public final class MillraceBroker {
   /// only starts slower.
   private static void makeAotCache(Path command, Path directory) {
     try {
-      Command.run(List.of(command.toAbsolutePath().toString(), "aot-cache"), directory);
+      Command.run(
+          List.of("/bin/sh", "-c", AOT_CACHE, command.toAbsolutePath().toString()), directory);
     } catch (IOException e) {
       System.err.println("bench: no AOT cache: " + e.getMessage());
     }
