@@ -158,7 +158,9 @@ final class Gaps implements Duty {
       then.onDone(Done.DONE);
     } else {
       boolean unlisted =
-          found.firstUnknownOffset() < view.log().localStartOffset() || hasUncommittedCopy(view);
+          found.firstUnknownOffset() < view.log().localStartOffset()
+              || hasUncommittedCopy(view)
+              || followsDivergence(view);
       searchReplicas(ReplicaSearch.Gap.lastOf(view), unlisted, then);
     }
   }
@@ -221,11 +223,23 @@ final class Gaps implements Duty {
                 && !segment.isDiscarded()
                 && segment.startOffset() < view.log().localStartOffset())
         .map(segment -> Math.min(segment.endOffset(), view.log().localStartOffset()) - 1)
-        .anyMatch(last ->
-            last >= view.log().logStartOffset()
-                && view.chain().from(last).stream()
-                    .limit(1)
-                    .noneMatch(link -> link.from() <= last));
+        .anyMatch(last -> isInGap(view, last));
+  }
+
+  /// Whether a gap begins where a segment has undone records. The log's own were deleted, which
+  /// must be reported.
+  private static boolean followsDivergence(TierView view) {
+    return view.segments().all().stream()
+        .filter(RemoteSegment::isLive)
+        .anyMatch(segment -> {
+          long end = segment.servableEnd(view.log().epochs());
+          return end < Math.min(segment.endOffset(), view.localStartOffset()) && isInGap(view, end);
+        });
+  }
+
+  private static boolean isInGap(TierView view, long offset) {
+    return offset >= view.log().logStartOffset()
+        && view.chain().from(offset).stream().limit(1).noneMatch(link -> link.from() <= offset);
   }
 
   private void giveUp(TierView view, Completion<Done> then) {
