@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @OnlyMillrace
 class MissingBrokersTest {
   @RegisterExtension
-  static final LocalCluster CLUSTER = new LocalCluster(Suite.scratchDirectory("missing"));
+  static final LocalCluster CLUSTER =
+      new LocalCluster(Suite.scratchDirectory("missing"), PreferredLeaders.DISABLED);
 
   @Test
   void theCommandsSayWhatIsMissing() throws IOException {

@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class LeaderlessConsoleTest {
 
   @RegisterExtension
   static final LocalCluster CLUSTER =
-      new LocalCluster(Suite.scratchDirectory("leaderless"), "auto.leader.rebalance.enable=false");
+      new LocalCluster(Suite.scratchDirectory("leaderless"), PreferredLeaders.DISABLED);
 
   private static String lostKey = "";
   private static String keptKey = "";

@@ -11,6 +11,7 @@ import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -257,6 +258,7 @@ class OperationsTest {
         CLUSTER.restart(node);
         CLUSTER.millrace("health", "--strict", "--wait", "100");
       }
+      PreferredLeaders.await(clients.admin());
       records.finish();
       records.checkAllOnceAndInOrder();
     }

@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ class RestoredReplicaTest {
           "log.flush.interval.messages=1",
           "log.journal.bytes=1048576",
           "log.segment.bytes=1048576",
-          "min.insync.replicas=1");
+          "min.insync.replicas=1",
+          PreferredLeaders.DISABLED);
 
   @Test
   void aSnapshotWithAMissingSegmentGetsAllRecordsBack() throws IOException {

@@ -6,6 +6,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -19,7 +20,8 @@ class HotAfterFailoverTest {
   private static final String TRUE_SHARE = "Partition 1 takes 28 % where 17 % would be even";
 
   @RegisterExtension
-  static final LocalCluster CLUSTER = new LocalCluster(Suite.scratchDirectory("hot-failover"));
+  static final LocalCluster CLUSTER =
+      new LocalCluster(Suite.scratchDirectory("hot-failover"), PreferredLeaders.DISABLED);
 
   @Test
   void allPartitionsAreCountedAnewWhenOneHasANewLeader() {

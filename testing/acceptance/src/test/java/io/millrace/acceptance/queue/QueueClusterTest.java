@@ -10,6 +10,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -41,7 +43,10 @@ class QueueClusterTest {
   static final LocalCluster CLUSTER =
       new LocalCluster(
           Suite.scratchDirectory("queues"),
-          JobQueue.QUICK.entrySet().stream().map(Object::toString).toArray(String[]::new));
+          Stream.concat(
+                  JobQueue.QUICK.entrySet().stream().map(Object::toString),
+                  Stream.of(PreferredLeaders.DISABLED))
+              .toArray(String[]::new));
 
   private final Clients clients = new Clients(CLUSTER.bootstrap());
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,9 @@ class LostCatalogTest {
   void recordsStayReadableWhenTheCatalogIsTrimmedOrLost() {
     node =
         store.start(
-            LocalCluster::new, "rlmm.config.remote.log.metadata.topic.replication.factor=1");
+            LocalCluster::new,
+            "rlmm.config.remote.log.metadata.topic.replication.factor=1",
+            PreferredLeaders.DISABLED);
     cluster = node.cluster();
     TieredTopic topic = new TieredTopic(node.clients(), 3);
     topic.transact();

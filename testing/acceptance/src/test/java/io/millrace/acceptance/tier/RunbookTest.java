@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class RunbookTest {
 
   @Test
   void twoOfThreeControllersAreLost() throws IOException {
-    SharedStore.Member member = store.start(LocalCluster::new);
+    SharedStore.Member member = store.start(LocalCluster::new, PreferredLeaders.DISABLED);
     LocalCluster cluster = member.cluster();
     var topic = new TieredTopic(member.clients(), 3);
     topic.transact();

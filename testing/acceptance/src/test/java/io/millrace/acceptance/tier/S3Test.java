@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class S3Test {
         new LocalCluster(
             directory.resolve("three"),
             // The tests kill the leader that they have looked up.
-            settings("three", "auto.leader.rebalance.enable=false"));
+            settings("three", PreferredLeaders.DISABLED));
     cluster.start();
     clients = new Clients(cluster.bootstrap());
   }
