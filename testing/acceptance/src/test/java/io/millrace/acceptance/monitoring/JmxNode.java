@@ -78,6 +78,9 @@ final class JmxNode implements AutoCloseable {
         .with("sasl.enabled.mechanisms", "PLAIN")
         .with("listener.name.sasl.plain.sasl.jaas.config", PLAIN + " required user_a=\"right\";")
         .with("num.network.threads", "1")
+        // Kafka updates RetentionSizeInPercent only when it checks retention.
+        .with("log.initial.task.delay.ms", "1000")
+        .with("log.retention.check.interval.ms", "1000")
         .withJvmOptions(
             "-XX:TieredStopAtLevel=1 -Djava.rmi.server.hostname=127.0.0.1"
                 + " -javaagent:%s=127.0.0.1:%s:%s".formatted(agent, exporterPort, rules)
