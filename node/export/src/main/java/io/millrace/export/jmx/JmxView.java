@@ -1,8 +1,5 @@
 package io.millrace.export.jmx;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.NodeView;
@@ -24,10 +21,6 @@ public final class JmxView implements FeatureInstance {
 
   /// An MBean takes about 1 KiB, so this is an eighth of the heap.
   private static final int MAX_TOPIC_BEANS = (int) (Runtime.getRuntime().maxMemory() >> 13);
-
-  private static final long MIN_FRESH_NANOS = MILLISECONDS.toNanos(500);
-  private static final long MIN_PERIOD_NANOS = SECONDS.toNanos(5);
-  private static final long MAX_PERIOD_NANOS = SECONDS.toNanos(60);
 
   private final boolean used;
   private final List<SettingWarning> exposures;
@@ -63,13 +56,14 @@ public final class JmxView implements FeatureInstance {
             MAX_TOPIC_BEANS,
             freshness::beforeRead,
             startNanos);
+    CollectionCost previous = CollectionCost.NONE;
     try {
       while (true) {
         long begun = System.nanoTime();
         long busyNanos = update(registry, node, version);
-        long period =
-            Math.clamp(20 * (System.nanoTime() - begun), MIN_PERIOD_NANOS, MAX_PERIOD_NANOS);
-        freshness.awaitDemand(Math.max(MIN_FRESH_NANOS, 10 * busyNanos), period);
+        var cost = new CollectionCost(System.nanoTime() - begun, busyNanos);
+        freshness.awaitDemand(cost.freshNanos(previous), cost.periodNanos(previous));
+        previous = cost;
       }
     } catch (InterruptedException _) {
       registry.clear();
