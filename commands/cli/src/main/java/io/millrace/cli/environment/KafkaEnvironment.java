@@ -42,6 +42,7 @@ public record KafkaEnvironment(
           "These environment variables are ignored without `start --from-env`: "
               + String.join(", ", variables.remaining().keySet()));
     }
+    warnings.addAll(IgnoredAgents.warnings(environment, "KAFKA_OPTS", "EXTRA_ARGS"));
     return warnings;
   }
 
@@ -73,6 +74,7 @@ public record KafkaEnvironment(
     properties.putAll(stores);
     fillInListeners(properties);
     List<String> warnings = new ArrayList<>(variables.warnings());
+    warnings.addAll(IgnoredAgents.warnings(environment, "EXTRA_ARGS"));
     warnings.addAll(
         DataDirectory.choose(properties, environment, root.resolve("proc/self/mountinfo")));
     if (bitnami || tls.isSet()) {

@@ -176,6 +176,18 @@ class KafkaEnvironmentTest {
   }
 
   @Test
+  void anAgentThatIsNotLoadedIsNamed() {
+    String agent = "-javaagent:jolokia.jar=password=secret";
+    assertThat(KafkaEnvironment.unusedWarning(Map.of("KAFKA_OPTS", "-Da=b " + agent)))
+        .anyMatch(it -> it.startsWith("-javaagent:jolokia.jar in KAFKA_OPTS is not loaded"))
+        .noneMatch(it -> it.contains("secret"));
+    assertThat(KafkaEnvironment.unusedWarning(Map.of("KAFKA_OPTS", agent, "MILLRACE_OPTS", agent)))
+        .noneMatch(it -> it.contains("not loaded"));
+    assertThat(read("KAFKA_OPTS=" + agent).warnings()).isEmpty();
+    assertThat(read("EXTRA_ARGS=" + agent).warnings()).anyMatch(it -> it.contains("not loaded"));
+  }
+
+  @Test
   void valuesHaveTheEscapesOfAPropertiesFile() {
     assertThat(read("KAFKA_A=one \\\n  two\\nthree\nfür\n").properties())
         .isEqualTo(Map.of("a", "one two\nthree\nfür"));
