@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.report.ConnectFailure;
 import io.millrace.toolkit.TerminalText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -71,17 +72,21 @@ public record ConnectorStatus(String name, String type, Instance connector, List
 
   /// The summary, then a line for each instance.
   public List<String> lines(boolean withTraces) {
-    return Stream.concat(
-            Stream.of(summary()),
-            instances()
-                .map(each ->
-                    "  %s  %s  on %s  %s"
-                        .formatted(
-                            each.id == null ? "connector" : "task " + each.id,
-                            each.state,
-                            each.worker,
-                            withTraces ? each.trace : each.cause)
-                        .stripTrailing()))
-        .toList();
+    List<String> lines = new ArrayList<>(List.of(summary()));
+    instances()
+        .map(each ->
+            "  %s  %s  on %s  %s"
+                .formatted(
+                    each.id == null ? "connector" : "task " + each.id,
+                    each.state,
+                    each.worker,
+                    withTraces ? each.trace : each.cause)
+                .stripTrailing())
+        .forEach(lines::add);
+    // A connector that fails to configure its tasks has the same status as one that needs none.
+    if (tasks.isEmpty() && state().equals(RUNNING)) {
+      lines.add("  If it should have tasks, see the worker's log.");
+    }
+    return lines;
   }
 }

@@ -49,8 +49,9 @@ class ConnectClientTest {
             HttpServer.create(LOOPBACK, 0), path -> path.endsWith("/tasks") ? "200 []" : NO_TASKS);
     var client = new ConnectClient(address, null, TIMEOUT, Duration.ZERO);
 
-    assertThat(client.await("idle", ConnectorStatus.RUNNING).summary())
-        .endsWith("RUNNING  0 of 0 tasks running");
+    ConnectorStatus status = client.await("idle", ConnectorStatus.RUNNING);
+    assertThat(status.summary()).endsWith("RUNNING  0 of 0 tasks running");
+    assertThat(status.lines(false).getLast()).contains("see the worker's log");
   }
 
   @Test
