@@ -8,9 +8,13 @@ import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Smoke;
+import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The JVM options and environment variables that reach a node.
 @OnlyMillrace
@@ -106,6 +111,32 @@ class LauncherTest {
     assertThat(javaArguments("kafka-run-class Tool", agent)).doesNotContain("-javaagent:");
     assertThat(javaArguments("start", "KAFKA_OPTS="))
         .doesNotContain("-Dmillrace.jmx", "management");
+  }
+
+  /// The JVM opens the port before the command finds that it has no configuration.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theJvmAcceptsTheJmxOptionsOfTheManual(int example) throws Exception {
+    String manual = Files.readString(Suite.basedir().resolve("../../docs/operate/monitoring.md"));
+    String options = manual.split("KAFKA_JMX_OPTS=\"")[example + 1].split("\"")[0];
+    Files.writeString(directory.resolve("jmx.access"), "monitor readonly\n");
+    Files.setPosixFilePermissions(
+        Files.writeString(directory.resolve("jmx.password"), "monitor secret\n"),
+        PosixFilePermissions.fromString("rw-------"));
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    try (OutputStream out = Files.newOutputStream(directory.resolve("node.p12"))) {
+      store.store(out, "SECRET".toCharArray());
+    }
+
+    Program.Ended start =
+        Millrace.command("start")
+            .in(directory)
+            .with("MILLRACE_AOT", "off")
+            .with("JMX_PORT", Integer.toString(FreePorts.chooseOne()))
+            .with("KAFKA_JMX_OPTS", options)
+            .run();
+    assertThat(start.err()).contains("no configuration");
   }
 
   /// What the launcher passes to `java`.
