@@ -30,7 +30,8 @@ public final class Kept<T> {
   /// Browsers ask every two seconds. What is older by so much was left alone for a while.
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private record Found<T>(T value, long nanos, long tookNanos) {}
+  /// @param first the first search also loads classes, so its time says nothing about the next
+  private record Found<T>(T value, long nanos, long tookNanos, boolean first) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Kept.class);
 
@@ -42,6 +43,9 @@ public final class Kept<T> {
   private final AtomicInteger changes = new AtomicInteger();
 
   private volatile @Nullable Found<T> last;
+
+  /// Guarded by `finding`.
+  private boolean hasFound;
 
   /// @param freshMs a value is given away for so long
   public Kept(long freshMs, Source<T> source) {
@@ -120,7 +124,8 @@ public final class Kept<T> {
       long began = System.nanoTime();
       int changesBefore = changes.get();
       T value = source.find();
-      found = new Found<>(value, System.nanoTime(), System.nanoTime() - began);
+      found = new Found<>(value, System.nanoTime(), System.nanoTime() - began, !hasFound);
+      hasFound = true;
       last = changes.get() == changesBefore ? found : null;
     }
     return found.value;
@@ -131,8 +136,8 @@ public final class Kept<T> {
   }
 
   private long freshNanos(Found<T> found) {
-    long pauseMs =
-        Math.min(LONGEST_PAUSE_MS, TimeUnit.NANOSECONDS.toMillis(PAUSE * found.tookNanos));
+    long tookNanos = found.first ? 0 : found.tookNanos;
+    long pauseMs = Math.min(LONGEST_PAUSE_MS, TimeUnit.NANOSECONDS.toMillis(PAUSE * tookNanos));
     return TimeUnit.MILLISECONDS.toNanos(Math.max(freshMs.getAsLong(), pauseMs));
   }
 

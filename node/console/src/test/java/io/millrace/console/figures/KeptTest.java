@@ -72,4 +72,22 @@ class KeptTest {
 
     assertThat(kept.get()).isEqualTo(2);
   }
+
+  @Test
+  void aSlowFirstSearchDoesNotDelayTheSecond() throws InterruptedException {
+    var searches = new CountDownLatch(2);
+    var kept =
+        new Kept<>(
+            0,
+            () -> {
+              Thread.sleep(100);
+              searches.countDown();
+              return "value";
+            });
+
+    kept.get();
+    kept.get();
+
+    assertThat(searches.await(60, TimeUnit.SECONDS)).isTrue();
+  }
 }
