@@ -20,6 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Bytes that a disk corrupts while the node runs: found, refused, and written again from a sound
 /// copy.
@@ -156,6 +158,48 @@ class ScrubTest {
     flip(4, 9);
 
     assertThat(errorAt(50)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+  }
+
+  /// A lookup walks from an index entry, which may lie among the deleted batches. The corrupt
+  /// fields are the base offset, the length and the magic.
+  @ParameterizedTest
+  @CsvSource({"0, 9", "1, 3", "2, 16", "3, 9", "4, 9", "5, 9", "6, 9", "7, 9", "8, 9", "9, 3"})
+  void readsFromTheLogStartAfterADeletedCorruptBatch(int number, int at) {
+    flip(number, at);
+
+    expectReadsAfterDeleting(number);
+  }
+
+  @Test
+  void skipsNoRecordIfADeletedBatchSeemsToIncludeTheNext() {
+    int changed = (batchBytes - 12) ^ (2 * batchBytes - 12);
+    for (int bit = 0; bit < Integer.SIZE; bit++) {
+      long position = 8L * (11 - bit / 8) + bit % 8;
+      if ((changed >> bit & 1) == 1) {
+        on.run(() -> on.disk().flipBit(file(0), position));
+      }
+    }
+    assertThat(batchBytes(on.content(file(0)))).isEqualTo(2 * batchBytes);
+
+    expectReadsAfterDeleting(0);
+  }
+
+  private void expectReadsAfterDeleting(int lastBatch) {
+    long start = batch(lastBatch).nextOffset();
+    on.run(() -> log().incrementLogStartOffset(start));
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      errorAt(start);
+      on.directories().scrubber().suspect(T0, start);
+      on.runFor(1);
+    }
+
+    assertThat(errorAt(start)).isEqualTo(Errors.NONE);
+    on.run(() -> {
+      LogRead.Data read = (LogRead.Data) log().read(start, 1 << 16, log().logEndOffset(), true);
+      assertThat(LogFixture.records(read).firstBatch().baseOffset()).isEqualTo(start);
+    });
+    assertThat(told).as("ranges to repair").isEmpty();
   }
 
   @Test

@@ -3,9 +3,12 @@ package io.millrace.log;
 import io.millrace.log.Compactable.Workshop;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.history.RangeFit;
+import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.segment.StoredIndexes;
@@ -49,6 +52,27 @@ public final class RangeRepair {
       return null;
     }
     return segment.corruption().add(found);
+  }
+
+  /// Whether this range of deleted records makes a lookup of the log start fail, or miss its batch.
+  /// A lookup begins at the preceding index entry, and skips only the [noted][#note] ranges.
+  public boolean obstructsLogStart(ScrubView view, CorruptRange deleted) throws IOException {
+    Segment segment = unchanged(view);
+    long start = log.logStartOffset;
+    if (segment == null || start >= view.limitOffset()) {
+      return false;
+    }
+    try {
+      if (segment.search().before(start) >= deleted.endPosition()) {
+        return false;
+      }
+      SegmentSearch.Found found = segment.search().find(start);
+      BatchScanner batches = segment.scan(deleted.endPosition(), ScanMemory.LOOKUP_BYTES, false);
+      while (segment.corruption().next(batches) && batches.lastOffset() < start) {}
+      return batches.position() != (found == null ? segment.size() : found.position());
+    } catch (DamagedBatchException | CorruptIndexException _) {
+      return true;
+    }
   }
 
   /// The indexes of a segment that takes no appends, to be looked at without the guard; null where

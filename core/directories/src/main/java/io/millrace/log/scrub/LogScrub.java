@@ -181,7 +181,7 @@ final class LogScrub {
     while (!scrub.atEnd() && scrub.position() < limit && scrub.next() < end) {
       CorruptRange range = scrub.run(limit, end);
       if (range != null
-          && range.nextOffset() > view.logStartOffset()
+          && (!isDeleted(view, range) || obstructsLogStart(view, range))
           && isStillCorrupt(view, range, scrub.epoch(), end)) {
         found.add(range);
       }
@@ -206,6 +206,16 @@ final class LogScrub {
       begun = false;
     }
     return read;
+  }
+
+  private static boolean isDeleted(ScrubView view, CorruptRange range) {
+    return range.nextOffset() <= view.logStartOffset();
+  }
+
+  private boolean obstructsLogStart(ScrubView view, CorruptRange range) throws IOException {
+    boolean[] obstructs = new boolean[1];
+    target.guarded(log -> obstructs[0] = log.repairs().obstructsLogStart(view, range));
+    return obstructs[0];
   }
 
   /// A second look: it may have been repaired meanwhile, or read wrongly.
@@ -233,7 +243,9 @@ final class LogScrub {
     if (noted != null) {
       // They may have ended there.
       mendIndexes(view);
-      listener.onCorruption(target.hosted().partition(), noted);
+      if (!isDeleted(view, noted)) {
+        listener.onCorruption(target.hosted().partition(), noted);
+      }
     }
   }
 }
