@@ -515,6 +515,11 @@ public final class CorruptionRepairs implements ScrubListener {
 
   /// Nobody had it, now: it is asked for again, as long as there is somebody to ask.
   private void giveUp(Repair repair) {
+    if (repair.range.nextOffset() <= repair.partition.logStartOffset()) {
+      // No replica serves deleted records, and no reader needs them.
+      over();
+      return;
+    }
     if (!repair.unheard && !repair.range.lost()) {
       LOG.error(
           "{}: offsets {} to {} in {} are corrupt, and no other replica has an intact"
