@@ -100,7 +100,10 @@ public final class OwnerProbe {
   /// A missing response proves nothing if the request was replaced meanwhile.
   private Call<String> withdraw(ProbeObjects.Request request) {
     Call<String> replaced =
-        then -> then.onFailed(new IOException("another restore is being reviewed"));
+        then ->
+            then.onFailed(
+                new IOException(
+                    "another restore is being reviewed. Repeat the command once that has ended"));
     return objects
         .readRequest()
         .flatMap(

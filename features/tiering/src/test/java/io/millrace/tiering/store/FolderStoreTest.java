@@ -7,9 +7,15 @@ import static io.millrace.tiering.store.StoreBench.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.runtime.Disk;
+import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.objects.OwnerRecords;
+import io.millrace.tiering.store.objects.ProbeObjects;
+import io.millrace.tiering.store.real.FolderStore;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -96,6 +103,37 @@ class FolderStoreTest {
       Files.write(object, content);
       assertThatThrownBy(() -> bench.download(store, segment, 0, 20))
           .hasMessageContaining(object.getFileName().toString());
+    }
+  }
+
+  /// Otherwise both of two overlapping restores would fail their reviews.
+  @Test
+  void writesAProbeRequestAgainIfAnotherProcessHasRenamedItsFile() {
+    var renamed = new AtomicBoolean();
+    InvocationHandler overtaken =
+        (_, method, arguments) -> {
+          if (method.getName().equals("rename") && !renamed.getAndSet(true)) {
+            throw new NoSuchFileException(arguments[0].toString());
+          }
+          return method.invoke(bench.world.disk(), arguments);
+        };
+    var disk =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, overtaken);
+    var files = new FolderStore(folder, disk);
+    try {
+      ProbeObjects probes =
+          new ObjectSegmentStore(files, KeyRing.EMPTY, new StoreSettings(Map.of()), bench.world)
+              .probes();
+      var request = new ProbeObjects.Request(1, List.of("orders"));
+
+      done(probes.writeRequest(request));
+
+      assertThat(renamed).isTrue();
+      assertThat(await(probes.readRequest())).contains(request);
+    } finally {
+      files.close();
     }
   }
 

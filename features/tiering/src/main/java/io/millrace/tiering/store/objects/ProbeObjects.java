@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.transfer.Call;
 import io.millrace.tiering.store.transfer.Lane;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.utils.Utils;
 /// ```
 public final class ProbeObjects {
   private static final String REQUEST = "probes/request";
+  private static final int WRITE_ATTEMPTS = 3;
 
   public record Request(long nonce, List<String> topicIds) {}
 
@@ -27,9 +29,14 @@ public final class ProbeObjects {
     this.lane = lane;
   }
 
+  /// The last of overlapping requests stays. In a directory they share a temporary file, so one may
+  /// find it renamed or truncated.
   public Call<Done> writeRequest(Request request) {
-    return objects.write(
-        lane, REQUEST, Utils.utf8(request.nonce + "\n" + String.join("\n", request.topicIds)));
+    byte[] content = Utils.utf8(request.nonce + "\n" + String.join("\n", request.topicIds));
+    return objects
+        .write(lane, REQUEST, content)
+        .retry(NoSuchFileException.class, WRITE_ATTEMPTS)
+        .retry(DamagedObjectException.class, WRITE_ATTEMPTS);
   }
 
   public Call<Optional<Request>> readRequest() {
