@@ -2,6 +2,7 @@ package io.millrace.replication.session;
 
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.partition.ReadResult;
@@ -95,7 +96,17 @@ public final class FetchPartition {
     requested.copyFrom(next);
     if (!next.continues) {
       sentOffset = 0;
+      if (lacksReportedLogStart(next)) {
+        reportedLogStartOffset = -1;
+      }
     }
+  }
+
+  /// A follower that names a new position ignores the responses in flight. It cannot join the ISR
+  /// before it has the log start offset, so that is sent again. Consumers send no such offset.
+  private boolean lacksReportedLogStart(PartitionData next) {
+    long start = ImpairedFetch.logStartOffset(next.logStartOffset);
+    return start >= 0 && start < reportedLogStartOffset;
   }
 
   /// Whether `next` would pass the checks that the last read has passed, and find no records.
