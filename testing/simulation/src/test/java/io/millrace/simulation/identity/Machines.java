@@ -140,6 +140,7 @@ final class Machines {
               + ":9092"
               + (id <= voters ? ",CONTROLLER://" + host + ":" + controllerPort : ""));
       properties.put("controller.listener.names", "CONTROLLER");
+      properties.put("auto.leader.rebalance.enable", "false");
       properties.put("log.dirs", DATA.toString());
       properties.put("metadata.log.dir", METADATA.toString());
       if (staticVoters) {
