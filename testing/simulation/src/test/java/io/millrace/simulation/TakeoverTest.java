@@ -13,6 +13,7 @@ import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.objects.Takeovers.Ownership;
+import io.millrace.tiering.store.transfer.Call;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,9 +46,11 @@ class TakeoverTest {
               KeyRing.EMPTY,
               new StoreSettings(Map.of()),
               node);
-      return store
-          .takeovers(node.loops().getFirst())
-          .takeOver(ORDERS, new Ownership(Optional.empty(), false), new Owner(clusterId, 1_000))
+      var takeovers = store.takeovers(node.loops().getFirst());
+      var owner = new Owner(clusterId, 1_000);
+      return takeovers
+          .takeOver(ORDERS, new Ownership(Optional.empty(), false, false), owner)
+          .flatMap(won -> won ? takeovers.confirm(ORDERS, owner) : Call.of(false))
           .toFuture();
     }
 

@@ -91,6 +91,10 @@ public final class OpenStore implements AutoCloseable {
     return await(store.takeovers(world.loops().getFirst()).takeOver(partition, expected, owner));
   }
 
+  boolean confirmTakeover(TopicIdPartition partition, Owner owner) {
+    return await(store.takeovers(world.loops().getFirst()).confirm(partition, owner));
+  }
+
   void giveBack(TopicIdPartition partition, Owner owner, Owner former) {
     await(store.owners().giveBack(partition, owner, former));
   }

@@ -37,10 +37,11 @@ public final class RestoreOwnership {
     return topic.stream().map(each -> store.takeOver(each.partition(), owner)).toList();
   }
 
-  /// Fails if another restore has taken the topic over since [#takeOver].
+  /// Fails if another restore has taken the topic over since [#takeOver]. Otherwise, the restores
+  /// that have been reviewed so far will fail.
   public void confirm(List<PartitionManifest> topic, Owner owner) {
     TopicIdPartition first = first(topic.getFirst().partition());
-    if (!store.owner(first).equals(Optional.of(owner))) {
+    if (!store.confirmTakeover(first, owner)) {
       throw lose(first);
     }
   }

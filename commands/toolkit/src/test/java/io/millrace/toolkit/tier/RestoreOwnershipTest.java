@@ -67,6 +67,24 @@ class RestoreOwnershipTest {
   }
 
   @Test
+  void aRestoreThatWasReviewedBeforeAnotherSucceededIsTold() {
+    RestoreOwnership first = review();
+    first.takeOver(topic(ORDERS), FIRST);
+    RestoreOwnership second = review();
+    first.confirm(topic(ORDERS), FIRST);
+
+    var other = new Owner("second", 2_000);
+    assertThatThrownBy(() -> second.takeOver(topic(ORDERS), other))
+        .hasMessageContaining("Cluster first owns");
+    assertThat(store.owner(ORDERS)).contains(FIRST);
+
+    RestoreOwnership repeated = review();
+    repeated.takeOver(topic(ORDERS), other);
+    repeated.confirm(topic(ORDERS), other);
+    assertThat(store.owner(ORDERS)).contains(other);
+  }
+
+  @Test
   void aSecondRestoreIntoTheSameClusterDoesNotLeaveItFenced() {
     review().takeOver(topic(ORDERS), FIRST);
     RestoreOwnership second = review();

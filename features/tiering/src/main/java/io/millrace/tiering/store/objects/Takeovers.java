@@ -7,12 +7,17 @@ import io.millrace.tiering.store.transfer.Lane;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /// Lets one of several overlapping restores take a partition over: a compare-and-set of its owner.
 ///
 /// Some stores lack conditional writes, so it runs under a lock. A caller writes
 /// `probes/NONCE.lock`, and holds the lock if its next listing shows no other.
+///
+/// `probes/TOPIC-ID.restoring` exists from a takeover until its confirmation. That changes the
+/// ownership too, so a restore that was reviewed earlier cannot follow one that has reported
+/// success.
 public final class Takeovers {
   private static final String FOLDER = "probes/";
   private static final String LOCK = ".lock";
@@ -23,7 +28,8 @@ public final class Takeovers {
 
   /// @param active whether a leader of the owner has written a manifest. Until then, its restore
   ///   may have been interrupted
-  public record Ownership(Optional<Owner> owner, boolean active) {}
+  /// @param restoring whether a takeover awaits its [confirmation][#confirm]
+  public record Ownership(Optional<Owner> owner, boolean active, boolean restoring) {}
 
   private final SealedObjects objects;
   private final Lane lane;
@@ -44,26 +50,49 @@ public final class Takeovers {
         .flatMap(owner ->
             objects
                 .keysIn(lane, ObjectNames.manifests(partition))
-                .map(keys -> {
+                .flatMap(keys -> {
                   int since = owner.map(Owner::leaderEpoch).orElse(0);
-                  return new Ownership(
-                      owner,
+                  boolean active =
                       keys.stream()
                           .anyMatch(key ->
-                              ObjectNames.isManifest(key) && ObjectNames.numberOf(key) >= since));
+                              ObjectNames.isManifest(key) && ObjectNames.numberOf(key) >= since);
+                  return objects
+                      .keysIn(lane, FOLDER)
+                      .map(probes ->
+                          new Ownership(owner, active, probes.contains(restoring(partition))));
                 }));
   }
 
   /// @return false, without a change, if the ownership is no longer the expected one
   public Call<Boolean> takeOver(TopicIdPartition partition, Ownership expected, Owner owner) {
+    return changeIf(
+        () -> ownership(partition).map(expected::equals),
+        () ->
+            objects
+                .write(lane, restoring(partition), new byte[0])
+                .flatMap(_ -> owners.takeOver(partition, owner)));
+  }
+
+  /// Completes a takeover, once the owner's cluster has the topic and so responds to a review.
+  ///
+  /// @return false, without a change, if another restore has taken the partition over
+  public Call<Boolean> confirm(TopicIdPartition partition, Owner owner) {
+    return changeIf(
+        () -> owners.find(partition).map(Optional.of(owner)::equals),
+        () -> objects.delete(lane, restoring(partition)));
+  }
+
+  private Call<Boolean> changeIf(Supplier<Call<Boolean>> condition, Supplier<Call<?>> change) {
     return lock(List.of(), 0)
         .flatMap(lock ->
-            ownership(partition)
-                .flatMap(found ->
-                    found.equals(expected)
-                        ? owners.takeOver(partition, owner).map(_ -> true)
-                        : Call.of(false))
+            condition
+                .get()
+                .flatMap(holds -> holds ? change.get().map(_ -> true) : Call.of(false))
                 .flatMap(won -> objects.delete(lane, lock).map(_ -> won)));
+  }
+
+  private static String restoring(TopicIdPartition partition) {
+    return FOLDER + partition.topicId() + ".restoring";
   }
 
   /// @param seen the locks that the last `checks` listings have shown
