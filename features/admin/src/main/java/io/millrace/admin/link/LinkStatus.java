@@ -53,6 +53,10 @@ public record LinkStatus(
   /// Part of each problem that reports an ACL which only the source still has.
   public static final String REVOKED_ACL = "which was revoked here during an outage";
 
+  /// The problem of a link that has saved an uncertain tail.
+  public static final String UNCERTAIN_TAIL =
+      "The loss is unknown: a trim or compaction has removed the records that show which ones diverged. Review the side topics, replay the records that you need, and delete the side topics.";
+
   /// @param failure why this topic is no longer mirrored; its data is kept
   /// @param partitions those whose leaders have reported
   public record LinkedTopicStatus(

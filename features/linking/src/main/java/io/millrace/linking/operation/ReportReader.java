@@ -7,6 +7,7 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.coordinator.LostRecords;
 import io.millrace.linking.coordinator.OutdatedPrimary;
@@ -117,8 +118,7 @@ public record ReportReader(LinkHost host) {
               + " diverged offset(s) were unreadable and are not saved. Replay the others, and delete the side topics.");
     }
     if (tails.stream().anyMatch(SavedTail::uncertain)) {
-      pending.add(
-          "The loss is unknown: a trim or compaction has removed the records that show which ones diverged. Review the side topics, replay the records that you need, and delete the side topics.");
+      pending.add(LinkStatus.UNCERTAIN_TAIL);
     }
     if (ledger.hasLostPrimary()) {
       pending.add(

@@ -3,6 +3,7 @@ package io.millrace.linking.operation;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
@@ -22,6 +23,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
+import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.config.Capability;
 import io.millrace.network.management.OperationContext;
 import java.util.ArrayList;
@@ -132,6 +134,9 @@ public record StatusReader(LinkHost host) {
     problems.replaceAll(access::message);
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(problems::add);
     problems.addAll(errors(visible));
+    if (SideTopicSaver.saved(image, link.name()).stream().anyMatch(SavedTail::uncertain)) {
+      problems.add(LinkStatus.UNCERTAIN_TAIL);
+    }
     if (new LeaseCoordinator(host, link).isIncomplete()) {
       problems.add(
           "The lease does not cover all topics, so both clusters can accept writes after a failover.");

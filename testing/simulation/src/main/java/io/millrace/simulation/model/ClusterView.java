@@ -122,7 +122,17 @@ public record ClusterView(
         .anyMatch(it -> it.kind().equals(kind) && it.partitions().contains(partition));
   }
 
+  /// A link that only reports an uncertain tail still works, so that warning excuses nothing.
   boolean warnsOfLinks() {
-    return health.problems().stream().anyMatch(problem -> problem.kind().startsWith("link_"));
+    boolean onlyUncertain =
+        links.stream()
+            .flatMap(link -> link.problems().stream())
+            .distinct()
+            .toList()
+            .equals(List.of(LinkStatus.UNCERTAIN_TAIL));
+    return health.problems().stream()
+        .map(HealthReport.Entry::kind)
+        .anyMatch(
+            kind -> kind.startsWith("link_") && !(onlyUncertain && kind.equals("link_failing")));
   }
 }

@@ -110,7 +110,9 @@ final class ClustersConverge {
   private static boolean awaitsRevocation(FinalState end, LinkStatus link) {
     return end.operator.any(it -> it.is("delete-acls"))
         && !link.problems().isEmpty()
-        && link.problems().stream().allMatch(it -> it.contains(LinkStatus.REVOKED_ACL));
+        && link.problems().stream()
+            .allMatch(
+                it -> it.contains(LinkStatus.REVOKED_ACL) || it.equals(LinkStatus.UNCERTAIN_TAIL));
   }
 
   private static void require(boolean condition, ClusterView view, Object evidence) {

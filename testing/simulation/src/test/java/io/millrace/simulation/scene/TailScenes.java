@@ -5,11 +5,14 @@ import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.simulation.link.Site;
@@ -144,6 +147,33 @@ public final class TailScenes {
         .map(SavedTail::fromOffset, SavedTail::records, SavedTail::unverifiedRecords)
         .containsExactly(tuple(1L, 4L, 1L));
     assertThat(unverified(pair.east)).containsExactly("a");
+  }
+
+  /// The transaction's marker is trimmed, so its outcome at the new primary is unknown.
+  public static void healthReportsAnUncertainTailUntilItsSideTopicIsDeleted() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    Runnable commit = east.beginTransaction("shop", ORDERS, "b");
+    pair.runSeconds(3);
+    pair.clusters.isolate(pair.east);
+    commit.run();
+    pair.failOver();
+    pair.write(pair.west, "c");
+    pair.runSeconds(1);
+    long end = pair.west.leaderReplica(ORDERS).highWatermark();
+    new SiteAdmin(pair.clusters, pair.west).deleteRecords(ORDERS, end).maybeThrow();
+
+    pair.clusters.heal();
+
+    pair.await(() -> pair.east.leaderReplica(ORDERS).logStartOffset() == end);
+    pair.await(() -> pair.status(pair.east).problems().equals(List.of(LinkStatus.UNCERTAIN_TAIL)));
+    assertThat(health(pair.east)).contains("link_failing");
+    east.deleteTopic(SIDE.topic());
+    pair.await(() -> !health(pair.east).contains("link_failing"));
+  }
+
+  private static String health(Site site) {
+    return site.read(HealthReport.OPERATION, new NoParameters()).problems().toString();
   }
 
   /// Offset 1 is `b` in the west and `x` in the restored east, so the leader epochs match.
