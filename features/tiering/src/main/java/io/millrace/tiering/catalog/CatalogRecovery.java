@@ -248,12 +248,15 @@ public final class CatalogRecovery {
             : Long.MAX_VALUE;
     PartitionManifest listed = stored.undoneFrom(from, plan);
     var undone = new UndoneRecords(store, plan.catalog(), log);
-    boolean missesCompaction = !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty();
+    // A catalog that lacks the remote offsets cannot show whether they were compacted since.
+    boolean mayMissCompaction =
+        !plan.outdated(existing, List.of(), log.logStartOffset()).isEmpty()
+            || (!log.isEmpty() && !stored.hasRemoteOffsets(plan));
     // In this order, a list whose upload was interrupted is written again before it is read.
     undone
         .saveListed(listed)
         .flatMap(done ->
-            missesCompaction ? undone.saveEarlier(!listed.segments().isEmpty()) : Call.of(done))
+            mayMissCompaction ? undone.saveEarlier(!listed.segments().isEmpty()) : Call.of(done))
         .start(step((_, _) -> findPending(existing)));
   }
 

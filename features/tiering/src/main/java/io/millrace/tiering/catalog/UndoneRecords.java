@@ -77,7 +77,8 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
         : save(undone, undone.segments()).flatMap(_ -> then -> store.writeUndone(undone, then));
   }
 
-  /// Repeats [#saveListed] for earlier restores that are newer than the restored catalog.
+  /// Repeats [#saveListed] for earlier restores that are newer than the restored catalog. If that
+  /// has no segment, only a disk that begins after the undone offsets is known to be newer.
   ///
   /// @param reported whether this restore has an entry, so that an empty one adds nothing
   Call<Done> saveEarlier(boolean reported) {
@@ -86,6 +87,8 @@ record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog lo
     return read.flatMap(all ->
         all.stream()
             .filter(undone -> uploadedMs(undone) > catalogMs)
+            .filter(undone ->
+                catalogMs > 0 || undone.segments().getLast().endOffset() >= log.localStartOffset())
             .sorted(Comparator.comparingLong(UndoneRecords::uploadedMs))
             .map(undone -> saveRemaining(undone, reported))
             .reduce(Call.of(Done.DONE), (first, second) -> first.flatMap(_ -> second)));

@@ -1,5 +1,6 @@
 package io.millrace.simulation.scene;
 
+import static io.millrace.simulation.scene.TierRecoveryScenes.loseCatalog;
 import static io.millrace.simulation.scene.TierRecoveryScenes.restore;
 import static io.millrace.simulation.scene.TierRecoveryScenes.tiered;
 import static io.millrace.simulation.scene.TrashCluster.COPY;
@@ -12,6 +13,7 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.tiering.catalog.Catalog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,45 @@ public final class MissingKeyScenes {
     }
   }
 
+  /// After the first restore, the manifest no longer lists the segment with the latest value.
+  public static void resolvedKeysAreReportedAgainAfterARestoreThatLosesTheCatalog() {
+    var c = compacted("100");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+    c.admin.set("orders", "min.compaction.lag.ms", "3600000").maybeThrow();
+    write(c, "account", "latest");
+    restore(c, snapshot);
+    expectInTrash(c, "latest");
+
+    Path catalog = c.files("/" + Catalog.TOPIC + "-0/").getFirst().getParent();
+    c.node(1).beforeNextStart(disk -> disk.deleteTree(catalog));
+    restore(c, snapshot);
+
+    assertThat(health(c)).contains("keys_missing");
+    assertThat(undoneValues(c)).contains("latest");
+  }
+
+  public static void aLostCatalogDoesNotReportKeysThatWereResolvedLongAgo() {
+    var c = compacted("100");
+    DiskSnapshot snapshot = c.disk().snapshot();
+    overwrite(c);
+    long undoneEnd = c.site.leaderReplica(ORDERS).highWatermark();
+    restore(c, snapshot);
+    expectInTrash(c, "new");
+    c.clusters.await(
+        "the upload of the undone offsets",
+        () -> {
+          write(c, "account", "again");
+          return localStartOffset(c) >= undoneEnd;
+        });
+
+    loseCatalog(c);
+    c.powerCycle();
+
+    assertThat(c.site.values(ORDERS)).contains("again");
+    assertThat(health(c)).doesNotContain("keys_missing", "remote_unreadable");
+  }
+
   public static void aSecondRestoreSavesTheSegmentsThatTheManifestNoLongerLists() {
     var c = compacted("100");
     DiskSnapshot snapshot = c.disk().snapshot();
@@ -47,14 +88,7 @@ public final class MissingKeyScenes {
     restore(c, snapshot);
     restore(c, snapshot);
 
-    assertThat(TrashCluster.list(c.site).entries())
-        .filteredOn(entry -> entry.cause().equals("remote_conflict"))
-        .flatMap(entry -> {
-          String copy = "copy-" + entry.id();
-          c.restore(entry.id(), copy);
-          return c.site.values(new TopicPartition(copy, 0));
-        })
-        .contains("latest");
+    assertThat(undoneValues(c)).contains("latest");
   }
 
   public static void theTrashHasTheValueIfTheTopicWasCompactedOnlyAfterTheSnapshot() {
@@ -248,6 +282,18 @@ public final class MissingKeyScenes {
         new SimpleRecord(c.clusters.world.clock().wallMs(), Utils.utf8(key), Utils.utf8(value));
     c.site.produce(ORDERS, MemoryRecords.withRecords(Compression.NONE, record)).maybeThrow();
     c.run(3);
+  }
+
+  /// Restores all entries.
+  private static List<String> undoneValues(TrashCluster c) {
+    return TrashCluster.list(c.site).entries().stream()
+        .filter(entry -> entry.cause().equals("remote_conflict"))
+        .flatMap(entry -> {
+          String copy = "copy-" + entry.id();
+          c.restore(entry.id(), copy);
+          return c.site.values(new TopicPartition(copy, 0)).stream();
+        })
+        .toList();
   }
 
   private static void expectInTrash(TrashCluster c, String value) {
