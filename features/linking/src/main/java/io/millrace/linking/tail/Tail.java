@@ -53,6 +53,7 @@ final class Tail {
   private long unverified;
   private long committed;
   private long compacted;
+  private boolean keysMissing;
 
   Tail(TailBounds bounds) {
     this.bounds = bounds;
@@ -152,6 +153,12 @@ final class Tail {
     open.clear();
   }
 
+  /// Remote compaction has removed records in favor of later ones that a restore has undone. A gap
+  /// then does not show that the tail has a later value.
+  void onKeysMissing() {
+    keysMissing = true;
+  }
+
   /// Call once, after the scan.
   SavedTail summarize(String clusterId, TopicPartition partition, long endOffset, long nowMs) {
     countOpen();
@@ -176,7 +183,7 @@ final class Tail {
   /// A compacted tail that has no record left may have had tombstones.
   private boolean isUncertain() {
     return (bounds.mayDivergeEarlier() && unverified > 0)
-        || (compacted > 0 && records == unverified)
+        || (compacted > 0 && (records == unverified || keysMissing))
         || (bounds.abortsPresumed()
             && bounds.aborted().keySet().stream()
                 .map(markers::get)

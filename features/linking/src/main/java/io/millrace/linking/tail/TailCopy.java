@@ -26,14 +26,24 @@ record TailCopy(LinkHost host, LocalLog local, Tail tail, UnreadableRanges unrea
   private static final int READ_BYTES = 1 << 20;
   private static final int REMOTE_POLL_MS = 50;
 
+  /// The leader saves undone records before it serves remote offsets, so the trash is asked last.
   CompletableFuture<SavedTail> scan() {
     return read(firstOffset(), tail::scan, () -> false)
-        .thenApply(_ ->
-            tail.summarize(
-                clusterName(),
-                local.partition().topicPartition(),
-                local.position().endOffset(),
-                host.nowMs()));
+        .thenApply(_ -> {
+          if (mayLackKeys()) {
+            tail.onKeysMissing();
+          }
+          return tail.summarize(
+              clusterName(),
+              local.partition().topicPartition(),
+              local.position().endOffset(),
+              host.nowMs());
+        });
+  }
+
+  private boolean mayLackKeys() {
+    return host.broker().partitions().directories().trash().conflicts().stream()
+        .anyMatch(it -> it.remote() && it.partition().equals(local.partition().topicPartition()));
   }
 
   /// Includes the incarnation if both clusters have the same id.

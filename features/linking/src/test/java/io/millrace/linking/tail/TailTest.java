@@ -53,6 +53,21 @@ class TailTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"2, true", "5, false"})
+  void missingKeysMakeATailWithAGapUncertain(long divergence, boolean uncertain) {
+    var tail = new Tail(TailBounds.exact(divergence, Map.of()));
+    long end =
+        tail.scan(
+            MemoryRecords.withRecords(5L, Compression.NONE, new SimpleRecord(new byte[1])),
+            divergence);
+
+    tail.onKeysMissing();
+
+    assertThat(tail.summarize("east", new TopicPartition("orders", 0), end, 0).uncertain())
+        .isEqualTo(uncertain);
+  }
+
+  @ParameterizedTest
   @CsvSource({"COMMIT, true", "ABORT, false"})
   void aPresumedAbortMattersOnlyIfTheTransactionWasCommitted(
       ControlRecordType end, boolean uncertain) {

@@ -310,6 +310,11 @@ final class FinalState {
         && ((ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
                 && isBeforeStart(item, view))
             || view.tails(item.partition())
-                .anyMatch(it -> it.unreadableOffsets() > 0 && item.offset() < it.toOffset()));
+                .anyMatch(it -> unreadableOffsets(it) > 0 && item.offset() < it.toOffset()));
+  }
+
+  /// The gaps of an uncertain tail may have had the latest values of their keys.
+  static long unreadableOffsets(LinkReport.SavedTail tail) {
+    return tail.unreadableOffsets() + (tail.uncertain() ? tail.compactedOffsets() : 0);
   }
 }

@@ -163,7 +163,7 @@ final class KeptOrReported {
             end.views().stream()
                 .flatMap(view -> view.tails(partition))
                 .distinct()
-                .mapToLong(LinkReport.SavedTail::unreadableOffsets)
+                .mapToLong(FinalState::unreadableOffsets)
                 .sum();
         require(
             counts.merge(partition, 1L, Long::sum) <= reported,
