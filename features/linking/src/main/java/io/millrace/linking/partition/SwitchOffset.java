@@ -47,9 +47,9 @@ record SwitchOffset(GuardedReplica replica, LinkLimits limits) {
         : end;
   }
 
-  /// Ends a deleted mirrored epoch at the recorded offset, instead of the log start. A follower that
-  /// has missed the failover would take its undone records for trimmed ones otherwise, and keep them
-  /// in the trash in place of those.
+  /// Ends a deleted mirrored epoch at the recorded offset, instead of the log start. A follower
+  /// that has missed the failover would take its undone records for trimmed ones otherwise, and
+  /// keep them in the trash in place of those.
   EpochEnd limitDeleted(EpochEnd end) {
     if (end.epoch() >= firstLocalEpoch() || end.endOffset() > replica.log().logStartOffset()) {
       return end;

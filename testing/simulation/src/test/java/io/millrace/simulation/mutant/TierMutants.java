@@ -94,7 +94,7 @@ final class TierMutants {
             in("tiering.catalog.UndoneRecords", "saveListed").takes("isEmpty", true)),
         inScene(
             "does not save the records that an earlier restore undid",
-            "MissingKeyScenes.aSecondRestoreSavesTheSegmentsThatTheManifestNoLongerLists",
+            "MissingKeyScenes.resolvedKeysAreReportedAgainAfterARestoreThatLosesTheCatalog",
             in("tiering.catalog.UndoneRecords", "saveEarlier").takes("uploadedMs", 0L)),
         inScene(
             "does not save the records that an unclean election undid",
