@@ -137,6 +137,21 @@ class FetchSessionTest {
     assertThat(included).containsExactly(0);
   }
 
+  @Test
+  void theLogStartIsReportedAgainIfAFollowerRestartsWithoutIt() throws IOException {
+    append(0);
+    partitions.get(0).guarded(log -> log.incrementLogStartOffset(1));
+    assign(0, 1, 1, 2);
+    fetch(newSession().at(0, 1).startingAt(0, 0).from(2));
+
+    fetch(next().at(0, 1).startingAt(0, 0).from(2));
+    assertThat(included).containsExactly(0);
+    fetch(next().from(2));
+    assertThat(included).isEmpty();
+    fetch(next().at(0, 1).startingAt(0, 1).from(2));
+    assertThat(included).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anUncommittedAppendConcernsOnlyAFollower(boolean follower) {

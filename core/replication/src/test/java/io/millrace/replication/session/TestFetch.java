@@ -45,6 +45,11 @@ final class TestFetch implements FetchParams {
     return this;
   }
 
+  TestFetch startingAt(int index, long logStartOffset) {
+    partitions.get(index).logStartOffset = logStartOffset;
+    return this;
+  }
+
   TestFetch forgetting(int index) {
     forgotten.add(index);
     return this;
