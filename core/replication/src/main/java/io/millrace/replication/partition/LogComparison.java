@@ -8,8 +8,10 @@ import io.millrace.log.history.Facts;
 import io.millrace.log.history.Histories;
 import io.millrace.log.history.Policy;
 import io.millrace.log.history.Role;
+import io.millrace.log.history.TruncationReason;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.shutdown.Freshness;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.state.LeaderState;
 import java.io.IOException;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The followers' refused fetches show where their logs end. If one of them extends this log, the
 /// difference is copied ([io.millrace.replication.repair.TailCopies]). That is safe for uncommitted
-/// records too, because the result is the same as if that follower had been elected.
+/// records too, because the result is the same as if that follower had been elected. For the same
+/// reason, a stale log first truncates uncommitted records that a later epoch has replaced.
 ///
 /// A replica that has been in sync since its start is confirmed, so a failover never waits here.
 /// Public methods take the partition's guard; the others need it.
@@ -38,7 +41,7 @@ public final class LogComparison {
   /// How long a stale log waits for further replicas while no eligible one has reported.
   private static final long STALE_GRACE_NANOS = 300_000_000_000L;
 
-  /// The next fetch from a follower with a longer log.
+  /// The next fetch from a follower with a longer or more recent log.
   ///
   /// @param offset the end of this log
   /// @param lastEpoch of the record before it
@@ -202,18 +205,50 @@ public final class LogComparison {
   /// The follower to copy from.
   private Map.@Nullable Entry<Integer, Extent> longestLog() {
     PartitionLog log = replica.log();
-    // Records of earlier epochs may have been truncated on purpose.
-    int lastEpoch = Math.max(log.latestEpoch(), replica.history().baseEpoch());
-    var own = new Extent(log.logStartOffset(), log.logEndOffset(), lastEpoch);
+    var own = new Extent(log.logStartOffset(), log.logEndOffset(), lastEpoch());
     Facts facts = ReplicaFacts.of(replica, Facts.Corruption.NONE);
     return reported.entrySet().stream()
         .filter(other ->
             Policy.decide(Role.ELECTED, Histories.compareExtents(own, other.getValue()), facts)
-                == Decision.Keep.COPY)
+                    == Decision.Keep.COPY
+                || mayHaveReplacedTail(other.getValue()))
         .max(
             Map.Entry.comparingByValue(
                 Comparator.comparingInt(Extent::lastEpoch).thenComparingLong(Extent::endOffset)))
         .orElse(null);
+  }
+
+  private int lastEpoch() {
+    // Records of earlier epochs may have been truncated on purpose.
+    return Math.max(replica.log().latestEpoch(), replica.history().baseEpoch());
+  }
+
+  /// Whether that log, even if shorter, may have committed records in place of this log's
+  /// uncommitted ones. A restore can undo the election that replaced them.
+  private boolean mayHaveReplacedTail(Extent other) {
+    PartitionLog log = replica.log();
+    return log.freshness() == Freshness.STALE
+        && log.firstDamage() == null
+        && log.latestEpoch() >= 0
+        && other.lastEpoch() > lastEpoch()
+        && other.endOffset() > replica.highWatermark();
+  }
+
+  /// Whether the log may be truncated at the divergence that a fetch has shown. Committed records
+  /// never are: this replica then leads, and the followers save theirs.
+  public boolean mayTruncate(Fetch fetch, CutPoint point) {
+    synchronized (replica) {
+      return isCurrent(fetch)
+          && reported.get(fetch.source) instanceof Extent source
+          && mayHaveReplacedTail(source)
+          && new FollowerReplica(replica).decide(point) instanceof Decision.SaveThenTruncate cut
+          && cut.reason() == TruncationReason.UNCOMMITTED;
+    }
+  }
+
+  /// Truncates the log if [#mayTruncate] still holds. Blocks.
+  public void truncate(Fetch fetch, CutPoint point) {
+    rewrites.cutAsElected(fetch.leaderEpoch, point, () -> mayTruncate(fetch, point));
   }
 
   /// Notes where a follower's log ends.
@@ -280,7 +315,8 @@ public final class LogComparison {
     return isWaiting()
         && replica.isUsable()
         && fetch.leaderEpoch == waitingEpoch
-        && fetch.offset == replica.log().logEndOffset();
+        && fetch.offset == replica.log().logEndOffset()
+        && fetch.lastEpoch == replica.log().latestEpoch();
   }
 
   /// @return whether the log has grown

@@ -14,6 +14,7 @@ import io.millrace.replication.policy.GuardedReplica;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,14 +41,21 @@ public final class LogRewrites {
 
   /// Truncates a follower's log, on evidence from the leader of `leaderEpoch`.
   void cut(int leaderEpoch, CutPoint point) {
-    new Cut(leaderEpoch, point, false).run();
+    new Cut(leaderEpoch, point, false, null).run();
+  }
+
+  /// Truncates the log of an elected replica that does not lead yet, on evidence from a follower.
+  ///
+  /// @param permitted evaluated under the guard
+  void cutAsElected(int leaderEpoch, CutPoint point, BooleanSupplier permitted) {
+    new Cut(leaderEpoch, point, false, permitted).run();
   }
 
   /// Truncates the log of a leader that copies an upstream log, unless its leader epoch or its log
   /// end has changed. It stops leading until the next leader epoch, in which followers and
   /// consumers detect the truncation as after an unclean election.
   public void cutAsLeader(int leaderEpoch, CutPoint point) {
-    new Cut(leaderEpoch, point, true).run();
+    new Cut(leaderEpoch, point, true, null).run();
   }
 
   /// Lets a replica lead that its policy has delayed in this epoch.
@@ -78,12 +86,14 @@ public final class LogRewrites {
     private final int leaderEpoch;
     private final CutPoint point;
     private final boolean leads;
+    private final @Nullable BooleanSupplier permitted;
     private @Nullable PartitionLog decidedLog;
 
-    Cut(int leaderEpoch, CutPoint point, boolean leads) {
+    Cut(int leaderEpoch, CutPoint point, boolean leads, @Nullable BooleanSupplier permitted) {
       this.leaderEpoch = leaderEpoch;
       this.point = point;
       this.leads = leads;
+      this.permitted = permitted;
     }
 
     void run() {
@@ -101,6 +111,9 @@ public final class LogRewrites {
 
     /// Null if the point is obsolete. Under the guard.
     private @Nullable FollowerReplica follower() {
+      if (permitted != null) {
+        return permitted.getAsBoolean() ? new FollowerReplica(replica) : null;
+      }
       if (leads) {
         return replica.view().isCopyingAt(leaderEpoch, point.asked())
             ? new FollowerReplica(replica)

@@ -1,11 +1,13 @@
 package io.millrace.replication.repair;
 
+import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetchResponseReader;
 import io.millrace.replication.fetcher.FetcherHost;
+import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.LogComparison;
 import io.millrace.replication.partition.LogComparison.Fetch;
@@ -167,12 +169,27 @@ public final class TailCopies {
         announced = true;
         failures = 0;
         due.add(this);
-      } else if (fetched.divergingEpoch >= 0 || ++failures >= MAX_FAILURES) {
-        failures = 0;
-        comparison.giveUp(fetch);
+      } else if (++failures >= MAX_FAILURES) {
+        giveUp(fetch);
+      } else if (fetched.divergingEpoch >= 0) {
+        onDiverged(fetch, new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset));
       } else if (fetched.error == Errors.OFFSET_OUT_OF_RANGE) {
         comparison.forget(fetch);
       }
+    }
+
+    private void onDiverged(Fetch fetch, EpochEnd sourceEnd) {
+      var point = new CutPoint.Diverged(fetch.offset(), fetch.lastEpoch(), sourceEnd);
+      if (comparison.mayTruncate(fetch, point)) {
+        host.world().workers().execute(() -> comparison.truncate(fetch, point));
+      } else {
+        giveUp(fetch);
+      }
+    }
+
+    private void giveUp(Fetch fetch) {
+      failures = 0;
+      comparison.giveUp(fetch);
     }
   }
 }

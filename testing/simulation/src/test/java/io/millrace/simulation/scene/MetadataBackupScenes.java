@@ -10,6 +10,7 @@ import io.millrace.admin.report.MissingLog;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.bucket.Bucket;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -21,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// The metadata of all nodes returns to a backup, and the logs stay.
 public final class MetadataBackupScenes {
@@ -51,6 +55,60 @@ public final class MetadataBackupScenes {
     assertThat(ReplicaPair.replica(pair.first).isLeader()).isFalse();
     pair.start(pair.second);
     pair.expect(pair.written);
+  }
+
+  /// The former leader ends with an empty epoch, before the other replica's end, or after it.
+  public static void aFormerLeaderReplacesItsUncommittedRecords() {
+    for (int uncommitted : List.of(0, 1, 25)) {
+      var pair = new ReplicaPair(1);
+      var scene = backUpWhileOnlyTheFirstIsInSync(pair);
+      pair.start(pair.second);
+      pair.expect(pair.written);
+      pair.set("min.insync.replicas", "2");
+      pair.end(pair.second, "stop");
+      pair.end(pair.first, "stop");
+      pair.start(pair.first);
+      for (int i = 0; i < uncommitted; i++) {
+        var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+        var request =
+            Requests.produce(pair.site.topicId(ID.topic()), 0, records).setTimeoutMs(5_000);
+        Requests.error(pair.site.send(pair.site.leader(ID), request.setAcks((short) 1)))
+            .maybeThrow();
+      }
+      pair.end(pair.first, "stop");
+      pair.start(pair.second);
+      pair.set("min.insync.replicas", "1");
+      pair.write(20);
+
+      scene.restore(pair.first, pair.second);
+      pair.expect(pair.written);
+      assertThat(pair.conflicts(pair.second)).isEmpty();
+    }
+  }
+
+  public static void aFormerLeaderKeepsItsCommittedRecords() {
+    var pair = new ReplicaPair(1);
+    var scene = backUpWhileOnlyTheFirstIsInSync(pair);
+    pair.write(10);
+    List<String> committed = List.copyOf(pair.written);
+    pair.end(pair.first, "stop");
+    pair.start(pair.second);
+    pair.set("unclean.leader.election.enable", "true");
+    pair.run(301);
+    pair.write(20);
+    pair.end(pair.second, "stop");
+
+    scene.restore(pair.first, pair.second);
+    pair.expect(committed);
+    assertThat(pair.conflicts(pair.second)).hasSize(1);
+  }
+
+  private static MetadataBackupScenes backUpWhileOnlyTheFirstIsInSync(ReplicaPair pair) {
+    var scene = new MetadataBackupScenes(pair);
+    pair.write(20);
+    pair.end(pair.second, "stop");
+    scene.backUp();
+    return scene;
   }
 
   public static void oldSettingsDeleteNothingUntilConfirmed() {
