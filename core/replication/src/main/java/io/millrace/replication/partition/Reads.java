@@ -23,6 +23,9 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   /// How long a fetch waits for a cold lookup, even if its client wants no wait.
   private static final int COLD_WAIT_MS = 500;
 
+  /// The same for a repair, to which a response without records means that there are none.
+  private static final int COLD_REPAIR_WAIT_MS = 5_000;
+
   private final Partition partition;
   private final Replica replica;
   private final TailRead tail = new TailRead();
@@ -112,10 +115,14 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     }
   }
 
+  /// A leader asks its follower only for records that its own log lacks.
+  private boolean isRepair(ReadRequest request) {
+    return request.replicaId >= 0 && request.replicaId == replica.state().leader();
+  }
+
   private Errors check(ReadRequest request) {
-    // A leader asks its follower only for what is damaged in its own log.
-    boolean repairs = request.replicaId >= 0 && request.replicaId == replica.state().leader();
-    Errors error = replica.checkEpoch(request.currentLeaderEpoch, request.leaderOnly && !repairs);
+    Errors error =
+        replica.checkEpoch(request.currentLeaderEpoch, request.leaderOnly && !isRepair(request));
     LeaderReplica leader = replica.leader();
     if (error == Errors.NONE
         && request.replicaId >= 0
@@ -228,6 +235,9 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     } else if (result.bytes() > 0) {
       onRecords(request, result.bytes());
     } else {
+      if (result.remoteWaitMs > 0 && isRepair(request)) {
+        result.remoteWaitMs = COLD_REPAIR_WAIT_MS;
+      }
       result.atEnd = offset >= limit && result.remoteWaitMs == 0 && isSteady(request.replicaId);
     }
   }

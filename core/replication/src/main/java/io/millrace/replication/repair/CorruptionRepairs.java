@@ -84,6 +84,9 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private static final long LONGEST_WAIT_MS = 30_000;
 
+  /// Responses in a row without records, after which a follower is taken to have none.
+  private static final int MAX_EMPTY_RESPONSES = 4;
+
   private final FetcherHost host;
   private final Function<TopicPartition, @Nullable Partition> hosted;
   private final ScrubFigures figures;
@@ -125,6 +128,9 @@ public final class CorruptionRepairs implements ScrubListener {
     @Nullable RangeCopy copy;
 
     int failures;
+
+    /// From the present source.
+    int emptyResponses;
 
     /// Whether it is asked for as the leader that its followers know.
     boolean asLeader;
@@ -271,6 +277,7 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private void askNext(Repair repair) {
     repair.dropCopy();
+    repair.emptyResponses = 0;
     Integer source = repair.sources.poll();
     if (source == null) {
       giveUp(repair);
@@ -390,13 +397,20 @@ public final class CorruptionRepairs implements ScrubListener {
       LOG.info(
           "{}: {} cannot repair {}: {}", repair.partition, nameOf(source), repair.range, refused);
       askNext(repair);
+    } else if (batches == null
+        && repair.asLeader
+        && ++repair.emptyResponses < MAX_EMPTY_RESPONSES) {
+      // A follower also sends no records while it loads them into its page cache.
+      ask(repair, source);
     } else if (batches == null) {
       // A follower that has not heard yet that the records are committed sends none.
       repair.unheard |= !repair.asLeader;
       onUnfit(repair, source, "it has no records in that range");
     } else if (copy == null) {
+      repair.emptyResponses = 0;
       write(repair, source, batches);
     } else {
+      repair.emptyResponses = 0;
       addToCopy(repair, source, copy, batches);
     }
   }
