@@ -29,7 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class Names {
   /// At the start of an option's own line: `-b, --bootstrap-server=HOST:PORT`, `--json`.
   private static final Pattern OPTION =
-      Pattern.compile("(?m)^ {2,6}(-\\w)?(?:, )?(--[\\w-]+)?(?=[ =]|$)");
+      Pattern.compile("(?m)^ {2,6}(-\\w)?(?:, )?(--[\\w-]+)?(?=[ =\\[]|$)");
 
   private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]+)  +\\S");
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
