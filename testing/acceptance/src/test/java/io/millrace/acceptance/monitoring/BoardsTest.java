@@ -61,14 +61,15 @@ class BoardsTest {
 
   @BeforeAll
   static void start() throws IOException {
+    // First, because the latency of the first election is reported only briefly.
+    prometheus =
+        Prometheus.start(
+            CLUSTER.nodes().stream().map(node -> node.path("metrics_port").asInt()).toList());
     SOURCE.start();
     SOURCE.clients().topic("mirrored", 3);
     CLUSTER.millrace("link", "create", "source", "--execute");
     clients = new Clients(CLUSTER.bootstrap());
     load = new SteadyLoad(clients, Suite.unique("orders"));
-    prometheus =
-        Prometheus.start(
-            CLUSTER.nodes().stream().map(node -> node.path("metrics_port").asInt()).toList());
   }
 
   @AfterAll
