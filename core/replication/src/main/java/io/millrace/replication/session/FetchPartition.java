@@ -1,8 +1,8 @@
 package io.millrace.replication.session;
 
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.partition.ReadResult;
