@@ -172,10 +172,10 @@ class ClusterSimulationTest {
     passed(1, "nodes=3 seconds=20 faults=bandwidth");
   }
 
-  /// Drawn from the whole matrix: the same few in each CI run, which fails for a change alone. The
+  /// Drawn from the whole matrix: the same few in each run, which fails for a change alone. The
   /// profile `sim-long` tries virtual days of fresh ones, saves what fails and goes on.
   @Test
-  @Tag("slow")
+  @Tag("long")
   void holdsOverTheWholeMatrix() throws Exception {
     String days = System.getProperty("simulation.virtual.days");
     int threads = days == null ? 1 : Runtime.getRuntime().availableProcessors();
