@@ -13,8 +13,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// All sequences share one cluster of each kind. With `-Dacceptance.broker=kafka`, both are Kafka,
 /// which shows that the responses do not depend on timing.
@@ -37,10 +35,15 @@ class RequestDifferentialTest {
     judged = new Cluster(judgedNodes.addresses());
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 4})
-  void respondsLikeKafka(long seed) {
-    Sequence.run(kafka, judged, seed, STEPS);
+  @Test
+  void respondsLikeKafka() {
+    Sequence.run(kafka, judged, 1, STEPS);
+  }
+
+  @Test
+  @Tag("long")
+  void aSecondFixedSeedFindsNoDifference() {
+    Sequence.run(kafka, judged, 4, STEPS);
   }
 
   @Test

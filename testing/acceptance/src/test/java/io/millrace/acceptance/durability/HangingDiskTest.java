@@ -24,6 +24,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes with one event loop and two disks each. Disk `a` also holds the metadata log.
@@ -87,6 +88,7 @@ class HangingDiskTest {
   }
 
   @Test
+  @Tag("long")
   void writesHangOnTheMetadataDiskOfTheActiveController() throws IOException {
     survives(
         "write",
@@ -96,6 +98,7 @@ class HangingDiskTest {
   }
 
   @Test
+  @Tag("long")
   void syncsHang() throws IOException {
     survives("sync", 1, "b", Map.of("flush.messages", "1"));
   }

@@ -33,6 +33,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -61,6 +62,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("long")
   void aFourthBrokerTakesItsShareAndLeaves() throws IOException {
     String topic = topic("shared", 3, 3);
     try (NumberedRecords records = new NumberedRecords(clients, topic, 3, PAUSE);
@@ -251,6 +253,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("long")
   void everyNodeIsRestartedInTurn() throws IOException {
     String topic = topic("rolling", 2, 3);
     try (NumberedRecords records = new NumberedRecords(clients, topic, 2, PAUSE)) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Producer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,8 +36,15 @@ class InPlaceTest {
     }
   }
 
+  @Tag("long")
   @ParameterizedTest
-  @CsvSource({"KAFKA,CLEAN", "KAFKA,KILLED", "KAFKA_4_3,CLEAN", "KAFKA_4_3,KILLED"})
+  @CsvSource({"KAFKA,KILLED", "KAFKA_4_3,CLEAN"})
+  void eachVersionAlsoSurvivesTheOtherEnding(Software kafka, Ending ending) {
+    thereAndBack(kafka, ending);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"KAFKA,CLEAN", "KAFKA_4_3,KILLED"})
   void thereAndBack(Software kafka, Ending ending) {
     try (NodeInPlace node = new NodeInPlace(2).formattedBy(kafka).start(kafka)) {
       Clients clients = node.clients();

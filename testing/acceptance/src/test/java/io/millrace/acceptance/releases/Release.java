@@ -31,6 +31,15 @@ record Release(Path files) {
     }
   }
 
+  static Release latest() {
+    return of("4f83d41e");
+  }
+
+  /// All but the latest.
+  static Stream<Release> earlier() {
+    return all().stream().filter(release -> !release.equals(latest()));
+  }
+
   /// The releases whose recording has this file.
   static Stream<Release> having(String file) {
     return all().stream().filter(release -> Files.exists(release.file(file)));

@@ -23,7 +23,7 @@ class RollingUpgradeTest {
 
   @Test
   void upgradesFromTheLatestReleaseAndRollsBackUnderLoad() throws IOException {
-    upgradesAndRollsBackUnderLoad(Release.of("4f83d41e"));
+    upgradesAndRollsBackUnderLoad(Release.latest());
   }
 
   /// Each release takes two minutes.

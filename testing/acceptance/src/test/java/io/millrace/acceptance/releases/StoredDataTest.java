@@ -22,6 +22,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndTxnRequest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,8 +41,14 @@ class StoredDataTest {
     }
   }
 
+  @Test
+  void threeNodesOfTheLatestReleaseServeWhatTheyHeldAndAgree() throws IOException {
+    threeNodesServeWhatTheyHeldAndAgree(Release.latest());
+  }
+
+  @Tag("long")
   @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.Release#all")
+  @MethodSource("io.millrace.acceptance.releases.Release#earlier")
   void threeNodesServeWhatTheyHeldAndAgree(Release release) throws IOException {
     try (Cluster cluster = Cluster.ofThree()) {
       cluster.open(release, "three-nodes");

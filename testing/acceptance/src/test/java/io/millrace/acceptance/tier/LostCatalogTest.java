@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker rebuilds `__remote_log_metadata` from the store.
@@ -35,6 +36,7 @@ class LostCatalogTest {
   }
 
   @Test
+  @Tag("long")
   void recordsStayReadableWhenTheCatalogIsTrimmedOrLost() {
     node =
         store.start(

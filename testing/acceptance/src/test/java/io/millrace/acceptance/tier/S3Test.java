@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -109,6 +110,7 @@ class S3Test {
   }
 
   @Test
+  @Tag("long")
   void aLostClusterComesBackFromItsEncryptedBucket() throws IOException {
     Path keys = Files.writeString(directory.resolve("keys"), "Q".repeat(43) + "=\n");
     String[] settings =
