@@ -16,6 +16,7 @@ import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,21 +42,35 @@ public final class LogRewrites {
 
   /// Truncates a follower's log, on evidence from the leader of `leaderEpoch`.
   void cut(int leaderEpoch, CutPoint point) {
-    new Cut(leaderEpoch, point, false, null).run();
+    Supplier<@Nullable FollowerReplica> follower =
+        () ->
+            replica.follower(leaderEpoch) instanceof FollowerReplica it
+                    && point.isAbout(it.fetchOffset(), it.fetchEpoch())
+                ? it
+                : null;
+    new Cut(leaderEpoch, point, follower).run();
   }
 
   /// Truncates the log of an elected replica that does not lead yet, on evidence from a follower.
   ///
   /// @param permitted evaluated under the guard
   void cutAsElected(int leaderEpoch, CutPoint point, BooleanSupplier permitted) {
-    new Cut(leaderEpoch, point, false, permitted).run();
+    new Cut(leaderEpoch, point, () -> asFollowerIf(permitted.getAsBoolean())).run();
   }
 
   /// Truncates the log of a leader that copies an upstream log, unless its leader epoch or its log
   /// end has changed. It stops leading until the next leader epoch, in which followers and
   /// consumers detect the truncation as after an unclean election.
   public void cutAsLeader(int leaderEpoch, CutPoint point) {
-    new Cut(leaderEpoch, point, true, null).run();
+    new Cut(
+            leaderEpoch,
+            point,
+            () -> asFollowerIf(replica.view().isCopyingAt(leaderEpoch, point.asked())))
+        .run();
+  }
+
+  private @Nullable FollowerReplica asFollowerIf(boolean permitted) {
+    return permitted ? new FollowerReplica(replica) : null;
   }
 
   /// Lets a replica lead that its policy has delayed in this epoch.
@@ -85,44 +100,32 @@ public final class LogRewrites {
   private final class Cut implements TruncationDriver.Saver<Boolean> {
     private final int leaderEpoch;
     private final CutPoint point;
-    private final boolean leads;
-    private final @Nullable BooleanSupplier permitted;
+
+    /// Returns null if the point is obsolete. Under the guard.
+    private final Supplier<@Nullable FollowerReplica> currentFollower;
+
     private @Nullable PartitionLog decidedLog;
 
-    Cut(int leaderEpoch, CutPoint point, boolean leads, @Nullable BooleanSupplier permitted) {
+    Cut(int leaderEpoch, CutPoint point, Supplier<@Nullable FollowerReplica> currentFollower) {
       this.leaderEpoch = leaderEpoch;
       this.point = point;
-      this.leads = leads;
-      this.permitted = permitted;
+      this.currentFollower = currentFollower;
     }
 
     void run() {
       Decision decision;
       synchronized (replica) {
         decidedLog = replica.log();
-        decision = follower() instanceof FollowerReplica it ? it.decide(point) : Decision.Keep.WAIT;
+        decision =
+            currentFollower.get() instanceof FollowerReplica it
+                ? it.decide(point)
+                : Decision.Keep.WAIT;
       }
       if (decision instanceof SaveThenTruncate truncation) {
         TruncationDriver.run(truncation, this, this::apply);
       } else if (decision == Decision.Keep.COPY) {
         apply(null);
       }
-    }
-
-    /// Null if the point is obsolete. Under the guard.
-    private @Nullable FollowerReplica follower() {
-      if (permitted != null) {
-        return permitted.getAsBoolean() ? new FollowerReplica(replica) : null;
-      }
-      if (leads) {
-        return replica.view().isCopyingAt(leaderEpoch, point.asked())
-            ? new FollowerReplica(replica)
-            : null;
-      }
-      return replica.follower(leaderEpoch) instanceof FollowerReplica it
-              && point.isAbout(it.fetchOffset(), it.fetchEpoch())
-          ? it
-          : null;
     }
 
     @Override
@@ -144,7 +147,7 @@ public final class LogRewrites {
       long target;
       long committedBelow;
       synchronized (replica) {
-        FollowerReplica follower = follower();
+        FollowerReplica follower = currentFollower.get();
         if (follower == null
             || replica.log() != decidedLog
             || (receipt != null && !receipt.isFor(follower.decide(point)))) {
@@ -156,7 +159,7 @@ public final class LogRewrites {
             Math.min(replica.highWatermark(), replica.history().discardedFrom(replica.view()));
         follower.logCut(point, target);
         effects = replica.begin();
-        if (leads) {
+        if (replica.isLeading()) {
           replica.resign(
               replica.history().invalidatesRemoteSegments(replica.view(), target) ? claimed : -1);
         }
