@@ -65,4 +65,7 @@ public final class ReadRequest {
 
   /// Whether a lookup that needs the device returns nothing, and signals the watchers later.
   public boolean cachedOnly;
+
+  /// Whether the fetch has ended its wait, and responds with this read's result.
+  public boolean expired;
 }

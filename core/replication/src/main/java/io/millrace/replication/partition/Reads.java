@@ -23,9 +23,6 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   /// How long a fetch waits for a cold lookup, even if its client wants no wait.
   private static final int COLD_WAIT_MS = 500;
 
-  /// The same for a repair, to which a response without records means that there are none.
-  private static final int COLD_REPAIR_WAIT_MS = 5_000;
-
   private final Partition partition;
   private final Replica replica;
   private final TailRead tail = new TailRead();
@@ -235,10 +232,20 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     } else if (result.bytes() > 0) {
       onRecords(request, result.bytes());
     } else {
-      if (result.remoteWaitMs > 0 && isRepair(request)) {
-        result.remoteWaitMs = COLD_REPAIR_WAIT_MS;
-      }
       result.atEnd = offset >= limit && result.remoteWaitMs == 0 && isSteady(request.replicaId);
+      if (offset < limit && isRepair(request)) {
+        refuseEmptyRepair(request, result);
+      }
+    }
+  }
+
+  /// A repair gets an empty response only at the log end: its leader may give up the records.
+  private static void refuseEmptyRepair(ReadRequest request, ReadResult result) {
+    if (result.remoteWaitMs > 0 && request.expired) {
+      result.refuse(Errors.REQUEST_TIMED_OUT);
+    } else if (result.remoteWaitMs == 0 && !result.more) {
+      // Compaction has left no batch after the offset.
+      result.refuse(Errors.OFFSET_OUT_OF_RANGE);
     }
   }
 

@@ -9,11 +9,8 @@ import io.millrace.log.scrub.ScrubFigures;
 import io.millrace.log.scrub.ScrubListener;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.replication.fetcher.FetchResponseReader;
 import io.millrace.replication.fetcher.FetcherHost;
+import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.DiskFile;
@@ -32,9 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,7 +62,6 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionRepairs.class);
 
-  private static final short OLDEST_FETCH = FetchResponseReader.OLDEST_VERSION;
   private static final int PIECE_BYTES = 1 << 20;
   private static final int MOST_WAITING = 10_000;
 
@@ -84,15 +78,14 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private static final long LONGEST_WAIT_MS = 30_000;
 
-  /// Responses in a row without records, after which a follower is taken to have none.
-  private static final int MAX_EMPTY_RESPONSES = 4;
+  /// How long a source may load a piece. Its next attempt starts a [RangeCopy] from the beginning.
+  private static final int LOAD_WAIT_MS = 5_000;
 
   private final FetcherHost host;
   private final Function<TopicPartition, @Nullable Partition> hosted;
   private final ScrubFigures figures;
   private final Compactor compactor;
   private final EventLoop loop;
-  private final FetchResponseReader reader = new FetchResponseReader();
   private final Deque<Repair> waiting = new ArrayDeque<>();
 
   /// Those that nobody could help, until they ask again.
@@ -128,9 +121,6 @@ public final class CorruptionRepairs implements ScrubListener {
     @Nullable RangeCopy copy;
 
     int failures;
-
-    /// From the present source.
-    int emptyResponses;
 
     /// Whether it is asked for as the leader that its followers know.
     boolean asLeader;
@@ -277,7 +267,6 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private void askNext(Repair repair) {
     repair.dropCopy();
-    repair.emptyResponses = 0;
     Integer source = repair.sources.poll();
     if (source == null) {
       giveUp(repair);
@@ -318,42 +307,27 @@ public final class CorruptionRepairs implements ScrubListener {
       askNext(repair);
       return;
     }
-    FetchRequestData request = fetchOf(repair);
-    to.send(
-        new PeerRequest(ApiKeys.FETCH, OLDEST_FETCH, ApiKeys.FETCH.latestVersion(), _ -> request),
-        host.settings().socketTimeoutMs(),
-        new ResponseHandler() {
-          @Override
-          public void onResponse(short version, ByteBuffer body) {
-            if (!closed) {
-              onAnswer(repair, source, body);
-            }
-          }
-
-          @Override
-          public void onFailure(PeerFailure failure) {
-            if (!closed) {
-              repair.unheard = true;
-              askNext(repair);
-            }
-          }
-        });
-  }
-
-  private FetchRequestData fetchOf(Repair repair) {
     // During a comparison, followers have no current high watermark either, nor if they have the
     // same damage.
+    var leader = repair.partition.knownLeader();
     repair.asLeader =
-        repair.partition.corruption().isLeadersEnd(repair.range)
-            || repair.partition.comparison().isWaiting()
-            || (repair.isAbandoned() && repair.partition.isLeader());
-    return PeerFetch.of(
-        host,
-        repair.partition.id(),
-        new FetchPartition()
-            .setFetchOffset(repair.nextOffset())
-            .setPartitionMaxBytes(repair.nextBytes()),
-        repair.asLeader);
+        leader.id() == host.brokerId()
+            && (repair.partition.corruption().isLeadersEnd(repair.range)
+                || repair.partition.comparison().isWaiting()
+                || (repair.isAbandoned() && repair.partition.isLeader()));
+    new PeerFetch(
+            host,
+            to,
+            repair.partition.id(),
+            repair.asLeader,
+            LOAD_WAIT_MS,
+            (fetched, bytes) -> onFetched(repair, source, fetched, bytes),
+            () -> onFailure(repair))
+        .send(
+            new FetchPartition()
+                .setCurrentLeaderEpoch(repair.asLeader ? leader.epoch() : -1)
+                .setFetchOffset(repair.nextOffset())
+                .setPartitionMaxBytes(repair.nextBytes()));
   }
 
   private @Nullable PeerConnection connected(int source) {
@@ -367,19 +341,23 @@ public final class CorruptionRepairs implements ScrubListener {
     return known;
   }
 
-  private void onAnswer(Repair repair, int source, ByteBuffer body) {
-    @Nullable ByteBuffer[] sent = new ByteBuffer[1];
-    Errors[] error = {Errors.NONE};
-    reader.read(
-        body,
-        (fetched, bytes) -> {
-          error[0] = fetched.error;
-          if (fetched.error == Errors.NONE && fetched.recordsLength > 0) {
-            int length = fetched.recordsLength;
-            sent[0] = ByteBuffer.allocateDirect(length).put(0, bytes, fetched.recordsAt, length);
-          }
-        });
-    onBatches(repair, source, reader.error() != Errors.NONE ? reader.error() : error[0], sent[0]);
+  private void onFailure(Repair repair) {
+    if (!closed) {
+      repair.unheard = true;
+      askNext(repair);
+    }
+  }
+
+  private void onFetched(Repair repair, int source, FetchedPartition fetched, ByteBuffer bytes) {
+    if (closed) {
+      return;
+    }
+    int length = fetched.recordsLength;
+    ByteBuffer batches =
+        length == 0
+            ? null
+            : ByteBuffer.allocateDirect(length).put(0, bytes, fetched.recordsAt, length);
+    onBatches(repair, source, fetched.error, batches);
   }
 
   private static String nameOf(int source) {
@@ -397,20 +375,13 @@ public final class CorruptionRepairs implements ScrubListener {
       LOG.info(
           "{}: {} cannot repair {}: {}", repair.partition, nameOf(source), repair.range, refused);
       askNext(repair);
-    } else if (batches == null
-        && repair.asLeader
-        && ++repair.emptyResponses < MAX_EMPTY_RESPONSES) {
-      // A follower also sends no records while it loads them into its page cache.
-      ask(repair, source);
     } else if (batches == null) {
       // A follower that has not heard yet that the records are committed sends none.
       repair.unheard |= !repair.asLeader;
       onUnfit(repair, source, "it has no records in that range");
     } else if (copy == null) {
-      repair.emptyResponses = 0;
       write(repair, source, batches);
     } else {
-      repair.emptyResponses = 0;
       addToCopy(repair, source, copy, batches);
     }
   }

@@ -2,10 +2,6 @@ package io.millrace.replication.repair;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.replication.fetcher.FetchResponseReader;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
@@ -18,9 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
-import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +29,11 @@ public final class TailCopies {
   private static final int FETCH_BYTES = 1 << 20;
 
   /// Responses in a row without usable records, one per poll, before a follower is given up.
+  /// Responses of a follower that is loading its records do not count.
   private static final int MAX_FAILURES = 100;
 
   private final FetcherHost host;
   private final EventLoop loop;
-  private final FetchResponseReader reader = new FetchResponseReader();
   private final Map<Partition, Copy> waiting = new LinkedHashMap<>();
   private final SequencedSet<Copy> due = new LinkedHashSet<>();
   private final Map<Integer, PeerConnection> connections = new LinkedHashMap<>();
@@ -117,33 +111,32 @@ public final class TailCopies {
               .setLastFetchedEpoch(fetch.sourceStart() > fetch.offset() ? -1 : fetch.lastEpoch())
               .setPartitionMaxBytes(FETCH_BYTES);
       // Only a consumer's fetch is served by Kafka's followers, and from remote storage.
-      FetchRequestData request = PeerFetch.of(host, partition.id(), position, failures % 2 == 0);
+      boolean asLeader = failures % 2 == 0;
       fetching = true;
       inFlight++;
-      source.send(
-          new PeerRequest(
-              ApiKeys.FETCH,
-              FetchResponseReader.OLDEST_VERSION,
-              ApiKeys.FETCH.latestVersion(),
-              _ -> request),
-          host.settings().socketTimeoutMs(),
-          new ResponseHandler() {
-            @Override
-            public void onResponse(short version, ByteBuffer body) {
-              reader.read(body, (fetched, bytes) -> onFetched(fetch, fetched, bytes));
-              endFetch();
-            }
+      new PeerFetch(
+              host,
+              source,
+              partition.id(),
+              asLeader,
+              /* loadWaitMs= */ 0,
+              (fetched, bytes) -> {
+                if (fetched.error != PeerFetch.LOADING) {
+                  onFetched(fetch, fetched, bytes);
+                }
+                endFetch();
+              },
+              () -> onFailure(fetch, source))
+          .send(position);
+    }
 
-            @Override
-            public void onFailure(PeerFailure failure) {
-              comparison.forget(fetch);
-              // The broker may return at another address.
-              if (connections.remove(fetch.source(), source)) {
-                source.close();
-              }
-              endFetch();
-            }
-          });
+    private void onFailure(Fetch fetch, PeerConnection source) {
+      comparison.forget(fetch);
+      // The broker may return at another address.
+      if (connections.remove(fetch.source(), source)) {
+        source.close();
+      }
+      endFetch();
     }
 
     private void endFetch() {
@@ -153,7 +146,9 @@ public final class TailCopies {
     }
 
     private void onFetched(Fetch fetch, FetchedPartition fetched, ByteBuffer bytes) {
-      if (fetched.error == Errors.NONE && fetch.sourceStart() > fetch.offset()) {
+      if (fetched.error == Errors.NONE
+          && fetch.sourceStart() > fetch.offset()
+          && (fetched.recordsLength > 0 || fetched.highWatermark <= fetch.sourceStart())) {
         ByteBuffer batches =
             ByteBuffer.allocate(fetched.recordsLength)
                 .put(0, bytes, fetched.recordsAt, fetched.recordsLength);

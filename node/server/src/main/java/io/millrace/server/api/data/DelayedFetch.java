@@ -115,7 +115,7 @@ final class DelayedFetch extends Answer {
   private void onExpiration() {
     if (delayed) {
       context.pollChanged();
-      reader.readAll();
+      reader.readExpired();
       complete();
     }
   }

@@ -72,6 +72,7 @@ final class FetchReader {
     read.replicaEpoch = request.replicaEpoch;
     read.leaderOnly = request.leaderOnly();
     read.isolation = request.isolation();
+    read.expired = false;
     firstPass = true;
     readAll();
     firstPass = false;
@@ -85,6 +86,12 @@ final class FetchReader {
     urgent = false;
     releasedRecords = false;
     readEach(context.partitions());
+  }
+
+  /// Makes the last pass of a request whose wait has ended.
+  void readExpired() {
+    read.expired = true;
+    readAll();
   }
 
   /// Reads only the partitions that have changed, and corrects the totals.
