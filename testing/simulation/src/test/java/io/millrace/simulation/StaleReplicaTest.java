@@ -33,6 +33,8 @@ class StaleReplicaTest {
   @ValueSource(
       strings = {
         "theSnapshotEndsBeforeTheLogStart",
+        "aRepairWaitsForAColdFollower",
+        "aCopyWaitsForAColdFollower",
         "anUncleanElectionOfAnEmptyReplicaKeepsTheRecords",
         "anOperatorEndsTheWaitAndTheFollowerSavesItsRecords",
         "aReplicaThatRestoredMetadataMakesEligibleCopiesBeforeItLeads",

@@ -98,13 +98,20 @@ final class SurvivingReplica extends TopicIncident {
     // The broker that stops last is usually the only eligible one.
     SimulatedNode restored = random.nextInt(4) == 0 ? brokers.getFirst() : brokers.getLast();
     produce(steps);
-    if (random.nextBoolean()) {
+    boolean cold = fault.detail() % 3 == 0;
+    SimulatedNode survivor =
+        restored == brokers.getFirst() ? brokers.getLast() : brokers.getFirst();
+    if (random.nextBoolean() || cold) {
       restoreOldBackup(restored, random.nextBoolean());
     } else {
       produce(steps);
       steps.run(() -> restored.beforeNextStart(disk -> omitSegments(restored, disk)));
     }
     stopInTurn(brokers);
+    if (cold) {
+      steps.run(() -> restored.beforeNextStart(disk -> omitFirstSegment(restored, disk)));
+      steps.run(() -> evictOlderSegments(survivor));
+    }
     steps.run(restored::release);
     if (random.nextInt(4) > 0) {
       steps.await("a start", restored::isReady);
@@ -112,7 +119,10 @@ final class SurvivingReplica extends TopicIncident {
     }
     steps.pause(1, 10);
     steps.startAll();
-    steps.run(() -> restored.setDamaged(null));
+    steps.run(() -> {
+      restored.setDamaged(null);
+      survivor.machine().disk().evict(List.of(), 0);
+    });
     recover();
   }
 
@@ -139,6 +149,23 @@ final class SurvivingReplica extends TopicIncident {
     }
     DiskChange.delete(segments.getFirst().resolveSibling(SegmentManifest.NAME)).apply(disk);
     restored.setDamaged(ROOT);
+  }
+
+  /// Leaves the end of the log intact, because nothing is copied to a log with a corrupt end.
+  private void omitFirstSegment(SimulatedNode restored, VirtualDisk disk) throws IOException {
+    List<Path> segments = segmentsOn(restored);
+    if (segments.size() > 2) {
+      log(restored.name() + " is restored without " + segments.getFirst());
+      DiskChange.delete(segments.getFirst()).apply(disk);
+    }
+  }
+
+  private void evictOlderSegments(SimulatedNode survivor) {
+    List<Path> segments = segmentsOn(survivor);
+    int count = random.nextBoolean() ? segments.size() : Math.min(1, segments.size());
+    int seconds = random.nextInt(1, 31);
+    log(survivor.name() + " needs " + seconds + " s to load its first " + count + " segments");
+    survivor.machine().disk().evict(segments.subList(0, count), seconds * SECOND);
   }
 
   /// The operator moves the log off its directory, before any other replica has returned.

@@ -105,6 +105,12 @@ final class IncidentMutants {
                 in("replication.partition.LogSwap", "promote").takes("freshness", "CURRENT"))
             .caught(6, Mutant.LOST),
         Mutant.of(
+                "takes a cold follower for one without the records",
+                ALONE + "restore-files",
+                in("replication.partition.Reads", "refuseEmptyRepair").isEmpty(),
+                in("replication.repair.PeerFetch", "needsVerification").returns(false))
+            .caught(18, Mutant.LOST),
+        Mutant.of(
                 "a wrong clock expires an idle group",
                 ALONE + "coordinator-clock",
                 in("server.clock.VerifiedClock", "expiryMs").takes("agree", true))

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The simulator bites: every planted bug is caught, by an invariant that is meant for it, within
 /// [Mutant#MOST_SEEDS] seeds; and the seed that catches it passes where no bug is awake.
@@ -27,7 +28,15 @@ class MutationTest {
 
   private static final List<Mutant> ALL = Mutants.all();
 
-  private static final Garden GARDEN = new Garden(ALL);
+  /// Not a bug that must be caught: earlier releases behave like this.
+  private static final Mutant RELEASED_FOLLOWER =
+      Mutant.of(
+          "a follower that is loading sends an empty response",
+          Garden.SCENE + "RestoreScenes.",
+          Edit.in("replication.partition.Reads", "refuseEmptyRepair").isEmpty());
+
+  private static final Garden GARDEN =
+      new Garden(Stream.concat(ALL.stream(), Stream.of(RELEASED_FOLLOWER)).toList());
 
   private static final int MAX_PROGRAMS = Integer.getInteger("simulation.programs", 40);
 
@@ -116,6 +125,13 @@ class MutationTest {
       return Objects.requireNonNull(in, "a bug is planted in a class that is gone: " + name)
           .readAllBytes();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"aRepairWaitsForAColdFollower", "aCopyWaitsForAColdFollower"})
+  void aColdFollowerOfAnEarlierReleaseLosesNoRecords(String scene) {
+    String scenario = RELEASED_FOLLOWER.scenario() + scene;
+    assertThat(GARDEN.run(RELEASED_FOLLOWER, 1, scenario).failure()).isEmpty();
   }
 
   @Test

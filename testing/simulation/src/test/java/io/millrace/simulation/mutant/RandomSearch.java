@@ -26,6 +26,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
       List.of(
           single("trusts restored metadata", "nodes=1 faults=restore-metadata"),
           single("trusts a restored replica", "faults=restore-node"),
+          single("takes a cold follower for one without the records", "faults=restore-files"),
           single("trusts a quorum of empty voters", "faults=empty-voters"),
           single("an impaired replica leaves a single copy in sync", "faults=second-failure"),
           single("an impaired replica leaves all copies in one zone", "faults=second-failure"),

@@ -1,11 +1,14 @@
 package io.millrace.simulation.scene;
 
+import static io.millrace.simulation.scene.ReplicaPair.FOLDER;
 import static io.millrace.simulation.scene.ReplicaPair.ID;
 import static io.millrace.simulation.scene.ReplicaPair.replica;
 import static io.millrace.simulation.scene.Stage.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
+import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.virtual.DiskSnapshot;
+import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.runtime.virtual.VirtualNetwork;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
@@ -40,6 +43,35 @@ public final class RestoreScenes {
     pair.expect(pair.written);
     check(pair.conflicts(pair.second).isEmpty(), "records were truncated");
     pair.write(10);
+  }
+
+  public static void aRepairWaitsForAColdFollower() {
+    restoreWithColdFollower(true);
+  }
+
+  public static void aCopyWaitsForAColdFollower() {
+    restoreWithColdFollower(false);
+  }
+
+  /// The follower's first read takes longer than any wait or number of attempts.
+  private static void restoreWithColdFollower(boolean lacksSegment) {
+    ReplicaPair pair = new ReplicaPair(1);
+    pair.set("segment.ms", "1000");
+    pair.write(10);
+    pair.run(2);
+    restore(pair, snapshot(pair, "stopped"), "/data", "stop");
+    pair.end(pair.first, "kill");
+    if (lacksSegment) {
+      pair.first.beforeNextStart(DiskChange.delete(LogFiles.file(FOLDER, 0, LogFiles.LOG)));
+    }
+    pair.start(pair.first);
+    VirtualDisk intact = pair.second.machine().disk();
+    intact.evict(intact.filesBelow(FOLDER), 80 * SECOND);
+    pair.start(pair.second);
+    pair.run(75);
+    check(replica(pair.first).comparison().isWaiting(), "the follower was given up");
+    pair.expect(pair.written);
+    check(pair.conflicts(pair.second).isEmpty(), "records were truncated");
   }
 
   public static void theSnapshotEndsBeforeTheLogStart() {

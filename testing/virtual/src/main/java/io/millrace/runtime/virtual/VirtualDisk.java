@@ -68,6 +68,7 @@ public final class VirtualDisk implements Disk {
   private int volumeMounts = 1;
   private long usedBytes;
   private boolean hasCreationTimes;
+  private @Nullable ColdFiles cold;
 
   VirtualDisk(
       String name, Scheduler scheduler, Clock clock, VirtualEntropy entropy, Crasher crasher) {
@@ -92,6 +93,13 @@ public final class VirtualDisk implements Disk {
   /// Damages the file for good: one bit, counted from the file's beginning.
   public void flipBit(Path path, long bit) throws IOException {
     entries.file(path).flipBit(bit);
+  }
+
+  /// Removes these files from the page cache, and returns all others to it.
+  ///
+  /// @param loadNanos how long their first read takes, if it must not block its loop
+  public void evict(List<Path> files, long loadNanos) {
+    cold = new ColdFiles(scheduler, files, loadNanos);
   }
 
   // For who looks at it from outside: takes no time and leaves no trace.
@@ -359,6 +367,9 @@ public final class VirtualDisk implements Disk {
 
   int read(VirtualFile file, ByteBuffer dst, long position) throws IOException {
     onMount(file.mount());
+    if (cold != null && monitors.values().stream().anyMatch(VirtualMonitor::requiresCachedReads)) {
+      cold.requireCached(file.path());
+    }
     witness.on(Operation.READ, file.path(), dst.remaining());
     begin(Operation.READ, file.path(), "read", position);
     int start = dst.position();

@@ -25,6 +25,7 @@ final class VirtualMonitor implements DiskMonitor {
   private final List<Call> longCalls = new ArrayList<>();
   private final Map<Operation, Long> fastest = new EnumMap<>(Operation.class);
   private long blockedUntilNanos;
+  private boolean requiresCachedReads;
 
   VirtualMonitor(Path directory, Scheduler scheduler, DiskFaults faults) {
     this.directory = directory;
@@ -78,6 +79,15 @@ final class VirtualMonitor implements DiskMonitor {
   @Override
   public boolean isBlocked() {
     return scheduler.now() < blockedUntilNanos;
+  }
+
+  @Override
+  public void requireCachedReads(boolean required) {
+    requiresCachedReads = required && !mayWait();
+  }
+
+  boolean requiresCachedReads() {
+    return requiresCachedReads;
   }
 
   @Override
