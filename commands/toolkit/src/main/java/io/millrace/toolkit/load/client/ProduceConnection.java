@@ -45,9 +45,11 @@ final class ProduceConnection extends Connection {
     }
   }
 
+  /// During the load it connects for a record, as Kafka's producer does. If all producers connected
+  /// to a returning leader at once, its first records would wait for connections that nobody needs.
   @Override
   boolean isNeeded() {
-    return broker.isLeader;
+    return broker.isLeader && (!producers.hasStarted() || !waiting.isEmpty());
   }
 
   @Override

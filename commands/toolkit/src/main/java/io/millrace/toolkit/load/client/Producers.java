@@ -31,6 +31,7 @@ final class Producers {
   private long routeNanos = Long.MAX_VALUE;
   private int nextProducer;
   private int pending;
+  private boolean hasStarted;
 
   /// A record that is due and not acknowledged.
   static final class Pending extends LoadRecord {
@@ -77,6 +78,11 @@ final class Producers {
 
   void start(Schedule next) {
     schedule = next;
+    hasStarted = true;
+  }
+
+  boolean hasStarted() {
+    return hasStarted;
   }
 
   void cancel() {
@@ -171,7 +177,8 @@ final class Producers {
     return connection;
   }
 
-  /// Connects every producer to every leader, and moves waiting records to their new leaders.
+  /// Gives every producer a connection to every leader, and moves waiting records to their new
+  /// leaders.
   void onLeadersChanged(Set<Broker> leaders) {
     for (Broker leader : leaders) {
       producers.forEach(producer -> connection(producer, leader));
