@@ -1,7 +1,8 @@
 package io.millrace.server.rejoin;
 
-/// Releases a number of items in steps, which double while the broker keeps up. A linear schedule
-/// is the minimum, so an overloaded broker has all items by the deadline.
+/// Releases a number of items in steps, which double while the broker keeps up. A schedule is the
+/// minimum, so an overloaded broker has all items by the deadline. It is quadratic, because a new
+/// process is slowest in its first seconds.
 final class Ramp {
   /// Six steps release everything.
   private static final int FIRST_STEP_DIVISOR = 32;
@@ -29,7 +30,8 @@ final class Ramp {
 
   /// @return how many more items to release
   int next(Load load, long nowNanos) {
-    long scheduled = total * Math.min(nowNanos - startNanos, maxNanos) / maxNanos;
+    double elapsed = (double) Math.min(nowNanos - startNanos, maxNanos) / maxNanos;
+    int scheduled = (int) (total * elapsed * elapsed);
     int earned =
         switch (load) {
           case IDLE -> total;

@@ -107,13 +107,14 @@ public final class Rejoin implements FeatureInstance {
         .forEach(catchingUp::add);
     records = countRecords();
     loopDelay.start();
-    join(new Ramp(joins.size(), startNanos, MAX_JOIN_NANOS), Load.KEEPS_UP, wanted);
+    Ramp ramp = new Ramp(joins.size(), startNanos, MAX_JOIN_NANOS);
+    afterStep(() -> join(ramp, wanted));
   }
 
-  private void join(Ramp ramp, Load load, LeadershipReturn wanted) {
-    catchingUp.addAll(joins.release(ramp.next(load, clock.nanos())));
+  private void join(Ramp ramp, LeadershipReturn wanted) {
+    catchingUp.addAll(joins.release(ramp.next(measure(), clock.nanos())));
     if (joins.size() > 0) {
-      afterStep(() -> join(ramp, measure(), wanted));
+      afterStep(() -> join(ramp, wanted));
     } else {
       Ramp next = new Ramp(wanted.size(), clock.nanos(), MAX_LEAD_NANOS);
       afterStep(() -> lead(next, wanted));
