@@ -16,7 +16,6 @@ import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.link.LinkCommands;
 import io.millrace.cli.load.LoadCommand;
 import io.millrace.cli.log.LogCommands;
-import io.millrace.cli.node.AotTrainCommand;
 import io.millrace.cli.node.AotTrainCommands;
 import io.millrace.cli.node.DevCommand;
 import io.millrace.cli.node.StartCommand;
@@ -86,7 +85,6 @@ final class CommandLines {
           "load",
           "bench",
           "sim",
-          "aot-train",
           "aot-train-commands");
 
   private CommandLines() {}
@@ -188,7 +186,6 @@ final class CommandLines {
               .addSubcommand(new DemoCommerce(console));
       case "log" -> LogCommands.commandLine(console);
       case "doctor" -> new DoctorCommand(console);
-      case "aot-train" -> new AotTrainCommand(console, Main.class);
       case "aot-train-commands" -> new AotTrainCommands(console, Main::run);
       default -> throw new IllegalArgumentException(name);
     };

@@ -3,11 +3,13 @@ package io.millrace.cli;
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.command.OutputType;
 import io.millrace.cli.command.Version;
+import io.millrace.cli.node.AotTrainCommand;
 import io.millrace.cli.node.PlainStart;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.input.JaasFile;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This class must not load picocli: its 250 classes are too old for the AOT cache and cost more
 /// than the rest of a node's start together. A node's plain command line and `--version` do without
-/// ([PlainStart]); everything else goes to [CommandLines].
+/// ([PlainStart]). So does the training run, because every start loads the classes that it has
+/// used. Everything else goes to [CommandLines].
 public final class Main {
   private Main() {}
 
@@ -45,6 +48,9 @@ public final class Main {
       if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
         Version.lines().forEach(console::line);
         return ExitCode.OK;
+      }
+      if (args.length == 2 && args[0].equals("aot-train")) {
+        return call(console, new AotTrainCommand(console, Main.class, Path.of(args[1])));
       }
       @Nullable Callable<Integer> plain = PlainStart.of(console, args);
       return plain == null ? CommandLines.run(console, args) : call(console, plain);

@@ -22,11 +22,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
-/// `millrace aot-train`: the run that the launcher makes the AOT caches from. Starts a node in a
-/// directory that is deleted afterwards, has the common commands talk to it ([AotTrainCommands]),
+/// `millrace aot-train FILE`: the run that the launcher makes the AOT caches from. Starts a node in
+/// a directory that is deleted afterwards, has the common commands talk to it ([AotTrainCommands]),
 /// and starts it again on what they left, so that the cache knows the classes of first starts and
 /// of later ones. Between the two, three nodes form a cluster here, and each is stopped and killed
 /// under load ([AotTrainCluster]): a partition's leader, and the quorum's, is replaced at once only
@@ -34,7 +32,6 @@ import picocli.CommandLine.Option;
 ///
 /// The commands run in a JVM of their own and make a cache of their own: the JVM loads and links
 /// every class of its cache before `main`, and a node has no use for a client's.
-@Command(name = "aot-train", hidden = true)
 public final class AotTrainCommand implements Callable<Integer> {
   private static final String OWN_CACHE = "-XX:AOTCacheOutput=";
   private static final String SCRAPE = "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -42,14 +39,14 @@ public final class AotTrainCommand implements Callable<Integer> {
 
   private final Console console;
   private final Class<?> main;
-
-  @Option(names = "--commands-cache", description = "Where the commands' cache goes.")
-  @Nullable Path commandsCache;
+  private final Path commandsCache;
 
   /// @param main what the commands are run by
-  public AotTrainCommand(Console console, Class<?> main) {
+  /// @param commandsCache the file for the commands' cache
+  public AotTrainCommand(Console console, Class<?> main, Path commandsCache) {
     this.console = console;
     this.main = main;
+    this.commandsCache = commandsCache;
   }
 
   @Override
