@@ -320,32 +320,37 @@ final class DirectoryLoad {
       }
       Uuid stored = topicId(folder.path());
       Uuid topicId = identify(directory, folder, stored);
-      if (topicId == null
-          || !verdict.belongsHere(partition, topicId, directory)
-          || hasLostAllSegments(directory, folder, topicId)
-          || hasLostTiering(directory, folder)) {
-        if (verdict.isRestored()) {
-          owner.unlisted().mark(folder.path(), partition);
+      if (topicId == null || !verdict.belongsHere(partition, topicId, directory)) {
+        markStray(directory, folder, stored, "is not assigned to this broker in the metadata");
+      } else if (hasLostAllSegments(directory, folder, topicId)) {
+        markStray(directory, folder, stored, "has lost all its segments");
+      } else if (hasLostTiering(directory, folder)) {
+        markStray(directory, folder, stored, "is not tiered in the restored metadata");
+      } else {
+        if (!topicId.equals(stored)) {
+          mendTopicId(folder.path(), topicId);
         }
-        Path stray = removal.markStray(directory, folder.path(), partition);
-        owner.unlisted().load(stray);
-        if (!verdict.isRestored()
-            && !stored.equals(verdict.idOf(partition.topic()))
-            && isListed(directory, folder, stored)) {
-          owner
-              .trash()
-              .addMissed(directory, stray, partition, storedState(directory, folder, stored));
-        } else if (!owner.unlisted().contains(stray)) {
-          owner.trash().addStray(directory, stray, partition);
-        }
-        return;
+        open(directory, folder, topicId);
       }
-      if (!topicId.equals(stored)) {
-        mendTopicId(folder.path(), topicId);
-      }
-      open(directory, folder, topicId);
     } catch (IOException e) {
       failed(directory, e);
+    }
+  }
+
+  private void markStray(LogDirectory directory, Folder folder, Uuid stored, String reason)
+      throws IOException {
+    TopicPartition partition = folder.partition();
+    if (verdict.isRestored()) {
+      owner.unlisted().mark(folder.path(), partition);
+    }
+    Path stray = removal.markStray(directory, folder.path(), partition, reason);
+    owner.unlisted().load(stray);
+    if (!verdict.isRestored()
+        && !stored.equals(verdict.idOf(partition.topic()))
+        && isListed(directory, folder, stored)) {
+      owner.trash().addMissed(directory, stray, partition, storedState(directory, folder, stored));
+    } else if (!owner.unlisted().contains(stray)) {
+      owner.trash().addStray(directory, stray, partition);
     }
   }
 

@@ -84,10 +84,13 @@ final class FolderRemoval {
     }
   }
 
-  /// Sets a folder aside that the metadata does not place here, and returns its new path.
-  Path markStray(LogDirectory directory, Path folder, TopicPartition partition) throws IOException {
+  /// Sets a folder aside that must not be opened, and returns its new path.
+  ///
+  /// @param reason follows the folder's name in the warning
+  Path markStray(LogDirectory directory, Path folder, TopicPartition partition, String reason)
+      throws IOException {
     Path marked = rename(directory, folder, partition, STRAY_SUFFIX);
-    LOG.warn("{} is not assigned to this broker in the metadata: renamed to {}", folder, marked);
+    LOG.warn("{} {}: renamed to {}", folder, reason, marked);
     return marked;
   }
 
