@@ -70,6 +70,10 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
     ApiKeys api = Request.api(frame);
     if (api == ApiKeys.FETCH) {
+      // A consumer closes its session while its last fetch still waits.
+      if (session.endWait()) {
+        respond();
+      }
       session.update(frame, state);
       pending.add(new Pending(null, List.of()));
       wake();

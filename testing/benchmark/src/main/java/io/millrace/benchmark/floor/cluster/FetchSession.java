@@ -108,6 +108,12 @@ final class FetchSession {
     return isExpired;
   }
 
+  /// Returns whether a fetch was waiting.
+  boolean endWait() {
+    isExpired = isWaiting;
+    return isExpired;
+  }
+
   /// The response to a full request names every partition, and does not wait.
   boolean canRespond() {
     if (!isFull) {
