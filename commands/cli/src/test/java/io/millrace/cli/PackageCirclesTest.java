@@ -41,7 +41,7 @@ class PackageCirclesTest {
         .resideInAPackage("io.millrace.cli..")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("..simulation..", "..benchmark..", "..fuzz..", "..runtime.virtual..")
+        .resideInAnyPackage("..simulation..", "..benchmark..", "..fuzz..", "..virtual..")
         .check(CLASSES);
   }
 

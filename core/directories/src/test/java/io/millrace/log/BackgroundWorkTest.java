@@ -2,8 +2,8 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.scrub.ScrubSettings;
-import io.millrace.log.scrub.Scrubber;
+import io.millrace.directories.scrub.ScrubSettings;
+import io.millrace.directories.scrub.Scrubber;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
-import io.millrace.log.directory.DeletionReason;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;

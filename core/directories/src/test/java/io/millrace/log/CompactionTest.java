@@ -2,11 +2,11 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.DeletionReason;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

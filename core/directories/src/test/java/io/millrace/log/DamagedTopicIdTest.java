@@ -2,7 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;

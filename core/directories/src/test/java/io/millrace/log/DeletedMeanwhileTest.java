@@ -2,7 +2,7 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.directory.DeletionReason;
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.hosted.LogOwner;
 import java.io.IOException;
 import org.apache.kafka.common.TopicPartition;

@@ -2,10 +2,10 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.health.DiskWatch;
+import io.millrace.directories.health.DiskWatch;
 import io.millrace.runtime.DiskMonitor;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static io.millrace.log.HostedWorld.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.format.LogFiles;
-import io.millrace.runtime.virtual.DiskFaults.Operation;
+import io.millrace.virtual.DiskFaults.Operation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

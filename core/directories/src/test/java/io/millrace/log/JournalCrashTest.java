@@ -3,7 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.journal.Journal;
-import io.millrace.runtime.virtual.Crash;
+import io.millrace.virtual.Crash;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;

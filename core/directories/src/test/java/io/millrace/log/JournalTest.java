@@ -3,10 +3,10 @@ package io.millrace.log;
 import static io.millrace.log.HostedWorld.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.compact.OnePass;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.inspect.DirectoryInspection;
 import io.millrace.log.inspect.DirectoryReport;

@@ -2,10 +2,10 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.DeletionReason;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.log.shutdown.Integrity;

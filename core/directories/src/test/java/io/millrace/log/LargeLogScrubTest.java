@@ -2,9 +2,9 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.directories.scrub.ScrubSettings;
+import io.millrace.directories.scrub.Scrubber;
 import io.millrace.log.format.LogFiles;
-import io.millrace.log.scrub.ScrubSettings;
-import io.millrace.log.scrub.Scrubber;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.runtime.FileLimitException;
-import io.millrace.runtime.virtual.Holdings;
+import io.millrace.virtual.Holdings;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

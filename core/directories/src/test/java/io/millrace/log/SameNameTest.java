@@ -3,7 +3,7 @@ package io.millrace.log;
 import static io.millrace.log.HostedWorld.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.directory.DeletionReason;
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.format.OffsetCheckpoint;
 import java.nio.file.Path;
 import java.util.List;

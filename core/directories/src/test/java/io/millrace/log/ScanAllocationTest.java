@@ -3,7 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.millrace.log.scrub.ScrubSettings;
+import io.millrace.directories.scrub.ScrubSettings;
 import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;

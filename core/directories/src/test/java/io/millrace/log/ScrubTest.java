@@ -3,12 +3,12 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.directories.scrub.ScrubFigures;
+import io.millrace.directories.scrub.ScrubSettings;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.format.LogFiles;
-import io.millrace.log.scrub.ScrubFigures;
-import io.millrace.log.scrub.ScrubSettings;
 import io.millrace.log.segment.CorruptRange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.replication;
 
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogEnvironment;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.OwnedLog;

@@ -1,7 +1,7 @@
 package io.millrace.replication;
 
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.ReplicaInventory;
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.ReplicaInventory;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.hosted.ReplicaPlacement;
 import io.millrace.replication.report.PlacementReports;

@@ -1,8 +1,8 @@
 package io.millrace.replication;
 
+import io.millrace.directories.DeletionReason;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogEnvironment;
-import io.millrace.log.directory.DeletionReason;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.image.ImageListener;

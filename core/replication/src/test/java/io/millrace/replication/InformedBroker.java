@@ -1,17 +1,17 @@
 package io.millrace.replication;
 
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

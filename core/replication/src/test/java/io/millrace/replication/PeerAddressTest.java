@@ -3,8 +3,8 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.replication.fetcher.FetcherHost;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,5 @@
 package io.millrace.tiering;
 
-import io.millrace.log.trash.FolderContents;
-import io.millrace.log.trash.LogExtent;
-import io.millrace.log.trash.RemoteTrash;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
@@ -24,6 +21,9 @@ import io.millrace.tiering.read.RemoteCache;
 import io.millrace.tiering.restore.OwnerProbe;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
+import io.millrace.trash.FolderContents;
+import io.millrace.trash.LogExtent;
+import io.millrace.trash.RemoteTrash;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.millrace.console;
 
+import io.millrace.config.ConsoleSettings;
+import io.millrace.config.MetricsAddress;
+import io.millrace.config.NodeConfig;
 import io.millrace.console.access.AuditedActions;
 import io.millrace.console.access.AuditedRefusals;
 import io.millrace.console.access.NodeClients;
@@ -37,9 +40,6 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.security.NodeCredentials;
 import io.millrace.security.SignInObserver;
 import io.millrace.server.NodeView;
-import io.millrace.server.config.ConsoleSettings;
-import io.millrace.server.config.MetricsAddress;
-import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;

@@ -3,10 +3,10 @@ package io.millrace.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.millrace.config.NodeConfig;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

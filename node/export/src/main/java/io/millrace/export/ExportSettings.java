@@ -1,8 +1,8 @@
 package io.millrace.export;
 
+import io.millrace.config.ModuleKeys;
 import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.otlp.Attributes;
-import io.millrace.server.config.ModuleKeys;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,5 +1,6 @@
 package io.millrace.export;
 
+import io.millrace.config.NodeConfig;
 import io.millrace.export.delivery.Delivered;
 import io.millrace.export.delivery.Pace;
 import io.millrace.export.event.LogEvent;
@@ -9,8 +10,7 @@ import io.millrace.export.telemetry.TelemetryForwarding;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.NodeView;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

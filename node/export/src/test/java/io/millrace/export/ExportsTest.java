@@ -3,11 +3,11 @@ package io.millrace.export;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.config.NodeConfig;
 import io.millrace.export.FakeServer.Got;
 import io.millrace.export.FakeServer.Told;
 import io.millrace.export.event.LogEvent;
 import io.millrace.runtime.metrics.Exposition;
-import io.millrace.server.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

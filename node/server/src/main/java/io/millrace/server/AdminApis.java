@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigView;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
@@ -23,7 +24,6 @@ import io.millrace.server.api.security.DescribeAclsHandler;
 import io.millrace.server.api.security.DescribeScramHandler;
 import io.millrace.server.api.security.SaslHandlers;
 import io.millrace.server.api.security.TokenHandlers;
-import io.millrace.server.config.ConfigView;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.config.Listener;
+import io.millrace.config.NodeConfig;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.ListenerSettings;
@@ -7,8 +9,6 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.World;
 import io.millrace.security.SignInObserver;
-import io.millrace.server.config.Listener;
-import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

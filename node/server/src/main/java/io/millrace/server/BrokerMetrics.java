@@ -1,6 +1,18 @@
 package io.millrace.server;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
+import io.millrace.management.metrics.BorrowedMetrics;
+import io.millrace.management.metrics.group.GroupFigures;
+import io.millrace.management.metrics.group.PartitionEnds;
+import io.millrace.management.metrics.source.BackgroundMetrics;
+import io.millrace.management.metrics.source.BrokerFigures;
+import io.millrace.management.metrics.source.CompactionFigures;
+import io.millrace.management.metrics.source.CorruptionFigures;
+import io.millrace.management.metrics.source.Fetchers;
+import io.millrace.management.metrics.source.HotPartitionFigures;
+import io.millrace.management.metrics.source.JournalMetrics;
+import io.millrace.management.metrics.source.PartitionFigures;
+import io.millrace.management.metrics.source.TransactionFigures;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.metadata.peer.Peers;
@@ -9,18 +21,6 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.metrics.BorrowedMetrics;
-import io.millrace.server.metrics.group.GroupFigures;
-import io.millrace.server.metrics.group.PartitionEnds;
-import io.millrace.server.metrics.source.BackgroundMetrics;
-import io.millrace.server.metrics.source.BrokerFigures;
-import io.millrace.server.metrics.source.CompactionFigures;
-import io.millrace.server.metrics.source.CorruptionFigures;
-import io.millrace.server.metrics.source.Fetchers;
-import io.millrace.server.metrics.source.HotPartitionFigures;
-import io.millrace.server.metrics.source.JournalMetrics;
-import io.millrace.server.metrics.source.PartitionFigures;
-import io.millrace.server.metrics.source.TransactionFigures;
 import java.util.List;
 
 /// Who tells what there is to tell of a broker.

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.EffectiveConfig;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.EffectiveConfig;
 
 /// Looks for new certificates: after each change of this node's own settings, also where it brings
 /// no new value, and each minute for files that were written anew.

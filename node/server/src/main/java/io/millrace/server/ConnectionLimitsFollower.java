@@ -1,5 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.EffectiveConfig;
+import io.millrace.config.Listener;
+import io.millrace.config.NodeConfig;
+import io.millrace.config.SocketLimits;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.RequestPath;
@@ -7,11 +12,6 @@ import io.millrace.network.request.gate.ConnectionLimits;
 import io.millrace.network.request.gate.ConnectionLimits.OfListener;
 import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.World;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.EffectiveConfig;
-import io.millrace.server.config.Listener;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.config.SocketLimits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;

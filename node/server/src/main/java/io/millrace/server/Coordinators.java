@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.admin.report.UnreadableShard;
+import io.millrace.config.ConfigView;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.log.PartitionLogs;
 import io.millrace.coordination.log.SkippedBatches;
@@ -22,7 +23,6 @@ import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.transaction.TransactionRelay;
-import io.millrace.server.config.ConfigView;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.millrace.server;
 
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoryListener;
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoryListener;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.EventLoop;
 import java.io.IOException;

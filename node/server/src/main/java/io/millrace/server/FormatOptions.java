@@ -1,9 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.config.DeclaredUser;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.format.InitialControllers;
-import io.millrace.server.config.DeclaredUser;
-import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Endpoint;

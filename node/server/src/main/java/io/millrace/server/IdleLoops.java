@@ -1,7 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.management.metrics.Lookback;
 import io.millrace.runtime.Clock;
-import io.millrace.server.metrics.Lookback;
 import java.util.Map;
 
 /// How much of their time the loops that serve connections had nothing to do, from their CPU time.

@@ -1,12 +1,12 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigView;
+import io.millrace.management.metrics.source.ControllerFigures;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.controller.EnvelopeRoute;
 import io.millrace.server.changes.ChangeLines;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.metrics.source.ControllerFigures;
 import java.util.List;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;

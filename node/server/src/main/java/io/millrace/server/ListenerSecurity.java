@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.config.KafkaValues;
+import io.millrace.config.Listener;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.metadata.peer.PeerCredentials;
@@ -13,9 +16,6 @@ import io.millrace.security.NodeCredentials;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
-import io.millrace.server.config.KafkaValues;
-import io.millrace.server.config.Listener;
-import io.millrace.server.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.config.KafkaValues;
+import io.millrace.config.NodeConfig;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.TlsProperties;
-import io.millrace.server.config.KafkaValues;
-import io.millrace.server.config.NodeConfig;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.KafkaException;

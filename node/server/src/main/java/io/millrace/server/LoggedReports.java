@@ -1,8 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.ShortageException;

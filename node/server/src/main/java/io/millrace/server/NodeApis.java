@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.ModuleSettings;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.controller.LeaderConnection;
 import io.millrace.metadata.peer.Peers;
@@ -39,10 +42,7 @@ import io.millrace.server.api.data.ReplicaChoice;
 import io.millrace.server.api.group.GroupApis;
 import io.millrace.server.api.transaction.TransactionApis;
 import io.millrace.server.api.transaction.Transactions;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.ModuleSettings;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.internals.Topic;

@@ -1,7 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.config.AuditSettings;
+import io.millrace.config.NodeConfig;
+import io.millrace.management.audit.AuditLog;
+import io.millrace.management.audit.AuditTopic;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.network.management.ChangeHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSink.Kind;
@@ -9,10 +12,7 @@ import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.security.SignInObserver;
-import io.millrace.server.audit.AuditLog;
-import io.millrace.server.audit.AuditTopic;
-import io.millrace.server.config.AuditSettings;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.spi.management.ChangeHandler;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.config.NodeConfig;
 import io.millrace.coordination.execution.WorldTime;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
@@ -8,7 +9,6 @@ import io.millrace.security.Authorization;
 import io.millrace.security.PluggedAuthorization;
 import io.millrace.security.PluggedAuthorization.ServerInfo;
 import io.millrace.server.api.security.SideTopicOrigins;
-import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

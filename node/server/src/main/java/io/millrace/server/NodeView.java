@@ -1,17 +1,17 @@
 package io.millrace.server;
 
+import io.millrace.config.EffectiveConfig;
+import io.millrace.config.NodeConfig;
+import io.millrace.management.HealthService;
+import io.millrace.management.audit.AuditLog;
 import io.millrace.network.http.HttpRoutes;
-import io.millrace.network.management.OperationDispatcher;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
-import io.millrace.server.audit.AuditLog;
-import io.millrace.server.config.EffectiveConfig;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.http.NodeRoutes;
-import io.millrace.server.management.HealthService;
+import io.millrace.spi.management.OperationDispatcher;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -13,8 +13,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.millrace.server.feature.Feature;
-import io.millrace.server.feature.builtin.Features;
+import io.millrace.config.builtin.Features;
+import io.millrace.spi.Feature;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,14 +36,19 @@ class ArchitectureTest {
               isIn(
                       type,
                       "log",
+                      "directories",
                       "metadata",
                       "security",
                       "network",
                       "replication",
                       "coordination",
+                      "spi",
                       "sharing",
+                      "trash",
                       "tiering",
                       "linking",
+                      "config",
+                      "management",
                       "server")
                   && !isIn(type, "tiering.store.real", "network.http", "server.http")
                   && !type.getName().startsWith("io.millrace.server.Node$")
@@ -67,13 +72,15 @@ class ArchitectureTest {
   void serverReachesAFeatureOnlyThroughTheFeatureList() {
     for (Feature feature : Features.ALL) {
       String adapter = feature.getClass().getPackageName();
-      String module = tree(adapter.substring(adapter.lastIndexOf('.') + 1));
+      String module = tree(adapter.split("\\.")[2]);
+      // Tiered storage keeps removed segments in the trash: see the next test.
+      String hidden = module.equals(tree("trash")) ? adapter : module;
       noClasses()
           .that()
-          .resideOutsideOfPackages(module, adapter, Features.class.getPackageName())
+          .resideOutsideOfPackages(hidden, Features.class.getPackageName())
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(module, adapter)
+          .resideInAPackage(hidden)
           .check(CLASSES);
     }
   }
@@ -85,7 +92,7 @@ class ArchitectureTest {
         .resideOutsideOfPackages("..trash..", "..tiering..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage(tree("log.trash"))
+        .resideInAPackage("io.millrace.trash")
         .because("others use DirectoryTrash and RemovalListener")
         .check(CLASSES);
   }
@@ -98,7 +105,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(
-                    tree("metadata.link"), tree("linking"), tree("tiering"), tree("log.trash"))
+                    tree("metadata.link"), tree("linking"), tree("tiering"), tree("trash"))
                 .or(simpleName("MetadataRestores")))
         .because("a feature supplies a PartitionPolicy")
         .check(CLASSES);

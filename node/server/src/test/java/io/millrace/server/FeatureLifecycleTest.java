@@ -2,11 +2,11 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.network.management.OperationRegistry;
+import io.millrace.config.NodeConfig;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.management.OperationRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -54,6 +54,25 @@ class ModuleOrderTest {
     assertThat(violations).isEmpty();
   }
 
+  /// Connector configurations store the class names of `cli.cdc.plugin`.
+  @Test
+  void aPackageNamesItsModule() throws IOException {
+    List<String> foreign = new ArrayList<>();
+    for (String module : modules) {
+      Path packages = ROOT.resolve(module).resolve("src/main/java/io/millrace");
+      if (Files.isDirectory(packages)) {
+        try (var files = Files.walk(packages)) {
+          files
+              .filter(Files::isRegularFile)
+              .map(file -> packages.relativize(file.getParent()))
+              .filter(folder -> !folder.startsWith(module.split("/")[1]))
+              .forEach(folder -> foreign.add(module + ": " + folder));
+        }
+      }
+    }
+    assertThat(foreign).containsOnly("commands/connect: cli/cdc/plugin");
+  }
+
   /// `cli` builds the packages: tools go to `lib/tools`, and libraries to `lib`.
   private static boolean isForTestsOrPackaging(String module, String dependency, String target) {
     String packagingScope = target.startsWith("testing/") ? "provided" : "runtime";

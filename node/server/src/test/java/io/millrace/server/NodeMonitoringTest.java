@@ -3,11 +3,11 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.Names;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

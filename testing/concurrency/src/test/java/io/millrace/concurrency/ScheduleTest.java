@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.execution.ShardScenarios;
 import io.millrace.coordination.log.WatermarkScenarios;
+import io.millrace.directories.DirectoryScenarios;
+import io.millrace.directories.FlushScenarios;
 import io.millrace.log.compact.CompactionScenarios;
-import io.millrace.log.directory.DirectoryScenarios;
-import io.millrace.log.directory.FlushScenarios;
-import io.millrace.log.trash.TrashScenarios;
 import io.millrace.log.writeback.WriteBackScenarios;
 import io.millrace.replication.limits.AccountingScenarios;
 import io.millrace.replication.partition.PartitionScenarios;
 import io.millrace.runtime.real.stall.DiskCallScenarios;
 import io.millrace.runtime.real.stall.StallScenarios;
+import io.millrace.trash.TrashScenarios;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,6 @@ package io.millrace.simulation;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.AnsweredSoon;
 import io.millrace.simulation.audit.EveryRequestAnswered;
@@ -46,6 +44,8 @@ import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
 import io.millrace.simulation.tier.TieredWork;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

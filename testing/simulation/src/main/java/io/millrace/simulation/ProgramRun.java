@@ -2,7 +2,6 @@ package io.millrace.simulation;
 
 import static io.millrace.simulation.program.Step.SECOND;
 
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -19,6 +18,7 @@ import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

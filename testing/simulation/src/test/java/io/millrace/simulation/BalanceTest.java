@@ -4,11 +4,11 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.raft.QuorumStateFile;
-import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.DiskFaults;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,8 +4,6 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.ExpiresInTime;
 import io.millrace.simulation.client.group.RareVisitor;
@@ -13,6 +11,8 @@ import io.millrace.simulation.client.producer.SeldomWriter;
 import io.millrace.simulation.cluster.LogMatching;
 import io.millrace.simulation.cluster.NothingLeaks;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,9 +3,9 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.DiskFaults;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

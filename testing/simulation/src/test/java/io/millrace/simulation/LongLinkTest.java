@@ -4,10 +4,10 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.client.producer.BulkClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

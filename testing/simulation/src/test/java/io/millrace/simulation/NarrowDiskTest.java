@@ -4,13 +4,13 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.client.producer.BulkClient;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;

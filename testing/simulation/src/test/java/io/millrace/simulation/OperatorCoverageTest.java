@@ -29,7 +29,7 @@ public class OperatorCoverageTest {
   /// The changes in a running node's registry, and the Kafka requests that it audits as changes.
   public static String[] changingOperations() throws ReflectiveOperationException {
     Site site = new LinkedClusters(1, 1, Map.of(), "east").start().site("east");
-    Field audited = Class.forName("io.millrace.server.audit.Changes").getDeclaredField("APIS");
+    Field audited = Class.forName("io.millrace.management.audit.Changes").getDeclaredField("APIS");
     audited.setAccessible(true);
     return Stream.concat(
             site.cluster.nodes().getFirst().assembly().operations().registry().operations().stream()

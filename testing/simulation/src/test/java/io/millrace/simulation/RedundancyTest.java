@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.DiskFaults;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import io.millrace.virtual.DiskFaults;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.simulation;
 
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

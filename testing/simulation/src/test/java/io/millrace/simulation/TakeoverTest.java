@@ -2,8 +2,6 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
@@ -14,6 +12,8 @@ import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.tiering.store.objects.Takeovers.Ownership;
 import io.millrace.tiering.store.transfer.Call;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

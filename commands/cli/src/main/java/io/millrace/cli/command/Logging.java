@@ -5,7 +5,7 @@ import io.millrace.cli.logging.LogLevel;
 import io.millrace.cli.logging.ProcessLoggers;
 import io.millrace.cli.logging.RotatingFile;
 import io.millrace.cli.logging.Slf4jProvider;
-import io.millrace.server.config.ModuleKeys;
+import io.millrace.config.ModuleKeys;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;

@@ -1,16 +1,16 @@
 package io.millrace.cli.node;
 
+import io.millrace.config.AuditSettings;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.ModuleKeys;
+import io.millrace.config.NodeConfig;
+import io.millrace.config.PluginChecks;
 import io.millrace.console.WebConsole;
 import io.millrace.runtime.real.LocalFiles;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.ListenerSecurity;
 import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
-import io.millrace.server.config.AuditSettings;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.ModuleKeys;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.config.PluginChecks;
 import io.millrace.tiering.backup.BackupSettings;
 import io.millrace.tiering.store.open.SegmentStores;
 import io.millrace.toolkit.CommandFailure;

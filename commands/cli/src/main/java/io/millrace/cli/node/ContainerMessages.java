@@ -4,7 +4,7 @@ import io.millrace.cli.command.Logging;
 import io.millrace.cli.environment.Mounts;
 import io.millrace.cli.logging.LogFormat;
 import io.millrace.cli.logging.ProcessLoggers;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.config.NodeConfig;
 import io.millrace.toolkit.Console;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;

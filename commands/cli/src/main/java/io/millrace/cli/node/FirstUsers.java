@@ -1,7 +1,7 @@
 package io.millrace.cli.node;
 
 import io.millrace.cli.environment.ScramUser;
-import io.millrace.server.config.DeclaredUser;
+import io.millrace.config.DeclaredUser;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TextInput;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.millrace.cli.node;
 
 import io.millrace.cli.environment.KafkaEnvironment;
 import io.millrace.cli.environment.ScramUser;
+import io.millrace.config.DeclaredUser;
 import io.millrace.server.FormatOptions;
-import io.millrace.server.config.DeclaredUser;
 import io.millrace.toolkit.CommandFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

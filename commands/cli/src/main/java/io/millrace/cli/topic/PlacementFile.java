@@ -1,6 +1,6 @@
 package io.millrace.cli.topic;
 
-import io.millrace.server.hot.advice.HotReport;
+import io.millrace.management.hot.advice.HotReport;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;

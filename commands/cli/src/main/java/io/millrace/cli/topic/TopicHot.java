@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.server.hot.advice.HotReport;
+import io.millrace.management.hot.advice.HotReport;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;

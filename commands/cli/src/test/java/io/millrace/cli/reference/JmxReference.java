@@ -4,11 +4,11 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.export.jmx.BeanRegistry;
+import io.millrace.management.metrics.MetricDetails;
 import io.millrace.replication.state.PartitionStatus;
 import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.metrics.MetricDetails;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.reference.Sections.Section;
+import io.millrace.management.metrics.BorrowedMetrics;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.Names;
-import io.millrace.server.metrics.BorrowedMetrics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

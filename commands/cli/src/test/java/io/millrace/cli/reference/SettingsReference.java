@@ -3,10 +3,10 @@ package io.millrace.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.reference.Sections.Section;
+import io.millrace.config.ModuleKeys;
+import io.millrace.config.SettingCatalog;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
-import io.millrace.server.config.ModuleKeys;
-import io.millrace.server.config.SettingCatalog;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef;

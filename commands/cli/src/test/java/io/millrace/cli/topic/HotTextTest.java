@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
-import io.millrace.server.hot.KeyTraffic;
-import io.millrace.server.hot.PartitionTraffic;
-import io.millrace.server.hot.RecordKey;
-import io.millrace.server.hot.TopicTraffic;
-import io.millrace.server.hot.advice.HotReport;
+import io.millrace.management.hot.KeyTraffic;
+import io.millrace.management.hot.PartitionTraffic;
+import io.millrace.management.hot.RecordKey;
+import io.millrace.management.hot.TopicTraffic;
+import io.millrace.management.hot.advice.HotReport;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Json;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.millrace.toolkit.cert;
 
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.security.RenewableTls;
 import io.millrace.server.ListenerTls;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.input.NodeProperties;

@@ -2,8 +2,8 @@ package io.millrace.coordination.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.util.timer.TimerTask;

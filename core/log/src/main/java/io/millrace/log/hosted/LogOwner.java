@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Whoever holds the guard of a log (a partition). The background duties of
-/// [io.millrace.log.directory.LogDirectories] reach the log through it.
+/// [io.millrace.directories.LogDirectories] reach the log through it.
 public interface LogOwner {
 
   /// Runs one short step under the log's guard, on the calling thread.

@@ -3,8 +3,8 @@ package io.millrace.log.writeback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.DiskFile;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.millrace.metadata.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.controller.ControllerReply;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Endpoint;

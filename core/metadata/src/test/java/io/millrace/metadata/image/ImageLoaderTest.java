@@ -3,8 +3,8 @@ package io.millrace.metadata.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.raft.KafkaTime;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchResponseData;

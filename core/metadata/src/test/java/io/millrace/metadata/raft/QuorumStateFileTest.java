@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.runtime.DiskFullException;
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

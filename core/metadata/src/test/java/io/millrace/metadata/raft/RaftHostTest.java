@@ -4,9 +4,9 @@ import static io.millrace.metadata.raft.RaftStage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.runtime.virtual.Crash;
-import io.millrace.runtime.virtual.DiskFaults;
-import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.virtual.Crash;
+import io.millrace.virtual.DiskFaults;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

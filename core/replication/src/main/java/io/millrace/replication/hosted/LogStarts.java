@@ -1,6 +1,6 @@
 package io.millrace.replication.hosted;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;

@@ -1,6 +1,6 @@
 package io.millrace.replication.hosted;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;

@@ -1,12 +1,12 @@
 package io.millrace.replication.move;
 
+import io.millrace.directories.FutureLogs;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.FlushTicket;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.directory.FutureLogs;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.tier.LogPrefix;

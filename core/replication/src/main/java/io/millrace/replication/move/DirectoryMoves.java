@@ -1,8 +1,8 @@
 package io.millrace.replication.move;
 
+import io.millrace.directories.FutureLogs;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogEnvironment;
-import io.millrace.log.directory.FutureLogs;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.limits.ReplicationQuota;

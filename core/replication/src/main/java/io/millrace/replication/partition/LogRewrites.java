@@ -1,7 +1,7 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.history.Decision;
 import io.millrace.log.history.Decision.SaveThenTruncate;

@@ -1,10 +1,10 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.FutureLogs;
 import io.millrace.log.FlushTicket;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.directory.FutureLogs;
 import io.millrace.log.shutdown.Freshness;
 import java.io.IOException;
 import java.nio.ByteBuffer;

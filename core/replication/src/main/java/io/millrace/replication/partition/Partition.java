@@ -1,10 +1,10 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.BatchOpening;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;

@@ -1,6 +1,6 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.segment.CorruptRange;
@@ -101,7 +101,7 @@ public interface ReplicaHost {
     return Saved.TRASH_DISABLED;
   }
 
-  /// See [io.millrace.log.directory.DirectoryTrash#uncleanEpoch].
+  /// See [io.millrace.directories.DirectoryTrash#uncleanEpoch].
   default int uncleanEpoch(TopicIdPartition partition) {
     return -1;
   }

@@ -1,12 +1,12 @@
 package io.millrace.replication.repair;
 
+import io.millrace.directories.scrub.ScrubFigures;
+import io.millrace.directories.scrub.ScrubListener;
 import io.millrace.log.RepairOutcome;
 import io.millrace.log.compact.Compactor;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.history.Decision;
-import io.millrace.log.scrub.ScrubFigures;
-import io.millrace.log.scrub.ScrubListener;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.replication.fetcher.FetcherHost;

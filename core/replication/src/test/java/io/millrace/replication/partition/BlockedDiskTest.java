@@ -3,7 +3,7 @@ package io.millrace.replication.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.config.LogConfig;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;

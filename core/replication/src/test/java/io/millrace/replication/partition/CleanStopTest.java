@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogRead;
 import io.millrace.log.config.LogConfig;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;

@@ -7,7 +7,7 @@ import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

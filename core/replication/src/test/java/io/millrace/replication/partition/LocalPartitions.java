@@ -1,10 +1,10 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;

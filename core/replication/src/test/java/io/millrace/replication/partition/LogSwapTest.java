@@ -8,7 +8,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.waiting.PendingAck;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

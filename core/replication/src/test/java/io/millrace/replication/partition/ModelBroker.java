@@ -1,12 +1,12 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.hosted.LogStarts;
@@ -14,8 +14,8 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.state.TopicSettings;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

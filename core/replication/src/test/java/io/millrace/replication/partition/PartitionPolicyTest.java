@@ -24,7 +24,7 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.Invariant;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

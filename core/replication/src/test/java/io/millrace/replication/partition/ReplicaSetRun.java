@@ -12,7 +12,7 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.runtime.FileSlice;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.replication.limits.ThrottledReplicas;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;

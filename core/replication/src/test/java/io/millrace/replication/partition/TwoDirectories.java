@@ -1,11 +1,11 @@
 package io.millrace.replication.partition;
 
+import io.millrace.directories.FutureLogs;
+import io.millrace.directories.LogDirectories;
+import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.directory.FutureLogs;
-import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectoriesConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.CorruptRange;
@@ -16,9 +16,9 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.ShortageException;
-import io.millrace.runtime.virtual.DiskFaults.Operation;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.DiskFaults.Operation;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.state.Reachability;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.ByteBuffer;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.junit.jupiter.api.Test;

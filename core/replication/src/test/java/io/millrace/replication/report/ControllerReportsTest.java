@@ -3,8 +3,8 @@ package io.millrace.replication.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.controller.ControllerReply;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;

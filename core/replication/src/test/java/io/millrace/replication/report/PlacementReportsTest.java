@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.replication.partition.TwoDirectories;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

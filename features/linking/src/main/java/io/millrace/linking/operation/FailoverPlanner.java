@@ -24,7 +24,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.SyncReview;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -13,7 +13,7 @@ import io.millrace.linking.ledger.SourceFacts;
 import io.millrace.linking.peer.MirrorLag;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -29,7 +29,7 @@ import io.millrace.linking.sync.TopicVisibility;
 import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -25,7 +25,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.config.Capability;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -21,7 +21,7 @@ import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

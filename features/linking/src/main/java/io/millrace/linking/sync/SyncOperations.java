@@ -10,7 +10,7 @@ import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
-import io.millrace.network.management.OperationContext;
+import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

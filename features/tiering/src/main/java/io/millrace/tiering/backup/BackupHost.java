@@ -3,9 +3,9 @@ package io.millrace.tiering.backup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.network.management.BrokerFanOut;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.spi.management.BrokerFanOut;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,6 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.hosted.HostedLog;
-import io.millrace.log.trash.LogTrash;
-import io.millrace.log.trash.TrashImport;
 import io.millrace.tiering.catalog.LocalLog;
 import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TierHost;
@@ -13,6 +11,8 @@ import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
 import io.millrace.tiering.store.transfer.Call;
+import io.millrace.trash.LogTrash;
+import io.millrace.trash.TrashImport;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.millrace.console.access;
 
 import io.millrace.console.call.CallTrace;
 import io.millrace.console.call.RefusalLog;
+import io.millrace.management.audit.RefusedRequest;
 import io.millrace.server.NodeView;
-import io.millrace.server.audit.RefusedRequest;
 import java.net.InetAddress;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;

@@ -2,12 +2,12 @@ package io.millrace.console.change;
 
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.config.AuditSettings;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
-import io.millrace.server.config.AuditSettings;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
-import static io.millrace.server.config.ConsoleSettings.text;
+import static io.millrace.config.ConsoleSettings.text;
 
 import io.millrace.admin.records.mask.Masks;
+import io.millrace.config.ConsoleSettings;
 import io.millrace.console.records.schema.RegistrySettings;
-import io.millrace.server.config.ConsoleSettings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

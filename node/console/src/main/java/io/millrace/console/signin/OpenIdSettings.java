@@ -1,9 +1,9 @@
 package io.millrace.console.signin;
 
-import static io.millrace.server.config.ConsoleSettings.text;
+import static io.millrace.config.ConsoleSettings.text;
 
+import io.millrace.config.ConsoleSettings;
 import io.millrace.network.http.UrlAuthority;
-import io.millrace.server.config.ConsoleSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;

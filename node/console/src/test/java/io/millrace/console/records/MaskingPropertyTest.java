@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.admin.records.mask.Masks;
+import io.millrace.config.ConsoleSettings;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.keys.HotKeysCall;
-import io.millrace.server.config.ConsoleSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;

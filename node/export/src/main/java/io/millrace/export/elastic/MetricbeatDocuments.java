@@ -3,7 +3,7 @@ package io.millrace.export.elastic;
 import io.millrace.export.event.EcsForm;
 import io.millrace.export.figures.MetricSnapshot;
 import io.millrace.export.figures.Sample;
-import io.millrace.server.json.JsonLine;
+import io.millrace.management.json.JsonLine;
 import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;

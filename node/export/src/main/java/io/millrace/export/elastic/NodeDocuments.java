@@ -4,7 +4,7 @@ import io.millrace.export.event.EcsForm;
 import io.millrace.export.figures.Interval;
 import io.millrace.export.figures.MetricSnapshot;
 import io.millrace.export.figures.Sample;
-import io.millrace.server.json.JsonLine;
+import io.millrace.management.json.JsonLine;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

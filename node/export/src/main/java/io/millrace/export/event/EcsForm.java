@@ -1,6 +1,6 @@
 package io.millrace.export.event;
 
-import io.millrace.server.json.JsonLine;
+import io.millrace.management.json.JsonLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;

@@ -7,12 +7,12 @@ import com.yammer.metrics.core.Histogram;
 import com.yammer.metrics.core.Metered;
 import com.yammer.metrics.core.Metric;
 import com.yammer.metrics.core.MetricName;
+import io.millrace.management.metrics.MetricDetails;
 import io.millrace.network.request.traffic.ApiTraffic;
 import io.millrace.replication.state.PartitionStatus;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.Names;
-import io.millrace.server.metrics.MetricDetails;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.millrace.export.jmx;
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.NodeView;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -5,7 +5,7 @@ import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.FeatureInstance;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

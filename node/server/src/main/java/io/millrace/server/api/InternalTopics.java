@@ -1,7 +1,7 @@
 package io.millrace.server.api;
 
-import io.millrace.server.config.EffectiveConfig;
-import io.millrace.server.feature.builtin.Features;
+import io.millrace.config.EffectiveConfig;
+import io.millrace.config.builtin.Features;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;

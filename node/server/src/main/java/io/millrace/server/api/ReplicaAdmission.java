@@ -1,10 +1,10 @@
 package io.millrace.server.api;
 
+import io.millrace.config.ConfigView;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
 import io.millrace.security.Caller;
-import io.millrace.server.config.ConfigView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.millrace.server.api;
 
+import io.millrace.config.ConfigView;
 import io.millrace.network.limits.KeyCollisions;
 import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
-import io.millrace.server.config.ConfigView;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.millrace.server.disk;
 
 import io.millrace.admin.report.ImpairedDisk;
-import io.millrace.log.health.DiskWatch;
+import io.millrace.config.NodeConfig;
+import io.millrace.directories.health.DiskWatch;
 import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.impairment.DirectoryCondition;
-import io.millrace.network.management.OperationRegistry;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
@@ -14,9 +14,9 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.feature.BrokerContext;
-import io.millrace.server.feature.FeatureInstance;
+import io.millrace.spi.BrokerContext;
+import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.management.OperationRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.millrace.server.disk;
 
-import io.millrace.log.health.HoldDown;
+import io.millrace.directories.health.HoldDown;
 import java.util.Arrays;
 
 /// How late the timers of an otherwise idle thread run. The median ignores single pauses.

@@ -1,5 +1,7 @@
 package io.millrace.server.http;
 
+import io.millrace.config.MetricsSecurity;
+import io.millrace.management.metrics.NodeMetrics;
 import io.millrace.network.http.Answer;
 import io.millrace.network.http.Flow;
 import io.millrace.network.http.Head;
@@ -9,8 +11,6 @@ import io.millrace.runtime.metrics.Exposition;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
-import io.millrace.server.config.MetricsSecurity;
-import io.millrace.server.metrics.NodeMetrics;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;

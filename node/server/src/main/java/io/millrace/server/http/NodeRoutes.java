@@ -1,10 +1,10 @@
 package io.millrace.server.http;
 
+import io.millrace.config.MetricsSecurity;
+import io.millrace.management.metrics.NodeMetrics;
 import io.millrace.network.http.Answer;
 import io.millrace.network.http.HttpRoute;
 import io.millrace.network.http.HttpRoutes;
-import io.millrace.server.config.MetricsSecurity;
-import io.millrace.server.metrics.NodeMetrics;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 

@@ -1,5 +1,8 @@
 package io.millrace.server.api;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
@@ -14,9 +17,6 @@ import io.millrace.server.api.controller.ControllerCalls;
 import io.millrace.server.api.controller.ControllerForwarder;
 import io.millrace.server.api.controller.FakeController;
 import io.millrace.server.api.controller.LocalRoute;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.millrace.server.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.Clock;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;

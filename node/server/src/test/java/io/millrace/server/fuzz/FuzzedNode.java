@@ -1,11 +1,11 @@
 package io.millrace.server.fuzz;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.config.NodeConfig;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.NodeAssembly;
-import io.millrace.server.config.NodeConfig;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,6 +2,8 @@ package io.millrace.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.MetricsSecurity;
+import io.millrace.management.metrics.NodeMetrics;
 import io.millrace.network.http.HttpServer;
 import io.millrace.network.http.Limits;
 import io.millrace.network.quota.ClientQuotas;
@@ -12,8 +14,6 @@ import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.real.RealWorld;
-import io.millrace.server.config.MetricsSecurity;
-import io.millrace.server.metrics.NodeMetrics;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

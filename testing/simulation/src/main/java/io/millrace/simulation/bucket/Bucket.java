@@ -1,7 +1,7 @@
 package io.millrace.simulation.bucket;
 
 import io.millrace.runtime.ObjectStore;
-import io.millrace.runtime.virtual.VirtualNode;
+import io.millrace.virtual.VirtualNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

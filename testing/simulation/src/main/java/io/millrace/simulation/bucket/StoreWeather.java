@@ -1,7 +1,7 @@
 package io.millrace.simulation.bucket;
 
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,6 +1,6 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 
 /// What a run does to its world from outside, at virtual times: between two steps of its nodes, or
 /// while a worker's job waits for its disk.

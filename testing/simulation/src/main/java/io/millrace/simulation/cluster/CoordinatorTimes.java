@@ -1,7 +1,7 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;

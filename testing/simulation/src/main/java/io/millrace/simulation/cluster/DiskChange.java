@@ -1,7 +1,7 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualNode;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

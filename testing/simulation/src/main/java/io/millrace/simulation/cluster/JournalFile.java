@@ -2,7 +2,7 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.journal.Journal;
-import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

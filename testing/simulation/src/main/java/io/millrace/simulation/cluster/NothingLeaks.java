@@ -1,10 +1,10 @@
 package io.millrace.simulation.cluster;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.Holdings;
-import io.millrace.runtime.virtual.Holdings.HeldFile;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.virtual.Holdings;
+import io.millrace.virtual.Holdings.HeldFile;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

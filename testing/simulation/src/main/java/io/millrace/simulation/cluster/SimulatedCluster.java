@@ -1,6 +1,5 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.SignIn;
@@ -11,6 +10,7 @@ import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.ModuleSettings;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.runtime.DiskStalledException;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.NodeAssembly;
 import io.millrace.server.NodeStartException;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.ModuleSettings;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.simulation.audit.Timeline;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

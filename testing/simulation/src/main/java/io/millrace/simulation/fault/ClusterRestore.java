@@ -1,11 +1,11 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog;
+import io.millrace.virtual.DiskSnapshot;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

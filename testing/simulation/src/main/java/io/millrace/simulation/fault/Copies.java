@@ -1,7 +1,7 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

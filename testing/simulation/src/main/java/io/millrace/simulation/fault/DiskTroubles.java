@@ -2,14 +2,14 @@ package io.millrace.simulation.fault;
 
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Journal;
-import io.millrace.runtime.virtual.DiskFaults;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.JournalFile;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.DiskFaults;
+import io.millrace.virtual.VirtualNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.DiskSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.cluster.Agenda;
@@ -14,6 +12,8 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Workload;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -2,10 +2,10 @@ package io.millrace.simulation.fault;
 
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.runtime.DiskFile;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.DiskFaults;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.DiskFaults;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

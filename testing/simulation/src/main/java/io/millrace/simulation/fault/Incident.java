@@ -2,13 +2,13 @@ package io.millrace.simulation.fault;
 
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;

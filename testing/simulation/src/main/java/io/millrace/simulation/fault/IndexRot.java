@@ -1,7 +1,7 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.millrace.simulation.fault;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.Link;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.rewrite.StallPoints;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.Link;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

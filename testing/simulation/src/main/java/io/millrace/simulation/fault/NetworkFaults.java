@@ -1,10 +1,10 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.Link;
-import io.millrace.runtime.virtual.VirtualNetwork;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.Link;
+import io.millrace.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.DiskSnapshot;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.DiskSnapshot;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.Objects;
 

@@ -1,10 +1,10 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.DiskFaults;
-import io.millrace.runtime.virtual.Link;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.DiskFaults;
+import io.millrace.virtual.Link;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

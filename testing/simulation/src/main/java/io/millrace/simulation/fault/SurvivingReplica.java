@@ -2,14 +2,14 @@ package io.millrace.simulation.fault;
 
 import io.millrace.log.format.SegmentManifest;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.DiskSnapshot;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.DiskSnapshot;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

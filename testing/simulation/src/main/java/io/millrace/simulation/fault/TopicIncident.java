@@ -1,11 +1,11 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.client.application.TopicLoad;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.VirtualNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

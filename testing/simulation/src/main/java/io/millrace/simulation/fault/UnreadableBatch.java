@@ -1,9 +1,9 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.log.format.BatchHeader;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

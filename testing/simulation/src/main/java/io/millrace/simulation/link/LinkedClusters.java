@@ -1,7 +1,5 @@
 package io.millrace.simulation.link;
 
-import io.millrace.runtime.virtual.Link;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.audit.Progress;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.bucket.Bucket;
@@ -10,6 +8,8 @@ import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.virtual.Link;
+import io.millrace.virtual.VirtualWorld;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.millrace.simulation.link;
 
 import static io.millrace.simulation.program.Step.MS;
 
-import io.millrace.runtime.virtual.Link;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.virtual.Link;
+import io.millrace.virtual.VirtualWorld;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 

@@ -1,10 +1,10 @@
 package io.millrace.simulation.replica;
 
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.virtual.DiskFaults.Operation;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.DiskFaults.Operation;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,7 @@ import java.lang.constant.MethodTypeDesc;
 enum Waits {
   /// Group commit. Others that need the lock of the log's upkeep are jobs, and wait; but for who
   /// deletes the log, which the flush puts up with.
-  FLUSH("io.millrace.log.directory.FlushQueue", "flushExclusively", "run"),
+  FLUSH("io.millrace.directories.FlushQueue", "flushExclusively", "run"),
   /// A follower's log is cut: its partition keeps everybody from it, and metadata back.
   CUT("io.millrace.log.LogTruncation", "cut", "sync");
 

@@ -2,7 +2,6 @@ package io.millrace.simulation.tier;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.AnsweredSoon;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -26,6 +25,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

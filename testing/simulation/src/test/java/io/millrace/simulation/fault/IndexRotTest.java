@@ -2,10 +2,10 @@ package io.millrace.simulation.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

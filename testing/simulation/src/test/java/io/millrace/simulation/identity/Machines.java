@@ -2,21 +2,21 @@ package io.millrace.simulation.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.metadata.recovery.QuorumRecovery;
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.NodeAssembly;
 import io.millrace.server.NodeStartException;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.rewrite.Deterministic;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

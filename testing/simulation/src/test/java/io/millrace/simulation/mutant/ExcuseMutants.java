@@ -106,7 +106,7 @@ final class ExcuseMutants {
             step 0 at 0.5 east clock-jump node=1 other=2 for=0.1 detail=60100
             step 1 at 1.5 east delete-topics topic=events
             """,
-            in("log.trash.LogTrash", "keepDeleted").returns(false)),
+            in("trash.LogTrash", "keepDeleted").returns(false)),
         of(
             "earlier values, the trash lacks the latest one",
             "RemovedRecordsReturn",
@@ -156,7 +156,7 @@ final class ExcuseMutants {
             step 2 at 1.7 east stop-client group=events-idempotent for=0.1
             step 3 at 11 east kill node=1 other=2 for=0.1 detail=0
             """,
-            in("log.directory.FolderRemoval", "markStray").passes("-delete", "rename")),
+            in("directories.FolderRemoval", "markStray").passes("-delete", "rename")),
         of(
             "a later restore, a primary ignores its lease",
             "OneClusterWrites",

@@ -33,7 +33,7 @@ final class IncidentMutants {
         Mutant.of(
                 "a restore elects from an old ISR",
                 RESTORE,
-                in("log.directory.DirectoryLoad", "open").takes("isRestored", false))
+                in("directories.DirectoryLoad", "open").takes("isRestored", false))
             .caught(3, Mutant.LOST),
         Mutant.of(
                 "a restore creates an empty log for a moved partition",
@@ -43,12 +43,12 @@ final class IncidentMutants {
         Mutant.of(
                 "a restore does not report the log of a newer topic",
                 RESTORE,
-                in("log.directory.UnlistedLogs", "mark").isEmpty())
+                in("directories.UnlistedLogs", "mark").isEmpty())
             .caught(5, Mutant.LOST),
         Mutant.of(
                 "a restore opens a tiered log as a local one",
                 RESTORE,
-                in("log.directory.DirectoryLoad", "hasLostTiering").returns(false))
+                in("directories.DirectoryLoad", "hasLostTiering").returns(false))
             .caught(6, Mutant.LOST),
         Mutant.of(
                 "a restore deletes the remote segments of a newer topic",

@@ -44,8 +44,8 @@ final class JournalMutants {
         Mutant.of(
                 "the journal is trimmed before segments are synced",
                 ONE_SYNCED + "power",
-                in("log.directory.FlushRound", "flush").doesNotCall("FlushQueue.flush"),
-                in("log.directory.DirectoryJournal", "endTrim").takes("isEmpty", true))
+                in("directories.FlushRound", "flush").doesNotCall("FlushQueue.flush"),
+                in("directories.DirectoryJournal", "endTrim").takes("isEmpty", true))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "the journal has no claim on what it takes",

@@ -95,12 +95,12 @@ final class LogMutants {
         Mutant.of(
                 "a scrub does not compare checksums",
                 ROT,
-                in("log.scrub.SegmentScrub", "<init>").passes(false, "BatchScanner.<init>"))
+                in("directories.scrub.SegmentScrub", "<init>").passes(false, "BatchScanner.<init>"))
             .caught(1, Mutant.STUCK),
         Mutant.of(
                 "nobody hears what a scrub has found",
                 ROT,
-                in("log.scrub.LogScrub", "report").doesNotCall("onCorruption"))
+                in("directories.scrub.LogScrub", "report").doesNotCall("onCorruption"))
             .caught(1, Mutant.STUCK),
         Mutant.of(
                 "a repair is written beside what is rotten",

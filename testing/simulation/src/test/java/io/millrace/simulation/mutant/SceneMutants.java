@@ -35,7 +35,7 @@ final class SceneMutants {
         of(
             "a missing log was never added to the inventory",
             "DiskScenes.theOnlyCopyReturnsWithItsFolder",
-            in("log.directory.ReplicaInventory", "onChange").isEmpty()),
+            in("directories.ReplicaInventory", "onChange").isEmpty()),
         of(
             "a directory move confirms an inferred log start",
             "LostFileScenes.aHeadIsRegainedBeforeItsLogMoves",
@@ -43,15 +43,15 @@ final class SceneMutants {
         of(
             "a corrupt follower truncates without a save",
             "TrashScenes.aCorruptFollowerSavesItsLaterRecords",
-            in("log.trash.LogTrash", "saveTail").takes("isEnabled", false)),
+            in("trash.LogTrash", "saveTail").takes("isEnabled", false)),
         of(
             "a saved tail blocks a truncation on a full disk",
             "TrashScenes.aCorruptFollowerRejoinsWithoutSpaceForItsRecords",
-            in("log.trash.LogTrash", "releaseTails").returns(false)),
+            in("trash.LogTrash", "releaseTails").returns(false)),
         of(
             "a trash copy that follows an eviction counts as complete",
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
-            in("log.trash.LogTrash", "onOriginalsLost").isEmpty()),
+            in("trash.LogTrash", "onOriginalsLost").isEmpty()),
         of(
             "a transaction commits without a topic that is in the trash",
             "TrashTransactionScenes.aCommitBeforeTheRestoreIsAborted",

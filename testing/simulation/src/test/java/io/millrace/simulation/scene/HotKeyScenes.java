@@ -2,8 +2,8 @@ package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.hot.TopicTraffic;
-import io.millrace.server.hot.advice.HotReport;
+import io.millrace.management.hot.TopicTraffic;
+import io.millrace.management.hot.advice.HotReport;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;

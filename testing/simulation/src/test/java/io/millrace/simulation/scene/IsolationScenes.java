@@ -5,13 +5,13 @@ import static io.millrace.simulation.SteadyCluster.TOPIC;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.replication.region.RouteTag;
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.transaction.SteadyTransactions;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

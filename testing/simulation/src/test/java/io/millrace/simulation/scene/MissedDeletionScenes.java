@@ -10,7 +10,7 @@ import io.millrace.admin.report.CapacityStatus;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.runtime.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static io.millrace.simulation.scene.Stage.check;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.controller.ControllerReply;
-import io.millrace.runtime.virtual.VirtualWorld;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Endpoint;

@@ -2,11 +2,11 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.SteadyCluster.SECOND;
 
-import io.millrace.runtime.virtual.VirtualNode;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

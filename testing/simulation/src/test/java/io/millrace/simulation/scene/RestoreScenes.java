@@ -7,12 +7,12 @@ import static io.millrace.simulation.scene.Stage.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.log.format.LogFiles;
-import io.millrace.runtime.virtual.DiskSnapshot;
-import io.millrace.runtime.virtual.VirtualDisk;
-import io.millrace.runtime.virtual.VirtualNetwork;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.DiskSnapshot;
+import io.millrace.virtual.VirtualDisk;
+import io.millrace.virtual.VirtualNetwork;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

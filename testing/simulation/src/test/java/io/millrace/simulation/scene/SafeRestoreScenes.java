@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashOperations;
-import io.millrace.runtime.virtual.VirtualDisk;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.tier.TieredWork;
+import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static io.millrace.simulation.scene.TrashCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.health.HealthReport;
-import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.tier.TieredWork;
 import io.millrace.tiering.catalog.Catalog;
+import io.millrace.virtual.DiskSnapshot;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.TrashCluster.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.DiskSnapshot;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.DiskSnapshot;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

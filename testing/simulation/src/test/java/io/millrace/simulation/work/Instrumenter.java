@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Instrumenter implements DeterministicLoader.ClassChange {
 
   private static final ClassDesc METER = ClassDesc.of(Meter.class.getName());
-  private static final String VIRTUAL = "io.millrace.runtime.virtual.";
+  private static final String VIRTUAL = "io.millrace.virtual.";
   private static final Set<String> SEARCHES = Set.of("contains", "indexOf", "remove");
 
   /// Methods of the virtual disk and its files that make no system call in production.

@@ -2,11 +2,11 @@ package io.millrace.connect.cdc.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.NodeConfig;
 import io.millrace.connect.cdc.database.Capture;
 import io.millrace.connect.cdc.database.Table;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.millrace.tiering.store.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.StoreSettings;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.millrace.console.records.schema;
 
-import static io.millrace.server.config.ConsoleSettings.text;
+import static io.millrace.config.ConsoleSettings.text;
 
-import io.millrace.server.config.ConsoleSettings;
+import io.millrace.config.ConsoleSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.millrace.server.api.config;
 
+import io.millrace.config.ConfigView;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
-import io.millrace.server.config.ConfigView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

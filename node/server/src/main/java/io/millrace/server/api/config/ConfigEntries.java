@@ -1,9 +1,9 @@
 package io.millrace.server.api.config;
 
+import io.millrace.config.EffectiveConfig;
+import io.millrace.config.ModuleKeys;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
-import io.millrace.server.config.EffectiveConfig;
-import io.millrace.server.config.ModuleKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

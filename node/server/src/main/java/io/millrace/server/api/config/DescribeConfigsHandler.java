@@ -1,5 +1,7 @@
 package io.millrace.server.api.config;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.EffectiveConfig;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.network.limits.AnswerMeter;
@@ -9,8 +11,6 @@ import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClusterView;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.EffectiveConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.server.api.config;
 
+import io.millrace.config.ConfigView;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.server.api.Forwarder;
-import io.millrace.server.config.ConfigView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,14 @@ package io.millrace.server.api.controller;
 
 import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.change.SettingChange;
+import io.millrace.management.review.MetadataFacts;
+import io.millrace.management.review.Reviewer;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.security.DeadLetterAuthorization;
 import io.millrace.server.api.config.BrokerLoggers;
-import io.millrace.server.review.MetadataFacts;
-import io.millrace.server.review.Reviewer;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.HashSet;

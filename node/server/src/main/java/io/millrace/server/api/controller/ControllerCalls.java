@@ -1,5 +1,7 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.config.NodeConfig;
+import io.millrace.management.review.MetadataFacts;
 import io.millrace.metadata.config.LinkSupport;
 import io.millrace.metadata.controller.LocalController;
 import io.millrace.metadata.controller.Reassignments;
@@ -9,8 +11,6 @@ import io.millrace.network.request.Request;
 import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.config.BrokerLoggers;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.review.MetadataFacts;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

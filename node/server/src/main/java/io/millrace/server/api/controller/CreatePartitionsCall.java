@@ -1,12 +1,12 @@
 package io.millrace.server.api.controller;
 
 import io.millrace.admin.change.Change.AddPartitions;
+import io.millrace.config.builtin.Features;
+import io.millrace.management.review.MetadataFacts;
+import io.millrace.management.review.Reviewer;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
-import io.millrace.server.feature.builtin.Features;
-import io.millrace.server.review.MetadataFacts;
-import io.millrace.server.review.Reviewer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

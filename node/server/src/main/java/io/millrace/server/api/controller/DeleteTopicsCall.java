@@ -1,9 +1,9 @@
 package io.millrace.server.api.controller;
 
+import io.millrace.config.builtin.Features;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
-import io.millrace.server.feature.builtin.Features;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.millrace.server.api.data;
 
-import io.millrace.log.directory.LogDirectories;
+import io.millrace.directories.LogDirectories;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.RegionLinks;

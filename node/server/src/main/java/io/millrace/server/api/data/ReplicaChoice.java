@@ -1,10 +1,10 @@
 package io.millrace.server.api.data;
 
+import io.millrace.config.KafkaValues;
 import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.Rack;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.Caller;
-import io.millrace.server.config.KafkaValues;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;

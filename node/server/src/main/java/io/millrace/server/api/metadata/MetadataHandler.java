@@ -1,5 +1,6 @@
 package io.millrace.server.api.metadata;
 
+import io.millrace.config.ConfigView;
 import io.millrace.metadata.link.SideTopics;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.RebootstrapRule;
@@ -9,7 +10,6 @@ import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.config.ConfigView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,6 +2,8 @@ package io.millrace.server.api.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
@@ -12,8 +14,6 @@ import io.millrace.security.PrincipalBuilders;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -1,17 +1,17 @@
 package io.millrace.server.api.group;
 
+import io.millrace.config.ConfigView;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.network.request.connection.ApiTable;
-import io.millrace.runtime.virtual.VirtualNode;
-import io.millrace.runtime.virtual.VirtualWorld;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.TopicCreation;
-import io.millrace.server.config.ConfigView;
-import io.millrace.server.config.InvalidConfiguration;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

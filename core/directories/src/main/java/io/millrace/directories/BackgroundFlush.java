@@ -1,0 +1,196 @@
+package io.millrace.directories;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.World;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Syncs the records of each written log of a directory once per *round*, which bounds the loss
+/// after a power failure.
+///
+/// A round has [#SLOTS] slots, and each log has a fixed one, so that the syncs do not come in a
+/// burst. A few logs, and enough logs to share a sync of their volume, all use the last slot.
+///
+/// Recovery rebuilds indexes and producer state from the records. So a log gets a full flush only
+/// in every [#ROUNDS_PER_FULL_FLUSH]th round, or when it exceeds its share of
+/// [#MAX_DEFERRED_BYTES]. Used by one worker at a time.
+final class BackgroundFlush {
+
+  static final int SLOTS = 10;
+  private static final int ROUNDS_PER_FULL_FLUSH = 6;
+  private static final int MIN_SPREAD_LOGS = 8;
+
+  /// Limits the synced bytes that await a full flush, and also those that await a checkpoint.
+  /// Recovery reads both again.
+  private static final long MAX_DEFERRED_BYTES = 32L << 20;
+
+  /// Runs a step for each log, on the directory's workers.
+  @FunctionalInterface
+  interface Visitor {
+    void each(Iterable<LogEntry> logs, DirectoryDuties.Step step, Runnable then);
+  }
+
+  private final World world;
+  private final LogDirectories owner;
+  private final LogDirectory directory;
+  private final ActiveLogs active;
+  private final Visitor visitor;
+  private final Consumer<Runnable> checkpoint;
+
+  /// The logs that have needed a flush in this round.
+  private final Set<LogEntry> written = new LinkedHashSet<>();
+
+  private volatile boolean roundRequested;
+  private long round;
+  private int slot;
+  private boolean spread;
+  private long uncheckpointedBytes;
+
+  BackgroundFlush(
+      World world,
+      LogDirectories owner,
+      LogDirectory directory,
+      ActiveLogs active,
+      Visitor visitor,
+      Consumer<Runnable> checkpoint) {
+    this.world = world;
+    this.owner = owner;
+    this.directory = directory;
+    this.active = active;
+    this.visitor = visitor;
+    this.checkpoint = checkpoint;
+  }
+
+  /// Makes the next slot flush all logs, and end the round. Any thread.
+  void requestRound() {
+    roundRequested = true;
+  }
+
+  /// Runs the next slot. On a worker.
+  void runSlot(Runnable done) {
+    if (roundRequested) {
+      roundRequested = false;
+      spread = false;
+      slot = SLOTS - 1;
+    }
+    if (slot == SLOTS - 1) {
+      endRound(done);
+    } else if (spread) {
+      Slot current = new Slot();
+      List<LogEntry> due = active.list().stream().filter(this::isInSlot).toList();
+      slot++;
+      visitor.each(
+          due,
+          entry -> entry.guarded(log -> current.add(entry, log)),
+          () -> current.flush(() -> checkpointIf(uncheckpointedBytes > MAX_DEFERRED_BYTES, done)));
+    } else {
+      slot++;
+      done.run();
+    }
+  }
+
+  private void endRound(Runnable done) {
+    Slot last = new Slot();
+    List<LogEntry> logs = active.list();
+    visitor.each(
+        logs,
+        entry -> {
+          List<DiskFile> idle = new ArrayList<>();
+          entry.guarded(log -> {
+            log.releaseIdleFiles(idle);
+            last.add(entry, log);
+            retireIfIdle(entry, log);
+          });
+          idle.forEach(DiskFile::release);
+        },
+        () -> {
+          boolean spreadsNext =
+              written.size() >= MIN_SPREAD_LOGS
+                  && world.disk().volumeToSync(directory.path(), files(written)) == null;
+          // A change of mode flushes all logs, or some would wait for longer than a round.
+          if (spread && spreadsNext) {
+            last.logs.keySet().removeIf(entry -> !isInSlot(entry));
+          }
+          spread = spreadsNext;
+          written.clear();
+          slot = 0;
+          round++;
+          last.flush(() -> {
+            owner.journal(directory).onBackgroundFlush();
+            checkpointIf(!logs.isEmpty(), done);
+          });
+        });
+  }
+
+  private boolean isInSlot(LogEntry entry) {
+    return Math.floorMod(entry.hosted.partition().hashCode(), SLOTS) == slot;
+  }
+
+  private void retireIfIdle(LogEntry entry, PartitionLog log) {
+    if (log == entry.hosted.log() && log.isIdle() && entry.highWatermark() >= log.logEndOffset()) {
+      log.usage().markIdle();
+      active.remove(entry);
+    }
+  }
+
+  private void checkpointIf(boolean due, Runnable done) {
+    if (due) {
+      uncheckpointedBytes = 0;
+      checkpoint.accept(done);
+    } else {
+      done.run();
+    }
+  }
+
+  /// As if each log synced its segment and two indexes, since each does sooner or later.
+  private static int files(Set<LogEntry> logs) {
+    return 3 * logs.size();
+  }
+
+  /// The flushes of one slot.
+  private final class Slot {
+    private final long maxDeferredBytes = MAX_DEFERRED_BYTES / Math.max(1, active.size());
+
+    private final Map<LogEntry, Flush> logs = new LinkedHashMap<>();
+
+    /// Under the log's guard.
+    void add(LogEntry entry, PartitionLog log) {
+      boolean full =
+          log.fullFlushDue()
+              || (log.needsFullFlush()
+                  && (!log.canDeferFullFlush()
+                      || log.bytesSinceFullFlush() > maxDeferredBytes
+                      || isFullRound(entry)));
+      if (full || log.recoveryPoint() < log.logEndOffset()) {
+        logs.put(entry, new Flush(full, full ? log.bytesSinceFullFlush() : 0));
+        written.add(entry);
+      }
+    }
+
+    private boolean isFullRound(LogEntry entry) {
+      return Math.floorMod(entry.hosted.partition().hashCode() + round, ROUNDS_PER_FULL_FLUSH) == 0;
+    }
+
+    void flush(Runnable then) {
+      uncheckpointedBytes += logs.values().stream().mapToLong(Flush::indexedBytes).sum();
+      new FlushRound(
+              world,
+              owner,
+              directory,
+              logs.keySet(),
+              entry -> Objects.requireNonNull(logs.get(entry)).full(),
+              _ -> then.run())
+          .run(files(logs.keySet()));
+    }
+  }
+
+  private record Flush(boolean full, long indexedBytes) {}
+}

@@ -1,0 +1,90 @@
+package io.millrace.directories;
+
+import io.millrace.log.compact.CompactionHost;
+import io.millrace.log.hosted.HostedLog;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.hosted.OwnedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/// What the compactor needs of [LogDirectories].
+final class CompactionDuty implements CompactionHost {
+
+  private final LogDirectories owner;
+  private final DirectoryCheckpoints checkpoints;
+  private final FolderRemoval removal;
+  private final Map<LogDirectory, Candidates> candidates = new ConcurrentHashMap<>();
+
+  private record Candidates(Supplier<List<LogEntry>> changes, Set<LogEntry> logs) {}
+
+  CompactionDuty(LogDirectories owner, DirectoryCheckpoints checkpoints, FolderRemoval removal) {
+    this.owner = owner;
+    this.checkpoints = checkpoints;
+    this.removal = removal;
+  }
+
+  @Override
+  public List<OwnedLog> candidates(LogDirectory directory) {
+    Candidates known =
+        candidates.computeIfAbsent(
+            directory,
+            _ ->
+                new Candidates(
+                    owner.duties(directory).active().subscribe(),
+                    new LinkedHashSet<>(owner.entriesIn(directory))));
+    known.logs.addAll(known.changes.get());
+    known.logs.removeIf(entry -> owner.entry(entry.hosted.partition()) != entry || isClean(entry));
+    return known.logs.stream().map(LogDirectories::target).filter(Objects::nonNull).toList();
+  }
+
+  /// Whether the log cannot become due without a change.
+  private boolean isClean(LogEntry entry) {
+    boolean[] clean = new boolean[1];
+    try {
+      if (entry.owner != null) {
+        entry.guarded(log ->
+            clean[0] =
+                !log.config().compact()
+                    || log.compactable().compactedBelow() >= log.activeSegmentBaseOffset());
+      }
+    } catch (IOException e) {
+      failed(entry.hosted.directory(), e);
+    }
+    return clean[0];
+  }
+
+  @Override
+  public void storeRecoveryPoint(HostedLog log, long offset) throws IOException {
+    if (checkpoints.recoveryPointAtLoad(log.directory(), log.partition()) < offset) {
+      checkpoints.write(log.directory());
+    }
+  }
+
+  @Override
+  public void storeCompacted(LogDirectory directory) throws IOException {
+    checkpoints.writeCompacted(directory);
+  }
+
+  @Override
+  public void removeLater(LogDirectory directory, List<Path> files, long delayMs) {
+    removal.removeFiles(directory, files, delayMs);
+  }
+
+  @Override
+  public void suspect(TopicPartition partition, long offset) {
+    owner.scrubber().suspect(partition, offset);
+  }
+
+  @Override
+  public void failed(LogDirectory directory, IOException cause) {
+    owner.fail(directory, cause);
+  }
+}

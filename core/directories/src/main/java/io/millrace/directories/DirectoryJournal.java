@@ -1,0 +1,381 @@
+package io.millrace.directories;
+
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.journal.Extent;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.journal.JournalFigures;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.ShortageException;
+import io.millrace.runtime.World;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Group commit over all logs of one directory, through its [Journal].
+///
+/// A thread of its own copies what the waiting logs lack, syncs once, and ends their waits. There
+/// is no timer: what is appended during a sync is the next group. Thread and file are made when the
+/// first log asks. A log that the journal cannot take syncs its segment instead (J8).
+///
+/// When half of the ring is used, a worker syncs the segments behind it, and that part is trimmed.
+final class DirectoryJournal {
+
+  /// The journal takes one part in so many of the volume's free room, at most.
+  private static final int SHARE_OF_ROOM = 16;
+
+  private final World world;
+  private final LogDirectory directory;
+  private final long wantedBytes;
+  private final LogDirectories owner;
+  private final FlushQueue flushes;
+  private final AtomicLong claimIds = new AtomicLong();
+  private final AtomicLong bypasses = new AtomicLong();
+
+  private final Object guard = new Object();
+  private final Set<LogEntry> waiting = new LinkedHashSet<>();
+  private final Set<EventLoop> waking = new LinkedHashSet<>();
+  private boolean committing;
+  private volatile @Nullable EventLoop loop;
+
+  /// Held by each step of the loop, for all below. Only [#close] competes for it.
+  private final Object steps = new Object();
+
+  private volatile @Nullable Journal journal;
+  private final List<Member> group = new ArrayList<>();
+  private final Set<LogEntry> postponed = new LinkedHashSet<>();
+
+  /// Logs with entries since the last trim began.
+  private final Set<LogEntry> journaled = new LinkedHashSet<>();
+
+  private boolean trimming;
+  private boolean closed;
+
+  /// What an earlier process left is in the segments.
+  private volatile boolean replayed;
+
+  // Written by the loop, read by anybody.
+  private final AtomicLong syncs = new AtomicLong();
+  private final AtomicLong entries = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private final AtomicLong syncNanos = new AtomicLong();
+  private volatile long usedBytes;
+
+  private record Member(LogEntry entry, LogOwner owner, Extent extent) {}
+
+  DirectoryJournal(
+      World world,
+      LogDirectory directory,
+      long wantedBytes,
+      LogDirectories owner,
+      FlushQueue flushes) {
+    this.world = world;
+    this.directory = directory;
+    this.wantedBytes = wantedBytes;
+    this.owner = owner;
+    this.flushes = flushes;
+  }
+
+  /// Has all that was appended to a log made durable. Any thread; does not wait.
+  void request(LogEntry entry) {
+    if (journal == null) {
+      begin();
+      bypass(entry);
+      return;
+    }
+    EventLoop caller;
+    synchronized (guard) {
+      waiting.add(entry);
+      if (committing) {
+        return;
+      }
+      caller = callingLoop();
+      if (!waking.add(caller)) {
+        return;
+      }
+    }
+    // Behind what the caller's loop is reading now: all partitions of a request or of a follower's
+    // fetch share the sync.
+    caller.execute(() -> wake(caller));
+  }
+
+  /// The journal's own for a thread that serves no connections.
+  private EventLoop callingLoop() {
+    for (EventLoop candidate : world.loops()) {
+      if (candidate.inLoop()) {
+        return candidate;
+      }
+    }
+    return Objects.requireNonNull(loop);
+  }
+
+  private void wake(EventLoop caller) {
+    synchronized (guard) {
+      waking.remove(caller);
+      if (committing || waiting.isEmpty()) {
+        return;
+      }
+      committing = true;
+    }
+    post(this::commit);
+  }
+
+  /// Gives ids for new claims; null while there is no journal. Any thread.
+  @Nullable LongSupplier claimIds() {
+    return journal == null ? null : claimIds::incrementAndGet;
+  }
+
+  /// Trims a journal that is little used, or tries again to make one. Any thread.
+  void onBackgroundFlush() {
+    post(() -> {
+      if (journal == null) {
+        create();
+      } else {
+        beginTrim();
+      }
+    });
+  }
+
+  /// Overwrites the journal's copies of all records so far. Any thread; does not wait.
+  void erase() {
+    post(() -> {
+      if (journal != null) {
+        journal().requestWipe();
+        beginTrim();
+        wipe();
+      }
+    });
+  }
+
+  private void wipe() throws IOException {
+    if (journal().wipe()) {
+      post(this::wipe);
+    }
+  }
+
+  /// The directory has failed: the file stays for the next start. Any thread.
+  void onOffline() {
+    if (loop != null) {
+      loop.execute(this::close);
+    }
+  }
+
+  /// All logs are open. The entries of the last process are voided before any log is used, since
+  /// the deletion of its claim may not be durable. Blocks.
+  void onLoaded() throws IOException {
+    Journal.empty(world.disk(), directory.path());
+    replayed = true;
+  }
+
+  /// All logs that were opened are closed (J7). A node that stops during its start keeps the file.
+  void delete() throws IOException {
+    if (replayed) {
+      world.disk().delete(directory.path().resolve(Journal.FILE));
+    }
+  }
+
+  /// Nothing is written once this returns. Blocks.
+  void close() {
+    synchronized (steps) {
+      closed = true;
+      if (journal != null) {
+        journal.close();
+        journal = null;
+      }
+    }
+  }
+
+  JournalFigures figures() {
+    Journal open = journal;
+    return new JournalFigures(
+        syncs.get(),
+        entries.get(),
+        writtenBytes.get(),
+        syncNanos.get(),
+        bypasses.get(),
+        usedBytes,
+        open == null ? 0 : open.ringBytes());
+  }
+
+  private void begin() {
+    synchronized (guard) {
+      if (loop != null || wantedBytes == 0) {
+        return;
+      }
+      loop = world.dedicatedLoop("journal-" + owner.directories().indexOf(directory));
+    }
+    post(this::create);
+  }
+
+  private void bypass(LogEntry entry) {
+    bypasses.incrementAndGet();
+    flushes.request(entry.hosted.partition());
+  }
+
+  private void post(LogDirectories.DiskStep step) {
+    if (loop != null) {
+      loop.execute(() -> run(step));
+    }
+  }
+
+  /// J5: an I/O error takes the directory offline, and no step follows.
+  private void run(LogDirectories.DiskStep step) {
+    try {
+      synchronized (steps) {
+        if (!closed && directory.isOnline()) {
+          step.run();
+        }
+      }
+    } catch (IOException e) {
+      owner.fail(directory, e);
+    }
+  }
+
+  private Journal journal() {
+    return Objects.requireNonNull(journal);
+  }
+
+  private void create() throws IOException {
+    long bytes = Math.min(wantedBytes, world.disk().usableBytes(directory.path()) / SHARE_OF_ROOM);
+    if (journal == null && bytes >= Journal.MIN_BYTES) {
+      UUID random = world.entropy().uuid();
+      claimIds.set(random.getMostSignificantBits());
+      journal =
+          Journal.create(world.disk(), directory.path(), random.getLeastSignificantBits(), bytes);
+    }
+  }
+
+  private void commit() throws IOException {
+    for (LogEntry entry : takeWaiting()) {
+      try {
+        if (!journal().takesMore()) {
+          postponed.add(entry);
+        } else if (!add(entry)) {
+          bypass(entry);
+        }
+      } catch (ShortageException e) {
+        bypass(entry);
+      }
+    }
+    if (!group.isEmpty()) {
+      sync();
+    }
+    // A step of its own, so that the simulator lets the world go on while the device works.
+    post(this::acknowledge);
+  }
+
+  /// Those first that the last group had no room for.
+  private List<LogEntry> takeWaiting() {
+    List<LogEntry> taken;
+    synchronized (guard) {
+      taken = new ArrayList<>(waiting);
+      waiting.clear();
+    }
+    if (!postponed.isEmpty()) {
+      postponed.addAll(taken);
+      taken = new ArrayList<>(postponed);
+      postponed.clear();
+    }
+    return taken;
+  }
+
+  /// @return false where the log has to sync its segment
+  private boolean add(LogEntry entry) throws IOException {
+    LogOwner guardian = entry.owner;
+    if (guardian == null) {
+      return false;
+    }
+    boolean[] durable = new boolean[1];
+    @Nullable Extent[] lacking = new Extent[1];
+    guardian.guarded(log -> {
+      durable[0] = log.durableEnd() == log.logEndOffset();
+      if (!durable[0] && !entry.moving) {
+        lacking[0] = log.unjournaled();
+      }
+    });
+    Extent extent = lacking[0];
+    if (extent == null || !copy(extent)) {
+      return durable[0];
+    }
+    group.add(new Member(entry, guardian, extent));
+    journaled.add(entry);
+    return true;
+  }
+
+  private boolean copy(Extent extent) throws IOException {
+    try {
+      return journal().add(extent);
+    } finally {
+      extent.file().release();
+    }
+  }
+
+  private void sync() throws IOException {
+    long begun = world.clock().nanos();
+    try {
+      writtenBytes.addAndGet(journal().commit());
+    } catch (ShortageException e) {
+      group.forEach(member -> bypass(member.entry()));
+      group.clear();
+      return;
+    }
+    syncNanos.addAndGet(world.clock().nanos() - begun);
+    syncs.incrementAndGet();
+    entries.addAndGet(group.size());
+    usedBytes = journal().usedBytes();
+  }
+
+  private void acknowledge() throws IOException {
+    for (Member member : group) {
+      member.owner().makeDurable(log -> log.onJournaled(member.extent()));
+    }
+    group.clear();
+    if (usedBytes >= journal().ringBytes() / 2) {
+      beginTrim();
+    }
+    synchronized (guard) {
+      committing = !waiting.isEmpty() || !postponed.isEmpty();
+      if (!committing) {
+        return;
+      }
+    }
+    commit();
+  }
+
+  private void beginTrim() {
+    if (trimming || usedBytes == 0) {
+      return;
+    }
+    trimming = true;
+    Journal.Mark mark = journal().mark();
+    FlushRound round =
+        new FlushRound(
+            world,
+            owner,
+            directory,
+            journaled,
+            _ -> false,
+            missed -> post(() -> endTrim(mark, missed)));
+    int files = journaled.size();
+    journaled.clear();
+    owner.workers(directory).execute(() -> round.run(files));
+  }
+
+  /// @param missed logs that could not be synced just now; the next trim tries again (J4)
+  private void endTrim(Journal.Mark mark, List<LogEntry> missed) throws IOException {
+    trimming = false;
+    journaled.addAll(missed);
+    if (missed.isEmpty()) {
+      journal().trim(mark);
+      usedBytes = journal().usedBytes();
+      wipe();
+    }
+  }
+}

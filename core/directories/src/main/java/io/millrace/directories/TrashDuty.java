@@ -1,0 +1,79 @@
+package io.millrace.directories;
+
+import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.runtime.Workers;
+import io.millrace.runtime.World;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/// What the trash needs of [LogDirectories].
+record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) implements TrashHost {
+  @Override
+  public Path newFolder(LogDirectory directory, TopicPartition partition) {
+    return directory
+        .path()
+        .resolve(
+            DirectoryLoad.markedName(
+                partition, world.entropy().uuid(), FolderRemoval.STRAY_SUFFIX));
+  }
+
+  @Override
+  public void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
+      throws IOException {
+    if (urgent) {
+      removal.removeAtOnce(directory, folder, partition);
+    } else {
+      removal.removeFolder(directory, folder, partition, 0);
+    }
+  }
+
+  @Override
+  public void writeCheckpoints(LogDirectory directory) throws IOException {
+    owner.checkpoints().write(directory);
+  }
+
+  @Override
+  public void fail(LogDirectory directory, IOException cause) {
+    owner.fail(directory, cause);
+  }
+
+  @Override
+  public boolean isOpen(Path folder) {
+    return DirectoryLoad.partitionOf(String.valueOf(folder.getFileName()))
+            instanceof TopicPartition partition
+        && owner.log(partition) != null;
+  }
+
+  @Override
+  public boolean deleteDelayed(LogDirectory directory) throws IOException {
+    return removal.removeDelayed(directory);
+  }
+
+  @Override
+  public void eraseJournal(LogDirectory directory) {
+    owner.journal(directory).erase();
+  }
+
+  @Override
+  public void expedite(LogDirectory directory, String topic) {
+    removal.expedite(directory, topic);
+  }
+
+  @Override
+  public List<LogDirectory> directories() {
+    return owner.directories();
+  }
+
+  @Override
+  public DirectorySpace space(LogDirectory directory) {
+    return owner.space(directory);
+  }
+
+  @Override
+  public Workers workers(LogDirectory directory) {
+    return owner.workers(directory);
+  }
+}

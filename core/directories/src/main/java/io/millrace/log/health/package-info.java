@@ -1,5 +1,0 @@
-/// Detects disks that hang or are slow.
-@NullMarked
-package io.millrace.log.health;
-
-import org.jspecify.annotations.NullMarked;

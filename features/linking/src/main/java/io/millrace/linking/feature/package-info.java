@@ -1,0 +1,5 @@
+/// Connects cluster links to a broker.
+@NullMarked
+package io.millrace.linking.feature;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Connects the module `tiering` to a broker.
+@NullMarked
+package io.millrace.tiering.feature;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,205 @@
+package io.millrace.trash;
+
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// One folder of the trash. A lock guards changes of the folder; any thread may read.
+public final class TrashItem {
+  private static final int MAX_NOTE_BYTES = 64 << 10;
+
+  /// Changes the folder, and returns its next note.
+  @FunctionalInterface
+  interface Update {
+    TrashNote apply(TrashNote note) throws IOException;
+  }
+
+  private final Disk disk;
+  private final LogDirectory directory;
+  private final Path folder;
+  private final Runnable onChange;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile TrashNote note;
+  private volatile long bytes;
+  private volatile boolean removed;
+  private volatile boolean evicted;
+  private volatile boolean dirty = true;
+
+  TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
+    this.onChange = onChange;
+    this.disk = disk;
+    this.directory = directory;
+    this.folder = folder;
+    this.note = note;
+  }
+
+  public LogDirectory directory() {
+    return directory;
+  }
+
+  public Path folder() {
+    return folder;
+  }
+
+  /// Unique in the cluster.
+  public String name() {
+    return String.valueOf(folder.getFileName());
+  }
+
+  public TrashNote note() {
+    return note;
+  }
+
+  /// The size of its segments at the last sync.
+  public long bytes() {
+    return bytes;
+  }
+
+  boolean isRemoved() {
+    return removed;
+  }
+
+  boolean isEvicted() {
+    return evicted;
+  }
+
+  void markEvicted() {
+    evicted = true;
+  }
+
+  /// An operator may remove the folder by hand.
+  boolean exists() {
+    return !removed && disk.exists(folder);
+  }
+
+  /// The caller may hold a log's guard, which is released if the lock's holder hangs in a disk
+  /// call.
+  Closeable lock() throws IOException {
+    directory.monitor().lock(lock, folder);
+    return lock::unlock;
+  }
+
+  boolean isLockedByAnother() {
+    return lock.isLocked() && !lock.isHeldByCurrentThread();
+  }
+
+  /// The time of its oldest removal, or the lowest value while it needs a sync.
+  long maintenanceMs() {
+    return dirty
+        ? Long.MIN_VALUE
+        : note.cause().isPinned() ? Long.MAX_VALUE : note.removals().firstKey();
+  }
+
+  boolean hasSegments() throws IOException {
+    try (var _ = lock()) {
+      return exists()
+          && disk.list(folder).stream().anyMatch(name -> LogFiles.is(name, LogFiles.LOG));
+    }
+  }
+
+  /// @return false if it was removed already
+  boolean markRemoved() throws IOException {
+    try (var _ = lock()) {
+      boolean first = !removed;
+      removed = true;
+      return first;
+    }
+  }
+
+  /// Does nothing if the item is gone.
+  void update(Update update) throws IOException {
+    try (var _ = lock()) {
+      if (exists()) {
+        TrashNote next = update.apply(note);
+        NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
+        note = next;
+        dirty = true;
+        onChange.run();
+      }
+    }
+  }
+
+  /// Drops the records that were removed before this time.
+  void expireBefore(long timeMs) throws IOException {
+    try (var _ = lock()) {
+      if (note.since(timeMs).equals(note) || !exists()) {
+        return;
+      }
+      update(current -> current.since(timeMs));
+      List<String> names = disk.list(folder);
+      long first = baseOffsetOf(names, note.extent().start());
+      for (String name : names) {
+        if (LogFiles.offsetOf(name) >= 0 && LogFiles.offsetOf(name) < first) {
+          disk.delete(folder.resolve(name));
+        }
+      }
+    }
+  }
+
+  /// Makes changes durable. Blocks, mostly without the lock.
+  void sync() throws IOException {
+    if (!dirty) {
+      return;
+    }
+    dirty = false;
+    try {
+      shortenNote();
+      bytes = syncFolder(disk, folder);
+      disk.syncDirectory(directory.path());
+    } catch (IOException e) {
+      dirty = true;
+      if (exists() && !(e instanceof NoSuchFileException)) {
+        throw e;
+      }
+    } finally {
+      onChange.run();
+    }
+  }
+
+  private void shortenNote() throws IOException {
+    try (var _ = lock()) {
+      Path file = folder.resolve(TrashNote.FILE);
+      if (SegmentFiles.size(disk, file) > MAX_NOTE_BYTES) {
+        disk.replace(file, NoteFile.content(List.of(note.fields())));
+      }
+    }
+  }
+
+  /// @return the size of its segments
+  static long syncFolder(Disk disk, Path folder) throws IOException {
+    long bytes = 0;
+    for (String name : disk.list(folder)) {
+      Path path = folder.resolve(name);
+      if (!disk.isDirectory(path) && disk.size(path) > 0) {
+        DiskFile file = disk.openForRead(path);
+        try {
+          file.sync();
+          bytes += LogFiles.is(name, LogFiles.LOG) ? file.size() : 0;
+        } finally {
+          file.release();
+        }
+      }
+    }
+    disk.syncDirectory(folder);
+    return bytes;
+  }
+
+  /// The base offset of the segment that holds `offset`, given a folder's file names; 0 if none
+  /// does.
+  static long baseOffsetOf(List<String> names, long offset) {
+    return names.stream()
+        .filter(name -> LogFiles.is(name, LogFiles.LOG))
+        .mapToLong(LogFiles::offsetOf)
+        .filter(base -> base <= offset)
+        .max()
+        .orElse(0);
+  }
+}

@@ -1,0 +1,62 @@
+package io.millrace.trash;
+
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// The facts from the cluster's metadata that the trash depends on. Thread-safe; no method blocks.
+/// The defaults disable the trash.
+public interface TrashRules {
+  TrashRules NONE = new TrashRules() {};
+
+  /// What the metadata records about the deletion of a topic.
+  enum Deletion {
+    /// The topic exists, or the metadata may be older than the logs.
+    UNRECORDED,
+    KEPT,
+    /// This broker's settings keep no copy.
+    BYPASSED,
+    /// The deleted logs leave the trash.
+    PURGED,
+    /// All items of the topic leave the trash.
+    ERASED;
+
+    public boolean isFinal() {
+      return this != UNRECORDED && this != KEPT;
+    }
+  }
+
+  /// `trash.retention.ms`.
+  default long retentionMs() {
+    return 0;
+  }
+
+  /// Null if the topic is unknown. It may lag behind the logs' settings, which only keeps more.
+  default @Nullable TopicPolicy policy(Uuid topicId) {
+    return null;
+  }
+
+  /// Whether the remote segments of a topic that does not exist must stay.
+  default boolean keepsDeleted(Uuid topicId) {
+    return false;
+  }
+
+  default Deletion deletion(Uuid topicId) {
+    return Deletion.UNRECORDED;
+  }
+
+  /// Whether this broker is still catching up with an erasure of the topic's first records.
+  default boolean missedErasure(Uuid topicId) {
+    return false;
+  }
+
+  /// The time of a purge of the topic's head items that did not reach this broker; -1 for none.
+  default long missedPurgeMs(Uuid topicId) {
+    return -1;
+  }
+
+  /// The leader epoch of the partition's last recorded unclean election; -1 for none.
+  default int uncleanEpoch(TopicIdPartition partition) {
+    return -1;
+  }
+}

@@ -1,0 +1,354 @@
+package io.millrace.trash.feature;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.hosted.OwnedLog;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.WorkerShare;
+import io.millrace.runtime.Workers;
+import io.millrace.spi.BrokerContext;
+import io.millrace.trash.FolderContents;
+import io.millrace.trash.LogExtent;
+import io.millrace.trash.LogTrash;
+import io.millrace.trash.Staging;
+import io.millrace.trash.TopicPolicy;
+import io.millrace.trash.Trash;
+import io.millrace.trash.TrashCause;
+import io.millrace.trash.TrashImport;
+import io.millrace.trash.TrashItem;
+import io.millrace.trash.TrashNote;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+
+/// This broker's part of the operations. Thread-safe; file operations run on one worker at a time.
+final class LocalTrash {
+  /// @param topicId adds the details that a restore of this topic needs
+  record Query(@Nullable String topicId) {}
+
+  /// @param deleted the deleted topics that are still kept
+  /// @param partial whether a log directory is offline
+  /// @param commits null if the query's topic exists, or this broker's coordinator cannot tell
+  record Report(
+      List<LogCopy> copies,
+      List<TopicState> deleted,
+      List<SavedOffsets> saved,
+      List<SavedOffsets.Offset> current,
+      List<Trash.Eviction> evictions,
+      boolean partial,
+      @Nullable Commits commits) {}
+
+  /// The producers whose open transactions in a deleted topic are committed.
+  record Commits(List<Long> producers) {}
+
+  /// Starts to stage logs, unless this attempt is known already.
+  record Stage(
+      String attempt,
+      String sourceId,
+      String target,
+      String targetId,
+      int markerEpoch,
+      List<StagedLog> logs) {}
+
+  /// @param committed see [Commits]. Earlier releases refuse the field, so it is omitted if empty
+  record StagedLog(
+      @Nullable String item,
+      TopicPartition source,
+      long start,
+      long end,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Long> committed) {}
+
+  /// @param localStarts by partition; null while the staging runs
+  /// @param waiting whether logs wait for their topic
+  record Progress(@Nullable Map<Integer, Long> localStarts, boolean waiting) {}
+
+  /// @param items names of folders, and ids of saved offsets
+  /// @param deletions ids of deleted topics whose remote segments may go
+  /// @param changes ids of topics whose changed settings become established
+  /// @param staged ids of topics that will not be created
+  record Discard(
+      List<String> items, List<String> deletions, List<String> changes, List<String> staged) {}
+
+  private record Attempt(String id, CompletableFuture<Map<Integer, Long>> localStarts) {}
+
+  private interface Job<T> {
+    T run() throws IOException;
+  }
+
+  private static final int MAX_ATTEMPTS = 100;
+
+  private final BrokerContext broker;
+  private final Trash trash;
+  private final TopicHistory history;
+  private final OffsetTrash offsets;
+  private final Workers reader;
+  private final Workers writer;
+  private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+
+  LocalTrash(BrokerContext broker, TopicHistory history, OffsetTrash offsets) {
+    this.broker = broker;
+    this.trash = Trash.of(broker.partitions().directories());
+    this.history = history;
+    this.offsets = offsets;
+    this.reader = new WorkerShare(broker.world().workers(), 1);
+    this.writer = new WorkerShare(broker.world().workers(), 1);
+  }
+
+  private static <T> CompletableFuture<T> run(Workers workers, Job<T> job) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    workers.execute(() -> {
+      try {
+        result.complete(job.run());
+      } catch (IOException e) {
+        result.completeExceptionally(new KafkaStorageException(e.getMessage(), e));
+      }
+    });
+    return result;
+  }
+
+  CompletableFuture<Report> report(Query query) {
+    Uuid detailed = query.topicId == null ? null : topicId(query.topicId);
+    TopicImage live = detailed == null ? null : history.image().topics().getTopic(detailed);
+    CompletableFuture<List<SavedOffsets.Offset>> current =
+        live == null
+            ? CompletableFuture.completedFuture(List.of())
+            : broker
+                .groups()
+                .offsetsOfTopic(live.name())
+                .thenApply(
+                    all -> all.stream().map(it -> SavedOffsets.Offset.of(it, live.id())).toList());
+    CompletableFuture<@Nullable Commits> commits =
+        detailed == null || live != null
+            ? CompletableFuture.completedFuture(null)
+            : commits(detailed);
+    return current.thenCompose(committed ->
+        commits.thenCompose(producers ->
+            run(
+                reader,
+                () ->
+                    new Report(
+                        copies(detailed, live),
+                        history.states().stream()
+                            .filter(it ->
+                                it.isDeleted()
+                                    && !it.name().isEmpty()
+                                    && history.keepsDeleted(topicId(it.id())))
+                            .toList(),
+                        offsets.all(),
+                        committed,
+                        trash.evictions(),
+                        !broker.partitions().directories().directories().stream()
+                            .allMatch(LogDirectory::isOnline),
+                        producers))));
+  }
+
+  /// A coordinator records a commit before it completes it, so the metadata is read last.
+  private CompletableFuture<@Nullable Commits> commits(Uuid topicId) {
+    return broker
+        .transactions()
+        .committingIn(topicId)
+        .handle((pending, failure) ->
+            failure != null
+                ? null
+                : new Commits(
+                    Stream.concat(
+                            pending.stream(),
+                            InterruptedTransactions.committed(broker.quorum().image(), topicId)
+                                .stream())
+                        .toList()));
+  }
+
+  private @Nullable Partition hosted(TopicIdPartition id) {
+    return broker.partitions().table().partition(id.topicPartition()) instanceof Partition partition
+            && partition.id().equals(id)
+        ? partition
+        : null;
+  }
+
+  private List<LogCopy> copies(@Nullable Uuid detailed, @Nullable TopicImage live)
+      throws IOException {
+    List<LogCopy> copies = new ArrayList<>();
+    for (int index = 0; live != null && index < live.partitions().size(); index++) {
+      if (hosted(new TopicIdPartition(live.id(), index, live.name()))
+          instanceof Partition partition) {
+        partition.guarded(log ->
+            copies.add(
+                new LogCopy(
+                    broker.nodeId(),
+                    null,
+                    partition.topicPartition(),
+                    live.id().toString(),
+                    TrashCause.TRIM,
+                    false,
+                    0,
+                    0,
+                    0,
+                    TopicPolicy.Definition.UNKNOWN,
+                    LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
+                    0,
+                    partition.isInSync(),
+                    false,
+                    null)));
+      }
+    }
+    for (TrashItem item : trash.existing(note -> note.cause() != TrashCause.STAGED)) {
+      copies.add(copy(item, item.note().partition().topicId().equals(detailed)));
+    }
+    return copies;
+  }
+
+  private LogCopy copy(TrashItem item, boolean detailed) throws IOException {
+    List<Path> folders = new ArrayList<>(List.of(item.folder()));
+    LogExtent[] extent = {item.note().extent()};
+    boolean[] inSync = {item.note().inSync()};
+    if (hosted(item.note().partition()) instanceof Partition partition) {
+      partition.guarded(log -> {
+        if (LogTrash.of(log).continuation(item) instanceof LogExtent whole) {
+          extent[0] = whole;
+          inSync[0] = partition.isInSync();
+          folders.add(log.dir());
+        }
+      });
+    }
+    TrashNote note = item.note();
+    return new LogCopy(
+        broker.nodeId(),
+        item.name(),
+        note.partition().topicPartition(),
+        note.partition().topicId().toString(),
+        note.cause().stored(),
+        note.cause() == TrashCause.CORRUPTION,
+        note.createdMs(),
+        note.lastRemovalMs(),
+        item.bytes(),
+        note.topic(),
+        extent[0],
+        note.skippedOffsets(),
+        inSync[0],
+        note.openTransactions(),
+        detailed ? FolderContents.read(broker.world().disk(), folders) : null);
+  }
+
+  synchronized CompletableFuture<Progress> stage(Stage request) {
+    Uuid sourceId = topicId(request.sourceId);
+    Uuid targetId = topicId(request.targetId);
+    if (!Topic.isValid(request.target)) {
+      throw new InvalidRequestException("Invalid topic name.");
+    }
+    Attempt attempt =
+        attempts.stream().filter(it -> it.id.equals(request.attempt)).findFirst().orElse(null);
+    if (attempt == null) {
+      history.renew(sourceId);
+      attempt =
+          new Attempt(request.attempt, run(writer, () -> stageAll(request, sourceId, targetId)));
+      attempts.add(attempt);
+      if (attempts.size() > MAX_ATTEMPTS) {
+        attempts.remove();
+      }
+    }
+    return attempt.localStarts.isDone()
+        ? attempt.localStarts.thenApply(
+            starts -> new Progress(starts, !trash.staging().staged(targetId).isEmpty()))
+        : CompletableFuture.completedFuture(new Progress(null, true));
+  }
+
+  private Map<Integer, Long> stageAll(Stage request, Uuid sourceId, Uuid targetId)
+      throws IOException {
+    Map<Integer, Long> localStarts = new TreeMap<>();
+    if (!dropStaged(targetId)) {
+      return localStarts;
+    }
+    Map<String, TrashItem> items =
+        trash.itemsOf(sourceId, _ -> true).stream()
+            .collect(Collectors.toMap(TrashItem::name, item -> item, (first, _) -> first));
+    for (StagedLog log : request.logs) {
+      TrashItem item = items.get(log.item);
+      OwnedLog live =
+          hosted(new TopicIdPartition(sourceId, log.source)) instanceof Partition partition
+              ? new OwnedLog(partition.hosted(), partition)
+              : null;
+      if (log.item == null ? live == null : item == null) {
+        throw new IOException("the copy of " + log.source + " is gone");
+      }
+      int index = log.source.partition();
+      localStarts.put(
+          index,
+          trash
+              .staging()
+              .stage(
+                  item,
+                  live,
+                  new Staging.Target(
+                      new TopicIdPartition(targetId, index, request.target),
+                      log.start,
+                      log.end,
+                      request.markerEpoch,
+                      Objects.requireNonNullElse(log.committed, List.of()))));
+    }
+    return localStarts;
+  }
+
+  /// @return false if the topic exists, and so needs its logs
+  private boolean dropStaged(Uuid topicId) throws IOException {
+    if (broker.quorum().image().topics().getTopic(topicId) != null) {
+      return false;
+    }
+    for (TrashItem item : trash.staging().staged(topicId)) {
+      trash.purge(item);
+    }
+    return true;
+  }
+
+  CompletableFuture<Boolean> discard(Discard request) {
+    Set<String> names = new HashSet<>(request.items);
+    List<Uuid> staged = request.staged.stream().map(LocalTrash::topicId).toList();
+    Stream.concat(request.deletions.stream(), request.changes.stream())
+        .flatMap(id -> history.name(topicId(id)).stream())
+        .forEach(trash::eraseRemains);
+    request.deletions.forEach(id -> history.purge(topicId(id), true));
+    request.changes.forEach(id -> history.purge(topicId(id), false));
+    offsets.purge(names);
+    history.file.flush();
+    offsets.file.flush();
+    return run(
+        writer,
+        () -> {
+          for (TrashItem item : trash.items(_ -> true)) {
+            if (names.contains(item.name())) {
+              TrashImport.resolve(trash, item);
+              trash.purge(item);
+            }
+          }
+          for (Uuid id : staged) {
+            dropStaged(id);
+          }
+          return true;
+        });
+  }
+
+  static Uuid topicId(String text) {
+    try {
+      return Uuid.fromString(text);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRequestException("Invalid topic id.", e);
+    }
+  }
+}

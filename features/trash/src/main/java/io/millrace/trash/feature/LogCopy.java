@@ -1,0 +1,50 @@
+package io.millrace.trash.feature;
+
+import io.millrace.trash.FolderContents;
+import io.millrace.trash.LogExtent;
+import io.millrace.trash.TopicPolicy;
+import io.millrace.trash.TrashCause;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// One broker's copy of a partition's removed records.
+///
+/// @param item the name of its folder; null for a live log that has lost nothing
+/// @param cause as [TrashCause#stored] gives it
+/// @param extent includes the live log if that continues the item
+/// @param skippedOffsets the number of records within the extent that this copy may lack
+/// @param contents null unless the query names the topic
+record LogCopy(
+    int broker,
+    @Nullable String item,
+    TopicPartition partition,
+    String topicId,
+    TrashCause cause,
+    boolean corruption,
+    long createdMs,
+    long removedMs,
+    long bytes,
+    TopicPolicy.Definition topic,
+    LogExtent extent,
+    long skippedOffsets,
+    boolean inSync,
+    boolean openTransactions,
+    @Nullable FolderContents contents) {
+
+  int lastEpoch() {
+    return extent.epochs().isEmpty() ? -1 : extent.epochs().lastKey();
+  }
+
+  /// The number of offsets that it has up to this one.
+  long offsetsBelow(long offset) {
+    return Math.min(offset, extent.end()) - extent.start() - skippedOffsets;
+  }
+
+  /// Whether one of the two logs is a prefix of the other.
+  boolean agreesWith(LogCopy other) {
+    long last = Math.min(extent.end(), other.extent.end()) - 1;
+    return last < other.extent.start()
+        || extent.leaderEpochs().epochForOffset(last)
+            == other.extent.leaderEpochs().epochForOffset(last);
+  }
+}

@@ -1,0 +1,85 @@
+package io.millrace.trash.feature;
+
+import io.millrace.coordination.group.ImportedOffset;
+import io.millrace.metadata.peer.GroupOffsets;
+import io.millrace.metadata.peer.Leaders;
+import io.millrace.spi.BrokerContext;
+import io.millrace.trash.feature.SavedOffsets.Offset;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Writes saved offsets back, at their groups' coordinator.
+record OffsetWriter(BrokerContext broker) {
+
+  /// -1 if the group has no coordinator now.
+  int coordinator(String group) {
+    return Leaders.of(broker.quorum().image(), shardOf(group));
+  }
+
+  private TopicPartition shardOf(String group) {
+    return new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard(group));
+  }
+
+  private int shard(String group) {
+    return broker.groups().service().partitionFor(group);
+  }
+
+  /// A share group counts if it exists, because other brokers store its offsets.
+  CompletableFuture<Boolean> hasOffsets(String group) {
+    return broker
+        .groups()
+        .groups(shardOf(group))
+        .thenApply(all ->
+            all.stream()
+                .filter(it -> it.id().equals(group))
+                .anyMatch(it ->
+                    !it.offsets().isEmpty() || GroupType.parse(it.type()) == GroupType.SHARE));
+  }
+
+  /// For a topic that does not exist yet, so that running consumers find them when it appears.
+  CompletableFuture<Void> importAll(List<Offset> offsets) {
+    Map<Integer, List<ImportedOffset>> byShard =
+        offsets.stream()
+            .map(
+                it -> new ImportedOffset(it.group(), partition(it), it.offset(), -1, it.metadata()))
+            .collect(
+                Collectors.groupingBy(it -> shard(it.group()), TreeMap::new, Collectors.toList()));
+    return CompletableFuture.allOf(
+        byShard.entrySet().stream()
+            .map(shard -> broker.groups().importOffsets(shard.getKey(), _ -> shard.getValue()))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// An ordinary reset of one group, which the trash records in turn.
+  CompletableFuture<Void> reset(List<Offset> offsets) {
+    Offset first = offsets.getFirst();
+    var entries =
+        offsets.stream()
+            .map(it -> GroupOffsets.Entry.of(partition(it), it.offset(), it.metadata()))
+            .toList();
+    return broker
+        .localApis()
+        .apply(GroupOffsets.reset(first.group(), first.share(), entries))
+        .thenAccept(response -> {
+          for (Errors error : GroupOffsets.resetErrors(response)) {
+            if (error == Errors.NON_EMPTY_GROUP) {
+              throw new GroupNotEmptyException("The group has members. Stop them first.");
+            }
+            error.maybeThrow();
+          }
+        });
+  }
+
+  private static TopicIdPartition partition(Offset offset) {
+    return new TopicIdPartition(LocalTrash.topicId(offset.topicId()), offset.partition());
+  }
+}

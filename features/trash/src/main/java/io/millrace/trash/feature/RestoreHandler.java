@@ -1,0 +1,317 @@
+package io.millrace.trash.feature;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations.Restore;
+import io.millrace.admin.trash.TrashOperations.RestorePlan;
+import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.controller.OutdatedSettings;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.spi.BrokerContext;
+import io.millrace.spi.management.ChangeHandler;
+import io.millrace.spi.management.OperationContext;
+import io.millrace.trash.Trash;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.TopicsImage;
+import org.jspecify.annotations.Nullable;
+
+/// Serves `trash/restore`.
+///
+/// @param running the ids of the entries that are being restored or purged; thread-safe
+record RestoreHandler(
+    BrokerContext broker, TrashCalls calls, ShareStartRestore shares, Set<String> running)
+    implements ChangeHandler<Restore, RestorePlan> {
+
+  @Override
+  public CompletionStage<RestorePlan> plan(OperationContext context, Restore request) {
+    if (request.as() != null && !Topic.isValid(request.as())) {
+      throw new InvalidRequestException(
+          RequestParser.quote(request.as()) + " is not a valid topic name.");
+    }
+    return find(
+        context,
+        request.name(),
+        request.type(),
+        (survey, found) ->
+            found.entry().isGroup()
+                ? calls
+                    .mayHaveOffsets(found.entry().name())
+                    .thenApply(replaces -> planGroup(context, found, request, replaces))
+                : planTopic(context, survey, found, request));
+  }
+
+  /// A client may have created the deleted topic again, and an operator deleted that one to free
+  /// the name. So an entry with records comes first.
+  private <T> CompletableFuture<T> find(
+      OperationContext context,
+      String name,
+      @Nullable String type,
+      BiFunction<Survey, Survey.Found, CompletableFuture<T>> then) {
+    return calls
+        .survey(null)
+        .thenCompose(survey -> {
+          List<Survey.Found> matches = survey.select(context, name, type);
+          Survey.Found found =
+              matches.stream()
+                  .filter(it -> it.entry().offsetCount() > 0)
+                  .findFirst()
+                  .orElse(matches.getFirst());
+          return found.entry().isGroup()
+              ? then.apply(survey, found)
+              : calls
+                  .survey(found.topicId())
+                  .thenCompose(detailed ->
+                      then.apply(
+                          detailed, detailed.select(context, found.entry().id(), null).getFirst()));
+        });
+  }
+
+  private CompletableFuture<RestorePlan> planTopic(
+      OperationContext context, Survey survey, Survey.Found found, Restore request) {
+    String name = found.entry().name();
+    String target = Objects.requireNonNullElse(request.as(), name);
+    context.require(AclOperation.READ, ResourceType.TOPIC, name);
+    context.require(AclOperation.WRITE, ResourceType.TOPIC, target);
+    if (!context.may(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      context.require(AclOperation.CREATE, ResourceType.TOPIC, target);
+    }
+    Map<String, String> settings = TopicRestore.settings(found);
+    for (String setting : request.config()) {
+      String[] parts = setting.split("=", 2);
+      if (parts.length != 2 || !OutdatedSettings.of(Map.of(parts[0], parts[1])).isEmpty()) {
+        throw new InvalidRequestException(
+            RequestParser.quote(setting) + " is not a valid topic setting. Use KEY=VALUE.");
+      }
+      settings.put(parts[0], parts[1]);
+    }
+    return decide(survey, found, target, settings, Set.of())
+        .thenApply(restore -> describe(context, survey, restore, settings));
+  }
+
+  private CompletableFuture<TopicRestore> decide(
+      Survey survey,
+      Survey.Found found,
+      String target,
+      Map<String, String> settings,
+      Set<Integer> unusable) {
+    TopicRestore restore =
+        TopicRestore.decide(survey, found, target, broker.quorum().image(), unusable);
+    LogConfig config = LogConfig.of(broker.settings().get().topicDefaults()).with(settings);
+    // A conflict is reported while its entry exists, and its remedy needs only the latest values.
+    boolean keepsSuperseded = found.copies().stream().noneMatch(it -> it.cause().isConflict());
+    long nowMs = broker.world().clock().wallMs();
+    return CleanupForecast.of(
+            restore.partitions(),
+            Trash.of(broker.partitions().directories()).remote(),
+            broker.dutyLoop())
+        .thenApply(forecast ->
+            restore.withCleanup(
+                forecast.review(
+                    config, keepsSuperseded, target, nowMs, nowMs + survey.retentionMs())));
+  }
+
+  private static RestorePlan describe(
+      OperationContext context, Survey survey, TopicRestore restore, Map<String, String> settings) {
+    Survey.Found found = restore.source();
+    String target = restore.target();
+    List<String> groups =
+        restore.offsets().stream().map(SavedOffsets.Offset::group).distinct().sorted().toList();
+    List<String> permitted =
+        groups.stream()
+            .filter(group -> context.may(AclOperation.READ, ResourceType.GROUP, group))
+            .toList();
+    List<String> notes = new ArrayList<>();
+    if (permitted.size() < groups.size()) {
+      notes.add("Offsets are restored only for groups that you may read.");
+    }
+    if (restore.offsets().stream().anyMatch(it -> it.share() && permitted.contains(it.group()))) {
+      notes.add(
+          "A share group with members does not get its offsets, and may skip jobs. Stop its members, then run: millrace trash restore GROUP --group --execute");
+    }
+    if (found.topic().isTiered() && !restore.keepsId()) {
+      notes.add("Remote segments are copied within the store.");
+    }
+    if (survey.select(context, found.entry().name(), TrashEntry.TOPIC).size() > 1) {
+      notes.add("The trash has other entries with this name. Select one by its id.");
+    }
+    var ranges =
+        restore.partitions().stream()
+            .map(it -> new Risk.Range(new TopicPartition(target, it.index()), it.start(), it.end()))
+            .toList();
+    return new RestorePlan(
+        found.entry(), target, ranges, settings, permitted, notes, restore.review());
+  }
+
+  private RestorePlan planGroup(
+      OperationContext context, Survey.Found found, Restore request, boolean replaces) {
+    TrashEntry entry = found.entry();
+    if (request.as() != null || !request.config().isEmpty()) {
+      throw new InvalidRequestException("A new name and settings apply only to topics.");
+    }
+    context.require(AclOperation.READ, ResourceType.GROUP, entry.name());
+    List<SavedOffsets.Offset> offsets = restorable(context, found);
+    Review review = Review.SAFE;
+    if (offsets.isEmpty()) {
+      review =
+          Review.refused("The topics of these offsets were deleted, or you may not read them.");
+    } else if (replaces) {
+      review =
+          Review.of(
+              Risk.of(
+                  Risk.Kind.LOSES_OFFSETS,
+                  entry.resource(),
+                  "Replaces the current offsets, which go to the trash."));
+    }
+    return new RestorePlan(
+        entry,
+        entry.name(),
+        offsets.stream()
+            .map(it -> new Risk.Range(it.partition(), it.offset(), it.offset()))
+            .toList(),
+        Map.of(),
+        List.of(entry.name()),
+        isPartial(found, offsets)
+            ? List.of("Offsets are restored only for existing topics that you may read.")
+            : List.of(),
+        review);
+  }
+
+  private List<SavedOffsets.Offset> restorable(OperationContext context, Survey.Found found) {
+    TopicsImage topics = broker.quorum().image().topics();
+    return found.saved().getFirst().offsets().stream()
+        .filter(it ->
+            topics.getTopic(Uuid.fromString(it.topicId())) != null
+                && context.may(AclOperation.READ, ResourceType.TOPIC, it.partition().topic()))
+        .toList();
+  }
+
+  private static boolean isPartial(Survey.Found found, List<SavedOffsets.Offset> offsets) {
+    return offsets.size() < found.saved().getFirst().offsets().size();
+  }
+
+  @Override
+  public RestorePlan visible(OperationContext context, RestorePlan plan) {
+    return plan.entry().isGroup()
+            || context.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, plan.entry().name())
+        ? plan
+        : new RestorePlan(
+            plan.entry(),
+            plan.target(),
+            plan.partitions(),
+            Map.of(),
+            plan.groups(),
+            plan.notes(),
+            plan.review());
+  }
+
+  @Override
+  public CompletionStage<?> apply(OperationContext context, String id, RestorePlan plan) {
+    return exclusively(
+        running,
+        List.of(plan.entry().id()),
+        () ->
+            find(
+                context,
+                plan.entry().id(),
+                null,
+                (survey, found) -> {
+                  if (found.entry().isGroup()) {
+                    List<SavedOffsets.Offset> offsets = restorable(context, found);
+                    return calls
+                        .write(offsets, true)
+                        .thenCompose(_ ->
+                            calls.discard(
+                                survey,
+                                node ->
+                                    new LocalTrash.Discard(
+                                        isPartial(found, offsets) ? List.of() : found.itemsOf(node),
+                                        List.of(),
+                                        List.of(),
+                                        List.of())));
+                  }
+                  return restoreTopic(context, survey, found, plan, List.of());
+                }));
+  }
+
+  /// If a broker cannot stage its copies, the restore is decided again: first with what that broker
+  /// has learned about them, and then without them.
+  ///
+  /// @param failures the broker of each failure so far
+  private CompletableFuture<Void> restoreTopic(
+      OperationContext context,
+      Survey survey,
+      Survey.Found found,
+      RestorePlan plan,
+      List<Integer> failures) {
+    Set<Integer> unusable =
+        failures.stream()
+            .filter(id -> Collections.frequency(failures, id) > 1)
+            .collect(Collectors.toSet());
+    return decide(survey, found, plan.target(), plan.settings(), unusable)
+        .thenCompose(restore -> {
+          // Consent to a loss does not cover the loss of copies that the plan has counted on.
+          restore
+              .review()
+              .requireAccepted(unusable.isEmpty() ? plan.review().requiredConsent() : List.of());
+          var run = new RestoreRun(broker, calls, survey, restore, plan);
+          return run.run(shares)
+              .exceptionallyCompose(failure -> {
+                if (unusable.containsAll(run.failedBrokers())) {
+                  return CompletableFuture.failedFuture(failure);
+                }
+                List<Integer> all =
+                    Stream.concat(failures.stream(), run.failedBrokers().stream()).toList();
+                return find(
+                        context,
+                        plan.entry().id(),
+                        null,
+                        (next, entry) -> restoreTopic(context, next, entry, plan, all))
+                    .exceptionallyCompose(later ->
+                        CompletableFuture.failedFuture(
+                            ErrorResponses.unwrap(later) instanceof PolicyViolationException
+                                ? failure
+                                : later));
+              });
+        });
+  }
+
+  /// One broker applies all changes, so a local set is enough.
+  static CompletableFuture<Void> exclusively(
+      Set<String> running, List<String> entries, Supplier<CompletableFuture<Void>> change) {
+    if (!Collections.disjoint(running, entries)) {
+      throw new PolicyViolationException(
+          "The entry is being restored or purged. Wait until that ends.");
+    }
+    running.addAll(entries);
+    return change.get().whenComplete((_, _) -> entries.forEach(running::remove));
+  }
+
+  @Override
+  public ChangeHandler.AuditEntry auditEntry(Restore request) {
+    return new ChangeHandler.AuditEntry(
+        TrashEntry.GROUP.equals(request.type()) ? ResourceType.GROUP : ResourceType.TOPIC,
+        Objects.requireNonNullElse(request.as(), request.name()),
+        "restore " + request.name() + " from the trash");
+  }
+}

@@ -1,0 +1,266 @@
+package io.millrace.trash.feature;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.spi.management.OperationContext;
+import io.millrace.trash.TopicPolicy;
+import io.millrace.trash.TrashCause;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of the cluster's trash, derived from the reports of its brokers.
+record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
+
+  /// The part of a log that an entry holds.
+  enum Part {
+    WHOLE,
+    HEAD,
+    TAIL,
+    OFFSETS;
+
+    static Part of(TrashCause cause) {
+      return switch (cause) {
+        case TRIM, RETENTION, COMPACTION -> HEAD;
+        case CORRUPTION, UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> TAIL;
+        case TOPIC_DELETION, MISSED_DELETION, STAGED -> WHOLE;
+      };
+    }
+  }
+
+  /// An entry with its sources.
+  ///
+  /// @param topicId empty for a group
+  record Found(
+      TrashEntry entry,
+      Part part,
+      String topicId,
+      TopicPolicy.Definition topic,
+      List<LogCopy> copies,
+      List<SavedOffsets> saved) {
+    List<String> itemsOf(int broker) {
+      return Stream.concat(
+              copies.stream()
+                  .filter(copy -> copy.broker() == broker)
+                  .map(copy -> Objects.requireNonNull(copy.item())),
+              saved.stream().map(SavedOffsets::id))
+          .toList();
+    }
+  }
+
+  static String entryId(String key) {
+    return UUID.nameUUIDFromBytes(Utils.utf8(key)).toString().replace("-", "").substring(0, 12);
+  }
+
+  <T> Stream<T> all(Function<LocalTrash.Report, List<T>> list) {
+    return reports.brokers().values().stream().flatMap(report -> list.apply(report).stream());
+  }
+
+  /// The newest first.
+  List<Found> entries() {
+    Map<String, List<SavedOffsets>> ofTopics =
+        all(LocalTrash.Report::saved)
+            .filter(it -> it.cause() == SavedOffsets.Cause.TOPIC_DELETION)
+            .collect(Collectors.groupingBy(SavedOffsets::subject));
+    Map<String, Found> byId = new TreeMap<>();
+    Consumer<Found> add = found -> byId.put(found.entry.id(), found);
+    // Without local copies, a tiered topic still has its remote segments.
+    all(LocalTrash.Report::deleted)
+        .filter(it -> it.definition().isTiered())
+        .forEach(it ->
+            add.accept(
+                new Found(
+                    new TrashEntry(
+                        entryId(it.id()),
+                        TrashEntry.TOPIC,
+                        it.name(),
+                        label(TrashCause.TOPIC_DELETION),
+                        it.deletedMs(),
+                        it.deletedMs() + retentionMs,
+                        0,
+                        List.of()),
+                    Part.WHOLE,
+                    it.id(),
+                    it.definition(),
+                    List.of(),
+                    ofTopics.getOrDefault(it.id(), List.of()))));
+    all(LocalTrash.Report::copies)
+        .filter(copy -> copy.item() != null)
+        .sorted(Comparator.comparingLong(LogCopy::createdMs))
+        .collect(
+            Collectors.groupingBy(
+                copy -> copy.topicId() + copy.partition().topic() + Part.of(copy.cause())))
+        .values()
+        .stream()
+        .flatMap(copies -> events(copies).stream())
+        .forEach(copies -> add.accept(ofCopies(copies, ofTopics)));
+    all(LocalTrash.Report::saved)
+        .filter(it -> it.cause() != SavedOffsets.Cause.TOPIC_DELETION)
+        .map(this::ofGroup)
+        .forEach(add);
+    return byId.values().stream()
+        .sorted(Comparator.comparingLong(found -> -found.entry.removedMs()))
+        .toList();
+  }
+
+  /// Splits a topic's copies, oldest first, wherever a partition has lost records a second time.
+  private static List<List<LogCopy>> events(List<LogCopy> copies) {
+    Part part = Part.of(copies.getFirst().cause());
+    List<List<LogCopy>> events = new ArrayList<>();
+    Map<TopicPartition, List<LogCopy>> seen = new HashMap<>();
+    for (LogCopy copy : copies) {
+      boolean repeated =
+          part != Part.WHOLE
+              && seen.getOrDefault(copy.partition(), List.of()).stream()
+                  .anyMatch(other ->
+                      other.broker() == copy.broker()
+                          || (part == Part.TAIL
+                              && (other.extent().start() != copy.extent().start()
+                                  || !other.agreesWith(copy))));
+      if (repeated || events.isEmpty()) {
+        events.add(new ArrayList<>());
+        seen.clear();
+      }
+      events.getLast().add(copy);
+      seen.computeIfAbsent(copy.partition(), _ -> new ArrayList<>()).add(copy);
+    }
+    return events;
+  }
+
+  private Found ofCopies(List<LogCopy> copies, Map<String, List<SavedOffsets>> ofTopics) {
+    LogCopy first = copies.getFirst();
+    Part part = Part.of(first.cause());
+    long removedMs = copies.stream().mapToLong(LogCopy::removedMs).max().orElseThrow();
+    SortedMap<Integer, Risk.Range> ranges = new TreeMap<>();
+    for (LogCopy copy : copies) {
+      ranges.merge(
+          copy.partition().partition(),
+          new Risk.Range(
+              copy.partition(),
+              copy.extent().start(),
+              part == Part.HEAD ? copy.extent().committed() : copy.extent().end()),
+          (one, other) ->
+              new Risk.Range(
+                  one.partition(),
+                  Math.min(one.from(), other.from()),
+                  Math.max(one.to(), other.to())));
+    }
+    Long expiresMs =
+        copies.stream()
+            .filter(copy -> !copy.cause().isPinned())
+            .map(copy -> copy.removedMs() + retentionMs)
+            .min(Long::compare)
+            .orElse(null);
+    var entry =
+        new TrashEntry(
+            entryId(part == Part.WHOLE ? first.topicId() : String.valueOf(first.item())),
+            TrashEntry.TOPIC,
+            first.partition().topic(),
+            label(first.corruption() ? TrashCause.CORRUPTION : first.cause()),
+            removedMs,
+            expiresMs,
+            copies.stream().mapToLong(LogCopy::bytes).sum(),
+            List.copyOf(ranges.values()));
+    return new Found(
+        entry,
+        part,
+        first.topicId(),
+        first.topic(),
+        copies,
+        part == Part.WHOLE ? ofTopics.getOrDefault(first.topicId(), List.of()) : List.of());
+  }
+
+  private Found ofGroup(SavedOffsets saved) {
+    var entry =
+        new TrashEntry(
+            saved.id(),
+            TrashEntry.GROUP,
+            saved.subject(),
+            label(saved.cause()),
+            saved.timeMs(),
+            saved.timeMs() + retentionMs,
+            0,
+            saved.offsets().stream()
+                .map(it -> new Risk.Range(it.partition(), it.offset(), it.offset()))
+                .toList());
+    return new Found(
+        entry, Part.OFFSETS, "", TopicPolicy.Definition.UNKNOWN, List.of(), List.of(saved));
+  }
+
+  private static String label(Enum<?> cause) {
+    return cause.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The entries that the caller may describe, without a group's offsets for other topics.
+  List<Found> visibleTo(OperationContext context) {
+    return entries().stream()
+        .filter(it -> context.sees(it.entry.resourceType(), it.entry.name()))
+        .map(it ->
+            new Found(
+                it.entry.withTopics(context::seesTopic),
+                it.part,
+                it.topicId,
+                it.topic,
+                it.copies,
+                it.saved))
+        .toList();
+  }
+
+  /// The visible entries with this id or name; at least one.
+  List<Found> select(OperationContext context, String name, @Nullable String type) {
+    List<Found> matches =
+        visibleTo(context).stream()
+            .filter(it ->
+                (it.entry.id().equals(name) || it.entry.name().equals(name))
+                    && (type == null || it.entry.type().equals(type)))
+            .toList();
+    if (matches.isEmpty()) {
+      throw new ResourceNotFoundException(
+          "The trash has no entry "
+              + RequestParser.quote(name)
+              + " that you may describe."
+              + (isComplete() ? "" : " " + unavailable()));
+    }
+    if (matches.stream().map(it -> it.entry.type()).distinct().count() > 1) {
+      throw new InvalidRequestException("A topic and a group have this name. Use the entry's id.");
+    }
+    return matches;
+  }
+
+  boolean isComplete() {
+    return reports.unavailable().isEmpty();
+  }
+
+  /// The brokers that may have further copies: they are unavailable, or have an offline directory.
+  List<Integer> unreached() {
+    return Stream.concat(
+            reports.unavailable().keySet().stream(),
+            reports.brokers().keySet().stream()
+                .filter(id ->
+                    reports.brokers().get(id) instanceof LocalTrash.Report it && it.partial()))
+        .sorted()
+        .toList();
+  }
+
+  String unavailable() {
+    return "The trash of brokers " + reports.unavailable().keySet() + " is unavailable.";
+  }
+}

@@ -1,0 +1,265 @@
+package io.millrace.trash.feature;
+
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.text.Counts;
+import io.millrace.metadata.controller.OutdatedSettings;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/// The decision how to restore records as a topic. Pure.
+///
+/// @param keepsId whether a deleted tiered topic returns with its id, which its objects are named
+///   by
+/// @param lastEpoch the highest leader epoch that the source is known to have had
+/// @param commits by partition, the producers whose open transactions are committed
+/// @param keepsEntry whether the new topic may lack records of the entry, now or soon
+record TopicRestore(
+    Survey.Found source,
+    String target,
+    boolean keepsId,
+    int lastEpoch,
+    List<PartitionSource> partitions,
+    List<SavedOffsets.Offset> offsets,
+    Map<Integer, List<Long>> commits,
+    boolean keepsEntry,
+    Review review) {
+
+  /// @param unusable the brokers that have failed to stage their copies
+  static TopicRestore decide(
+      Survey survey,
+      Survey.Found found,
+      String target,
+      MetadataImage image,
+      Set<Integer> unusable) {
+    List<LogCopy> related =
+        survey
+            .all(LocalTrash.Report::copies)
+            .filter(copy -> copy.topicId().equals(found.topicId()))
+            .toList();
+    var own = byPartition(found.copies().stream());
+    // Partitions that have lost nothing return as they are, or as they were deleted.
+    var untouched =
+        byPartition(
+            related.stream()
+                .filter(copy ->
+                    found.part() == Survey.Part.HEAD
+                        && (copy.item() == null
+                            || Survey.Part.of(copy.cause()) == Survey.Part.WHOLE)));
+    int count =
+        related.stream()
+            .mapToInt(copy -> copy.partition().partition() + 1)
+            .reduce(found.topic().partitions(), Math::max);
+    List<PartitionSource> partitions =
+        IntStream.range(0, count)
+            .mapToObj(index ->
+                PartitionSource.choose(
+                    index,
+                    own.getOrDefault(index, untouched.getOrDefault(index, List.of())),
+                    found.part(),
+                    unusable,
+                    survey.unreached().isEmpty()))
+            .toList();
+    int lastEpoch =
+        IntStream.concat(
+                related.stream().mapToInt(LogCopy::lastEpoch),
+                survey
+                    .all(LocalTrash.Report::deleted)
+                    .filter(it -> it.id().equals(found.topicId()))
+                    .mapToInt(TopicState::leaderEpoch))
+            .reduce(0, Math::max);
+    // With its former id, a linked topic would also get its former role.
+    boolean keepsId =
+        found.part() == Survey.Part.WHOLE
+            && found.topic().isTiered()
+            && target.equals(found.entry().name())
+            && LinkStore.get(image, LinkedTopic.TABLE, target) == null;
+    List<Long> producers =
+        found.part() == Survey.Part.WHOLE ? committedProducers(survey) : List.of();
+    // In an incomplete copy, the open transaction of a producer may be an earlier one.
+    Map<Integer, List<Long>> commits =
+        partitions.stream()
+            .filter(PartitionSource::complete)
+            .collect(Collectors.toMap(PartitionSource::index, _ -> producers));
+    Review review =
+        refusals(found, target, image)
+            .and(risks(survey, found, target, partitions))
+            .and(unknownOutcomes(survey, found, image));
+    return new TopicRestore(
+        found,
+        target,
+        keepsId,
+        lastEpoch,
+        partitions,
+        offsets(survey, found, count),
+        commits,
+        !survey.isComplete() || !unusable.isEmpty() || !review.requiredConsent().isEmpty(),
+        review);
+  }
+
+  /// A topic whose cleanup removes records must not share its objects with the entry.
+  TopicRestore withCleanup(Review cleanup) {
+    return cleanup.risks().isEmpty()
+        ? this
+        : new TopicRestore(
+            source,
+            target,
+            false,
+            lastEpoch,
+            partitions,
+            offsets,
+            commits,
+            true,
+            review.and(cleanup));
+  }
+
+  private static List<Long> committedProducers(Survey survey) {
+    return survey
+        .all(it -> it.commits() == null ? List.<Long>of() : it.commits().producers())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Review unknownOutcomes(Survey survey, Survey.Found found, MetadataImage image) {
+    boolean unknown =
+        found.copies().stream().anyMatch(LogCopy::openTransactions)
+            && image.topics().getTopic(Topic.TRANSACTION_STATE_TOPIC_NAME)
+                instanceof TopicImage state
+            && !state.partitions().values().stream()
+                .allMatch(it ->
+                    survey.reports().brokers().get(it.leader) instanceof LocalTrash.Report report
+                        && report.commits() != null);
+    return unknown
+        ? Review.of(
+            Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    found.entry().resource(),
+                    "Transactions were open at the deletion, and a coordinator is unavailable. They are aborted in this topic, even if their commit was decided.")
+                .requiringConsent())
+        : Review.SAFE;
+  }
+
+  private static Map<Integer, List<LogCopy>> byPartition(Stream<LogCopy> copies) {
+    return copies.collect(Collectors.groupingBy(copy -> copy.partition().partition()));
+  }
+
+  /// After an unclean election, the groups' offsets refer to other records.
+  private static List<SavedOffsets.Offset> offsets(
+      Survey survey, Survey.Found found, int partitions) {
+    Stream<SavedOffsets.Offset> atDeletion =
+        survey
+            .all(LocalTrash.Report::saved)
+            .filter(it -> it.cause() == SavedOffsets.Cause.TOPIC_DELETION)
+            .sorted(Comparator.comparingLong(SavedOffsets::timeMs))
+            .flatMap(it -> it.offsets().stream());
+    return Stream.concat(atDeletion, survey.all(LocalTrash.Report::current))
+        .filter(it ->
+            found.part() != Survey.Part.TAIL
+                && it.topicId().equals(found.topicId())
+                && it.partition().partition() < partitions)
+        .toList();
+  }
+
+  private static Review refusals(Survey.Found found, String target, MetadataImage image) {
+    if (found.topicId().equals(Uuid.ZERO_UUID.toString())) {
+      return Review.refused(
+          "An earlier release saved these records without indexes. Read them with millrace log dump.");
+    }
+    if (image.topics().getTopic(target) != null) {
+      return Review.refused(
+          "Topic " + target + " exists. Restore under another name with --as NAME.");
+    }
+    return Topic.isInternal(target) && !target.equals(found.entry().name())
+        ? Review.refused(target + " is an internal topic. Choose another name.")
+        : Review.SAFE;
+  }
+
+  private static Review risks(
+      Survey survey, Survey.Found found, String target, List<PartitionSource> partitions) {
+    List<Risk> risks = new ArrayList<>();
+    String resource = found.entry().resource();
+    List<Integer> incomplete =
+        partitions.stream().filter(it -> !it.complete()).map(PartitionSource::index).toList();
+    if (!incomplete.isEmpty()) {
+      risks.add(
+          Risk.of(
+                  Risk.Kind.LOSES_RECORDS,
+                  resource,
+                  "No available broker has a copy that is known to be complete for "
+                      + Counts.of(incomplete.size(), "partition")
+                      + ", such as partition "
+                      + incomplete.getFirst()
+                      + ".")
+              .requiringConsent());
+    }
+    if (!survey.isComplete()) {
+      risks.add(
+          Risk.of(
+              Risk.Kind.UNKNOWN,
+              resource,
+              survey.unavailable() + " Group offsets that they have saved are not restored."));
+    }
+    if (!target.equals(found.entry().name())) {
+      risks.add(
+          Risk.of(
+              Risk.Kind.EXPOSES_DATA,
+              "topic " + target,
+              "The ACLs and console masks of the new name apply to the records."));
+    }
+    return Review.of(risks);
+  }
+
+  /// The former settings, without those that name replicas or can no longer be set.
+  static Map<String, String> settings(Survey.Found source) {
+    Map<String, String> settings = new TreeMap<>(source.topic().settings());
+    settings.keySet().removeAll(OutdatedSettings.of(settings).keySet());
+    settings.keySet().removeIf(key -> key.endsWith(".replication.throttled.replicas"));
+    return settings;
+  }
+
+  /// Each partition's replicas, those with a copy first. Further replicas prefer unused racks.
+  List<Integer> replicas(PartitionSource partition, ClusterImage cluster) {
+    List<Integer> replicas =
+        new ArrayList<>(partition.copies().stream().map(LogCopy::broker).sorted().toList());
+    Collections.rotate(replicas, -partition.index());
+    List<BrokerRegistration> brokers = new ArrayList<>(new TreeMap<>(cluster.brokers()).values());
+    Collections.rotate(brokers, -partition.index());
+    int wanted =
+        Math.clamp(
+            source.topic().replicas() > 0 ? source.topic().replicas() : replicas.size(),
+            1,
+            brokers.size());
+    while (replicas.size() < wanted) {
+      replicas.add(
+          brokers.stream()
+              .filter(it -> !replicas.contains(it.id()))
+              .min(
+                  Comparator.comparing(BrokerRegistration::fenced)
+                      .thenComparingLong(it ->
+                          brokers.stream()
+                              .filter(other ->
+                                  replicas.contains(other.id()) && other.rack().equals(it.rack()))
+                              .count()))
+              .orElseThrow()
+              .id());
+    }
+    return replicas.subList(0, wanted);
+  }
+}

@@ -1,0 +1,237 @@
+package io.millrace.trash.feature;
+
+import io.millrace.admin.trash.TrashOperations;
+import io.millrace.log.hosted.LogDirectory;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.metrics.MetricSink;
+import io.millrace.runtime.metrics.MetricSource;
+import io.millrace.spi.BrokerContext;
+import io.millrace.spi.Feature;
+import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.management.OperationContext;
+import io.millrace.spi.management.OperationRegistry;
+import io.millrace.trash.Trash;
+import io.millrace.trash.TrashItem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+
+/// The trash. It must receive images before tiered storage, which asks it about deleted topics.
+public final class TrashFeature implements Feature {
+  private static final String RETENTION_MS = "trash.retention.ms";
+  private static final long DAY_MS = 86_400_000;
+  private static final long TICK_NANOS = 1_000_000_000;
+
+  @Override
+  public ConfigDef settings() {
+    return new ConfigDef()
+        .define(
+            RETENTION_MS,
+            ConfigDef.Type.LONG,
+            DAY_MS,
+            ConfigDef.Range.between(0, 365 * DAY_MS),
+            ConfigDef.Importance.MEDIUM,
+            "How long removed records and offsets can be restored. 0 disables the trash.");
+  }
+
+  @Override
+  public FeatureInstance create(BrokerContext broker) {
+    return new Running(
+        broker,
+        (Long) Objects.requireNonNull(settings().parse(broker.properties()).get(RETENTION_MS)));
+  }
+
+  private static final class Running implements FeatureInstance {
+    private final BrokerContext broker;
+    private final long retentionMs;
+    private final Trash trash;
+    private final TopicHistory history;
+    private final OffsetTrash offsets;
+    private final TrashCalls calls;
+    private final MetadataRows rows;
+
+    /// The directories whose maintenance is under way.
+    private final Set<LogDirectory> busy = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean stopped;
+
+    Running(BrokerContext broker, long retentionMs) {
+      this.broker = broker;
+      this.retentionMs = retentionMs;
+      this.trash =
+          broker.partitions().directories().installTrash(host -> new Trash(broker.world(), host));
+      this.history = new TopicHistory(broker, retentionMs);
+      this.offsets = new OffsetTrash(broker);
+      this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
+      this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);
+      trash.configure(history);
+      if (retentionMs > 0) {
+        broker
+            .transactions()
+            .protect(new InterruptedTransactions(broker.quorum()::image, history::effectOf, rows));
+        broker
+            .groups()
+            .beforeOffsetsDeleted((id, all) ->
+                saveOffsets(id, all.stream().map(it -> SavedOffsets.Offset.of(it, id))));
+        broker
+            .shares()
+            .beforeStateDeleted(
+                (id, all) -> saveOffsets(id, all.stream().map(SavedOffsets.Offset::of)));
+      }
+    }
+
+    private void saveOffsets(Uuid topicId, Stream<SavedOffsets.Offset> deleted) {
+      if (history.keepsDeleted(topicId)) {
+        offsets.save(SavedOffsets.Cause.TOPIC_DELETION, topicId.toString(), deleted.toList());
+      }
+    }
+
+    @Override
+    public void registerHandlers(ApiTable.Builder apis) {
+      if (retentionMs > 0) {
+        OffsetRecorder recorder = new OffsetRecorder(broker, offsets);
+        OffsetRecorder.APIS.forEach(api -> apis.wrap(api, recorder::around));
+      }
+    }
+
+    @Override
+    public void registerOperations(OperationRegistry registry) {
+      Set<String> running = ConcurrentHashMap.newKeySet();
+      calls.register(registry);
+      registry.read(
+          TrashOperations.LIST,
+          (context, _) -> calls.survey(null).thenApply(survey -> listing(context, survey)));
+      registry.change(
+          TrashOperations.RESTORE,
+          new RestoreHandler(
+              broker, calls, new ShareStartRestore(broker.dutyLoop(), calls, offsets), running));
+      registry.change(
+          TrashOperations.PURGE,
+          new PurgeHandler(calls, history, rows, broker.world().clock(), running));
+    }
+
+    private static TrashOperations.Listing listing(OperationContext context, Survey survey) {
+      List<TrashOperations.Eviction> evictions = new ArrayList<>();
+      survey
+          .reports()
+          .brokers()
+          .forEach((id, report) ->
+              report.evictions().stream()
+                  .filter(it -> context.seesTopic(it.partition().topic()))
+                  .forEach(it ->
+                      evictions.add(
+                          new TrashOperations.Eviction(id, it.partition(), it.timeMs()))));
+      return new TrashOperations.Listing(
+          survey.visibleTo(context).stream().map(Survey.Found::entry).toList(),
+          evictions,
+          survey.reports().mapReasons(context::redact).unavailable());
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+      return List.of(out -> {
+        out.single(
+            "millrace_trash_bytes",
+            MetricSink.Kind.GAUGE,
+            "Bytes of segments in this broker's trash.",
+            trash.items(_ -> true).stream().mapToLong(TrashItem::bytes).sum());
+        out.single(
+            "millrace_trash_evictions_total",
+            MetricSink.Kind.COUNTER,
+            "Items that left the trash early, because a disk was nearly full.",
+            trash.evictionCount());
+      });
+    }
+
+    @Override
+    public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+      boolean first = history.image().isEmpty();
+      recordMissedTrims(history.onImage(delta, image));
+      applyErasures(delta);
+      if (retentionMs > 0 && delta.topicsDelta() != null) {
+        UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
+      }
+      // Only now have staged logs had their chance to be adopted.
+      if (first && (retentionMs > 0 || !trash.isIdle() || !offsets.all().isEmpty())) {
+        broker.dutyLoop().schedule(TICK_NANOS, this::tick);
+      }
+    }
+
+    /// A replica that has not seen the final trims would keep their records when it follows them.
+    private void recordMissedTrims(List<TopicImage> enabled) {
+      var _ =
+          rows.write(
+              enabled.stream()
+                  .flatMap(topic ->
+                      history
+                          .missed
+                          .record(
+                              MissedErasures.outOfSync(topic),
+                              topic.id(),
+                              new MissedErasures.Erasure(-1, history.cleanup(topic.id())))
+                          .stream())
+                  .toList());
+    }
+
+    private void applyErasures(MetadataDelta delta) {
+      if (LinkStore.isChanged(delta, TopicDeletion.TABLE)
+          || LinkStore.isChanged(delta, MissedErasures.TABLE)) {
+        trash.onErasure();
+      }
+      if (delta.topicsDelta() != null) {
+        for (Uuid id : new TreeSet<>(delta.topicsDelta().deletedTopicIds())) {
+          if (!history.keepsDeleted(id)
+              && delta.image().topics().getTopic(id) instanceof TopicImage topic) {
+            trash.eraseRemains(topic.name());
+          }
+        }
+      }
+    }
+
+    private void tick() {
+      if (stopped) {
+        return;
+      }
+      long oldestMs = broker.world().clock().expiryMs() - retentionMs;
+      history.expireBefore(oldestMs);
+      offsets.expireBefore(oldestMs);
+      history.file.flush();
+      offsets.file.flush();
+      var _ =
+          rows.write(history.missed.tick(trash, broker.partitions().directories().directories()));
+      for (LogDirectory directory : broker.partitions().directories().directories()) {
+        if (directory.isOnline() && !trash.isIdle() && busy.add(directory)) {
+          broker
+              .partitions()
+              .directories()
+              .workers(directory)
+              .execute(() -> {
+                trash.maintain(directory, () -> stopped);
+                busy.remove(directory);
+              });
+        }
+      }
+      broker.dutyLoop().schedule(TICK_NANOS, this::tick);
+    }
+
+    @Override
+    public void stop() {
+      stopped = true;
+      calls.close();
+      history.file.close();
+      offsets.file.close();
+    }
+  }
+}

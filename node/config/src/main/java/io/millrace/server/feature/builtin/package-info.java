@@ -1,5 +1,0 @@
-/// The list of features that real and simulated nodes share.
-@NullMarked
-package io.millrace.server.feature.builtin;
-
-import org.jspecify.annotations.NullMarked;

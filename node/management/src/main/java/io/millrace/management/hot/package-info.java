@@ -1,0 +1,19 @@
+/// Hot partitions: which partitions get more than their share of a topic's traffic, and the keys
+/// that bring it there.
+///
+/// | class | job |
+/// |---|---|
+/// | [HotPartitions] | looks once a minute, and when somebody asks |
+/// | [TrafficWindows] | bytes that each led partition got in the last minutes |
+/// | [KeySampler] | reads stored batches of hot partitions on a worker |
+/// | [KeyCount] | the busiest keys of one partition |
+/// | [LeaderSurvey] | asks the other leaders of a topic |
+/// | [TrafficQuestion] | what can be asked |
+/// | [TopicTraffic] | the figures of a topic, and their form in an answer |
+///
+/// Nothing here is called by the path of a produced record. Partitions count their bytes anyway,
+/// and keys are read from the log afterwards.
+@NullMarked
+package io.millrace.management.hot;
+
+import org.jspecify.annotations.NullMarked;

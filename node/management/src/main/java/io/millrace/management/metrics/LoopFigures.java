@@ -1,0 +1,76 @@
+package io.millrace.management.metrics;
+
+import io.millrace.network.request.connection.LoopContext;
+import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.traffic.ConnectionCounts;
+import io.millrace.network.request.traffic.LoopTraffic;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// What the loops that serve connections have counted, added up. A monitor while it is gathered.
+final class LoopFigures {
+
+  private final LoopTraffic traffic = new LoopTraffic();
+  private final ConnectionCounts connections = new ConnectionCounts();
+  private final int[] pauses = new int[Pause.values().length];
+  private long heldBytes;
+  private int waitingProduces;
+  private int waitingFetches;
+  private int missing;
+
+  private LoopFigures(int loops) {
+    missing = loops;
+  }
+
+  /// Asks every loop for a copy, by message.
+  ///
+  /// @param then gets the sum, on the loop that answers last
+  static void gather(List<LoopContext> loops, Consumer<LoopFigures> then) {
+    LoopFigures sum = new LoopFigures(loops.size());
+    for (LoopContext loop : loops) {
+      loop.mailbox()
+          .post(() -> {
+            if (sum.add(loop)) {
+              then.accept(sum);
+            }
+          });
+    }
+  }
+
+  /// @return whether it was the last one
+  private synchronized boolean add(LoopContext loop) {
+    traffic.add(loop.traffic());
+    connections.add(loop.connections());
+    loop.countPauses(pauses);
+    heldBytes += loop.heldBytes();
+    waitingProduces += loop.waitingRequests(ApiKeys.PRODUCE);
+    waitingFetches += loop.waitingRequests(ApiKeys.FETCH);
+    return --missing == 0;
+  }
+
+  synchronized LoopTraffic traffic() {
+    return traffic;
+  }
+
+  synchronized ConnectionCounts connections() {
+    return connections;
+  }
+
+  /// Connections by [Pause#ordinal].
+  synchronized int[] pauses() {
+    return pauses;
+  }
+
+  synchronized int waitingProduces() {
+    return waitingProduces;
+  }
+
+  synchronized int waitingFetches() {
+    return waitingFetches;
+  }
+
+  synchronized long heldBytes() {
+    return heldBytes;
+  }
+}

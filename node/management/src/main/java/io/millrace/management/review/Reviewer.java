@@ -1,0 +1,159 @@
+package io.millrace.management.review;
+
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.change.Change;
+import io.millrace.admin.change.Change.AddPartitions;
+import io.millrace.admin.change.Change.DeleteTopic;
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.change.SettingRules;
+import io.millrace.admin.change.Usage;
+import io.millrace.admin.group.LagReport;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.topic.LogRange;
+import io.millrace.config.NodeConfig;
+import io.millrace.config.builtin.Features;
+import io.millrace.network.request.ErrorResponses;
+import io.millrace.security.Caller;
+import io.millrace.spi.InternalTopic;
+import io.millrace.spi.management.Deadlines;
+import io.millrace.spi.management.OperationContext;
+import io.millrace.spi.management.OperationDispatcher;
+import io.millrace.spi.management.OperationHandler;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.image.MetadataImage;
+
+/// Reviews changes with the rules of all features. Thread-safe.
+public record Reviewer(
+    Supplier<MetadataImage> images,
+    NodeConfig node,
+    OperationDispatcher dispatcher,
+    OperationHandler<LagReport.Request, LagReport> lag) {
+
+  /// Below the time that the command waits for a review.
+  private static final int USAGE_TIMEOUT_MS = 3_500;
+
+  public MetadataFacts facts() {
+    return new MetadataFacts(images.get(), node);
+  }
+
+  public static Review review(Change change, MetadataFacts facts, Usage usage) {
+    Optional<String> refusal = Optional.empty();
+    if (change instanceof DeleteTopic(String topic)) {
+      refusal =
+          Features.internalTopic(topic).flatMap(it -> it.deletionError(facts.node().values()));
+    } else if (change instanceof AddPartitions growth) {
+      refusal = Features.internalTopic(growth.topic()).flatMap(InternalTopic::expansionError);
+    }
+    return refusal.map(Review::refused).orElseGet(() -> Rules.ALL.review(change, facts, usage));
+  }
+
+  /// For the controller, which also receives requests through brokers that do not review them.
+  public static ApiError refusal(Change change, MetadataFacts facts) {
+    if (change.resource().type() != ConfigResource.Type.TOPIC) {
+      return ApiError.NONE;
+    }
+    List<String> refusals = review(change, facts, Usage.UNKNOWN).refusals();
+    return refusals.isEmpty()
+        ? ApiError.NONE
+        : new ApiError(Errors.POLICY_VIOLATION, String.join(" ", refusals));
+  }
+
+  /// Reads the usage that these changes depend on. Never fails: a missing part stays unknown.
+  CompletableFuture<Usage> usage(OperationContext context, List<Change> changes) {
+    MetadataFacts facts = facts();
+    Caller self = context.caller().node();
+    List<String> topics =
+        changes.stream()
+            .filter(it -> SettingRules.removesRecords(it, facts))
+            .map(it -> it.resource().name())
+            .toList();
+    List<String> groups =
+        changes.stream()
+            .map(Change::resource)
+            .filter(it -> it.type() == ConfigResource.Type.GROUP)
+            .map(ConfigResource::name)
+            .toList();
+    boolean offsets = changes.stream().anyMatch(Change.OfGroup.class::isInstance);
+    var ranges =
+        read(
+            !topics.isEmpty(),
+            () ->
+                dispatcher.read(self, BrokerReports.PARTITIONS, new BrokerReports.Topics(topics)));
+    var letters =
+        read(
+            !offsets && !groups.isEmpty(),
+            () ->
+                dispatcher.read(
+                    self,
+                    SharePartitionStatus.OPERATION,
+                    new SharePartitionStatus.Request(groups)));
+    var lags =
+        read(
+            !groups.isEmpty() || !topics.isEmpty(),
+            () ->
+                lags(
+                    new OperationContext(self, context.authorization(), Set.of()),
+                    topics.isEmpty() && groups.size() == 1 ? groups : List.of()));
+    return ranges.thenCompose(led ->
+        lags.thenCombine(
+            letters,
+            (report, shares) ->
+                new Usage(
+                    led.map(Reviewer::ranges).orElse(Map.of()),
+                    report.map(Reviewer::byId).orElse(Map.of()),
+                    report.map(LagReport::complete).orElse(false),
+                    shares.stream()
+                        .flatMap(it -> it.brokers().values().stream())
+                        .flatMap(List::stream)
+                        .toList())));
+  }
+
+  private <T> CompletableFuture<Optional<T>> read(
+      boolean needed, Supplier<CompletionStage<T>> request) {
+    return needed
+        ? Deadlines.run(dispatcher.loop(), USAGE_TIMEOUT_MS, request)
+            .handle((value, _) -> Optional.ofNullable(value))
+        : CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private CompletionStage<LagReport> lags(OperationContext context, List<String> groups) {
+    return lag.handle(context, new LagReport.Request(groups))
+        .exceptionally(failure ->
+            new LagReport(
+                ErrorResponses.unwrap(failure) instanceof GroupIdNotFoundException,
+                List.of(),
+                new TreeMap<>()));
+  }
+
+  private static Map<TopicPartition, LogRange> ranges(ClusterReport<List<LedPartition>> report) {
+    Map<TopicPartition, LogRange> ranges = new HashMap<>();
+    report
+        .brokers()
+        .values()
+        .forEach(
+            rows -> rows.forEach(it -> ranges.put(it.id(), new LogRange(it.start(), it.end()))));
+    return ranges;
+  }
+
+  private static Map<String, LagReport.Group> byId(LagReport report) {
+    Map<String, LagReport.Group> groups = new TreeMap<>();
+    report.groups().forEach(it -> groups.put(it.group(), it));
+    return groups;
+  }
+}

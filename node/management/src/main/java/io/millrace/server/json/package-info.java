@@ -1,5 +1,0 @@
-/// Single-line JSON objects for the audit log, the node log and exported documents.
-@NullMarked
-package io.millrace.server.json;
-
-import org.jspecify.annotations.NullMarked;

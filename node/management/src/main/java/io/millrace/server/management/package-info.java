@@ -1,5 +1,0 @@
-/// Handlers of the broker's built-in management operations. They run on the `management` loop.
-@NullMarked
-package io.millrace.server.management;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// The metrics of each part of a node: partitions, topics, the quorum, quotas, disks and others, a
-/// class for each.
-@NullMarked
-package io.millrace.server.metrics.source;
-
-import org.jspecify.annotations.NullMarked;

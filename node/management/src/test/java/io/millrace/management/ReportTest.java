@@ -1,0 +1,151 @@
+package io.millrace.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.report.AuditTail;
+import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.CoordinatedGroup;
+import io.millrace.admin.report.CorruptRange;
+import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.TieredPartition;
+import io.millrace.admin.report.TopicReport;
+import io.millrace.admin.report.TrafficReport;
+import io.millrace.admin.report.TrafficReport.Counts;
+import io.millrace.admin.report.TrafficReport.Sample;
+import io.millrace.runtime.real.RealWorld;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Reports in JSON, and in the text that earlier releases read.
+class ReportTest {
+
+  private static final TopicPartition ORDERS = new TopicPartition("eu-orders", 3);
+
+  @AutoClose private final RealWorld world = RealWorld.builder().loops(1).build();
+
+  @Test
+  void longLinesOfAnyCharactersCrossTheWire() {
+    String text = String.join("\n", "a" + "🌊".repeat(30_000), "€".repeat(40_000), "end");
+    short version = ApiKeys.DESCRIBE_CONFIGS.latestVersion();
+
+    var wire =
+        MessageUtil.toByteBufferAccessor(
+            new DescribeConfigsResult().setConfigs(KafkaTransport.entries(text)), version);
+
+    assertThat(KafkaTransport.text(new DescribeConfigsResult(wire, version).configs()))
+        .isEqualTo(text);
+  }
+
+  @Test
+  void positionsAndOffsetsCrossTheWire() {
+    var readers = List.of(new ReaderPlace(ORDERS, 4_711, 5, -1));
+    var led = List.of(new LedPartition(ORDERS, 1, 2, 30, 40));
+    var corrupt = List.of(new CorruptRange(ORDERS, 5, 6, true));
+
+    assertRoundTrip(BrokerReports.FETCH_POSITIONS, readers);
+    assertRoundTrip(BrokerReports.PARTITIONS, led);
+    assertRoundTrip(BrokerReports.CORRUPT, corrupt);
+    assertThat(LegacyReportText.readers(readers)).isEqualTo("eu-orders 3 4711 5 -1");
+    assertThat(LegacyReportText.partitions(led)).isEqualTo("eu-orders 3 1 2 30 40");
+    assertThat(LegacyReportText.corrupt(corrupt)).isEqualTo("eu-orders 3 5 6 true");
+  }
+
+  @Test
+  void aStoresFailureIsOneWordOfItsLine() {
+    var tiered =
+        List.of(
+            new TieredPartition(ORDERS, 1, "", false),
+            new TieredPartition(ORDERS, 2, "<E>\n 100%", true));
+
+    assertRoundTrip(BrokerReports.TIERED, tiered);
+    assertThat(LegacyReportText.tiered(tiered))
+        .isEqualTo("eu-orders 3 1 \neu-orders 3 2 %3CE%3E%0A+100%25");
+  }
+
+  @Test
+  void trafficCrossesTheWire() {
+    var traffic =
+        new TrafficReport(
+            9,
+            List.of(new Sample(60, new Counts(1, 2, 3))),
+            List.of(new TopicReport("orders", new Counts(4, 5, Long.MAX_VALUE), 7, 8, 9)),
+            new TrafficReport.Requests(List.of(1L, 2L), 3));
+
+    assertRoundTrip(BrokerReports.TRAFFIC, traffic);
+    assertThat(LegacyReportText.traffic(traffic))
+        .isEqualTo("9 1\n60 1 2 3\norders 4 5 9223372036854775807 7 8");
+  }
+
+  @Test
+  void aBrokerWithoutReplicasReportsNoTopic() {
+    var traffic =
+        new TrafficReport(9, List.of(new Sample(5, new Counts(0, 0, 0))), List.of(), null);
+
+    assertThat(LegacyReportText.traffic(traffic)).isEqualTo("9 1\n5 0 0 0");
+  }
+
+  @Test
+  void groupsOfAnyNameCrossTheWire() {
+    var groups =
+        List.of(
+            new CoordinatedGroup(
+                "a b+\n🌊",
+                GroupType.CLASSIC,
+                GroupState.PREPARING_REBALANCE,
+                Map.of(ORDERS, 7L),
+                List.of(ORDERS)),
+            new CoordinatedGroup("", GroupType.CONSUMER, GroupState.EMPTY, Map.of(), List.of()));
+
+    assertRoundTrip(BrokerReports.GROUPS, groups);
+    assertThat(LegacyReportText.groups(groups))
+        .isEqualTo(
+            "a+b%2B%0A%F0%9F%8C%8A Classic PreparingRebalance 1 eu-orders 3 7\n Consumer Empty 0\n");
+  }
+
+  /// Also with a field that a later release has added to each record.
+  private static <T> void assertRoundTrip(Operation<?, ClusterReport<T>> operation, T report) {
+    ClusterReport<T> sent = ClusterReport.of(1, report);
+    String json = ApiJson.write(sent);
+    String later = json.replaceAll("\\{(\"[a-z_]+\":)", "{\"added\":[1],$1");
+
+    assertThat(ApiJson.readResponse(operation, json)).isEqualTo(sent);
+    assertThat(ApiJson.readResponse(operation, later)).isEqualTo(sent);
+  }
+
+  @Test
+  void eachChangeInTheAuditFileIsToldOnceAndWhole(@TempDir Path directory) throws IOException {
+    String change = "{\"event\":\"change\"}";
+    Path file = directory.resolve("audit.log");
+    var reports = new AuditReports(world, 1, file.toString());
+    assertThat(reports.read(0).changes()).isEmpty();
+
+    Files.writeString(file, change + "\n{\"event\":\"sign-in\"}\n{\"event\":\"change\"");
+    AuditTail first = reports.read(0);
+    assertThat(first.changes()).containsExactly(change);
+
+    Files.writeString(file, ",\"node\":2}\n", StandardOpenOption.APPEND);
+    AuditTail second = reports.read(first.position());
+    assertThat(second.changes()).containsExactly("{\"event\":\"change\",\"node\":2}");
+
+    Files.writeString(file, change + "\n");
+    assertThat(reports.read(second.position()).changes()).containsExactly(change);
+  }
+}
