@@ -18,6 +18,11 @@ public interface EventLoop extends Executor {
   @Override
   void execute(Runnable step);
 
+  /// Runs `step` after the loop has polled its sockets again. Sliced work continues this way.
+  default void executeAfterPoll(Runnable step) {
+    execute(step);
+  }
+
   /// Runs `step` on this loop once, not before `delayNanos` have passed.
   Timer schedule(long delayNanos, Runnable step);
 }

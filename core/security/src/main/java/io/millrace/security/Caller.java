@@ -1,5 +1,6 @@
 package io.millrace.security;
 
+import io.millrace.runtime.Application;
 import java.net.InetAddress;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
@@ -38,6 +39,11 @@ public record Caller(
       @Nullable String clientId,
       ClientInformation software) {
     this(api, principal, listener, protocol, address, clientId, software, api.name);
+  }
+
+  /// Computed on each call.
+  public Application application() {
+    return Application.of(principal.toString(), clientId, address);
   }
 
   /// The same caller under another [#requestName].

@@ -1,5 +1,6 @@
 package io.millrace.network.request;
 
+import io.millrace.runtime.Application;
 import io.millrace.security.Caller;
 import java.net.InetAddress;
 import org.apache.kafka.common.network.ListenerName;
@@ -78,5 +79,10 @@ public record Request(
 
   public InetAddress peer() {
     return caller.address();
+  }
+
+  /// Computed on each call.
+  public Application application() {
+    return caller.application();
   }
 }

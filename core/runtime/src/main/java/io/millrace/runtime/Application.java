@@ -1,0 +1,112 @@
+package io.millrace.runtime;
+
+import java.net.InetAddress;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The unit of fairness and accounting: all clients with the same principal and the same client id,
+/// apart from its instance numbers. Anonymous clients that keep their library's default id are told
+/// apart by address.
+///
+/// Clients that agree in all three are one application: they share its budgets, and their
+/// connections take turns within its turn. Clients choose their ids, so this isolates mistakes, and
+/// is no access control.
+///
+/// @param principal as `User:name`
+/// @param clientId with `*` for numbers and generated parts, as in `consumer-orders-*`
+/// @param address empty unless it is needed to tell applications apart
+public record Application(String principal, String clientId, String address) {
+
+  /// Owns state whose creator is not recorded, such as state loaded from a log.
+  public static final Application UNKNOWN = new Application("", "", "");
+
+  private static final String ANONYMOUS = "User:ANONYMOUS";
+  private static final int MAX_CLIENT_ID_LENGTH = 128;
+  private static final int MIN_HASH_LENGTH = 8;
+
+  private static final Set<String> DEFAULT_CLIENT_IDS =
+      Set.of(
+          "",
+          "*",
+          "producer-*",
+          "consumer-*",
+          "consumer-null-*",
+          "adminclient-*",
+          "rdkafka",
+          "sarama",
+          "kgo",
+          "kafkajs",
+          "kafka-python-*",
+          "kafka-python-producer-*",
+          "aiokafka-*",
+          "aiokafka-producer-*");
+
+  /// Scans the client id, so hot paths keep the result.
+  public static Application of(String principal, @Nullable String clientId, InetAddress address) {
+    String pattern = clientId == null ? "" : pattern(clientId);
+    boolean unnamed = principal.equals(ANONYMOUS) && DEFAULT_CLIENT_IDS.contains(pattern);
+    return new Application(principal, pattern, unnamed ? address.getHostAddress() : "");
+  }
+
+  /// The application of a connection that has sent no request yet.
+  public static Application unidentified(InetAddress address) {
+    return of(ANONYMOUS, null, address);
+  }
+
+  /// Replaces each run of generated words with one `*`. Control characters become `?`, because the
+  /// result is logged.
+  private static String pattern(String id) {
+    int length = Math.min(id.length(), MAX_CLIENT_ID_LENGTH);
+    var pattern = new StringBuilder(length);
+    boolean afterWildcard = false;
+    int start = 0;
+    while (start < length) {
+      int end = start;
+      while (end < length && Character.isLetterOrDigit(id.charAt(end))) {
+        end++;
+      }
+      int stableEnd = stableEnd(id, start, end, afterWildcard);
+      if (afterWildcard && stableEnd == start && end > start) {
+        pattern.setLength(pattern.length() - 1);
+      } else {
+        afterWildcard = stableEnd < end;
+        pattern.append(id, start, stableEnd).append(afterWildcard ? "*" : "");
+      }
+      if (end < length) {
+        pattern.append(Character.isISOControl(id.charAt(end)) ? '?' : id.charAt(end));
+      }
+      start = end + 1;
+    }
+    return pattern.toString();
+  }
+
+  /// Where the part of a word ends that all instances share: `worker` of `worker17`, and nothing of
+  /// a hash or a part of a UUID.
+  private static int stableEnd(String id, int start, int end, boolean afterWildcard) {
+    int firstDigit = end;
+    boolean hex = true;
+    for (int i = start; i < end; i++) {
+      char c = id.charAt(i);
+      hex &= Character.digit(c, 16) >= 0;
+      if (Character.isDigit(c)) {
+        firstDigit = Math.min(firstDigit, i);
+      } else if (firstDigit < i) {
+        return start;
+      }
+    }
+    boolean generated =
+        afterWildcard ? hex || firstDigit < end : hex && end - start >= MIN_HASH_LENGTH;
+    return generated ? start : firstDigit;
+  }
+
+  @Override
+  public String toString() {
+    return equals(UNKNOWN)
+        ? "an unknown application"
+        : "client id '"
+            + clientId
+            + "' of "
+            + principal
+            + (address.isEmpty() ? "" : " at " + address);
+  }
+}
