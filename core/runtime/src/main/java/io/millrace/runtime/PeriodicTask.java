@@ -1,13 +1,11 @@
-package io.millrace.log.hosted;
+package io.millrace.runtime;
 
-import io.millrace.runtime.Clock;
-import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.Workers;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A task that is timed on a loop and runs on workers, never twice at a time. Thread-safe.
+/// A task that repeats with a fixed delay, never twice at a time. It is timed on a loop, and runs
+/// on that loop or on workers. Thread-safe.
 public final class PeriodicTask {
 
   /// One run, which may continue on other workers.
@@ -16,8 +14,8 @@ public final class PeriodicTask {
     void begin(Runnable done);
   }
 
-  private final Workers workers;
-  private final Clock clock;
+  private final @Nullable Workers workers;
+  private final LongSupplier nanos;
   private final LongSupplier intervalMs;
   private final Body body;
   private @Nullable EventLoop loop;
@@ -29,12 +27,41 @@ public final class PeriodicTask {
   private boolean repeat;
   private long dueNanos;
 
+  /// A task that runs on its loop. A step that throws does not end it.
+  public PeriodicTask(long intervalMs, Runnable step) {
+    this(() -> intervalMs, step);
+  }
+
+  /// The same with an interval that may change.
+  public PeriodicTask(LongSupplier intervalMs, Runnable step) {
+    this.workers = null;
+    this.nanos = () -> 0;
+    this.intervalMs = intervalMs;
+    this.body =
+        done -> {
+          try {
+            step.run();
+          } finally {
+            done.run();
+          }
+        };
+  }
+
+  /// A task that runs on workers.
+  ///
   /// @param intervalMs from the end of one run to the next
   public PeriodicTask(Workers workers, Clock clock, LongSupplier intervalMs, Body body) {
     this.workers = workers;
-    this.clock = clock;
+    this.nanos = clock::nanos;
     this.intervalMs = intervalMs;
     this.body = body;
+  }
+
+  /// Schedules the first run after one interval. Does nothing if the task is already started.
+  public synchronized void start(EventLoop on) {
+    if (loop == null) {
+      start(on, Long.MAX_VALUE);
+    }
   }
 
   /// @param maxDelayMs limits the time before the first run
@@ -43,6 +70,7 @@ public final class PeriodicTask {
     schedule(Math.min(maxDelayMs, intervalMs.getAsLong()));
   }
 
+  /// A current run continues, and may itself call this. The task can be started again.
   public synchronized void stop() {
     loop = null;
   }
@@ -53,14 +81,14 @@ public final class PeriodicTask {
       repeat = true;
     } else if (loop != null) {
       running = true;
-      dueNanos = clock.nanos();
-      workers.execute(() -> body.begin(this::onDone));
+      dueNanos = nanos.getAsLong();
+      (workers != null ? workers : loop).execute(() -> body.begin(this::onDone));
     }
   }
 
-  /// How long the current run has been due; 0 between runs.
+  /// How long the current run on workers has been due; 0 between runs.
   public synchronized long backlogNanos() {
-    return running ? clock.nanos() - dueNanos : 0;
+    return running ? nanos.getAsLong() - dueNanos : 0;
   }
 
   private synchronized void onDone() {
@@ -80,9 +108,17 @@ public final class PeriodicTask {
     }
   }
 
-  private synchronized void onTimer(long scheduled) {
-    if (scheduled == generation && !running) {
-      runSoon();
+  private void onTimer(long scheduled) {
+    synchronized (this) {
+      if (scheduled != generation || running || loop == null) {
+        return;
+      }
+      if (workers != null) {
+        runSoon();
+        return;
+      }
+      running = true;
     }
+    body.begin(this::onDone);
   }
 }
