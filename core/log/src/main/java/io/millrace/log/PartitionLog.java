@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. Batches below the recovery point are never written again, except by the very same bytes where
 ///    they are corrupt ([RangeRepair#repair]); a cut takes the point back first.
 /// 4. A flush makes no disk call under the guard. So its steps there declare no [IOException].
-public final class PartitionLog {
+public final class PartitionLog implements LogView {
 
   private final LogState log;
   private final LogAppender appender;
@@ -88,6 +88,7 @@ public final class PartitionLog {
     return log.topicId;
   }
 
+  @Override
   public LogConfig config() {
     return log.config;
   }
@@ -99,12 +100,12 @@ public final class PartitionLog {
     log.usage.markActive();
   }
 
-  /// First offset that readers may ask for.
+  @Override
   public long logStartOffset() {
     return log.logStartOffset;
   }
 
-  /// First offset that is read from disk. Only a tiered log has offsets before it.
+  @Override
   public long localStartOffset() {
     return log.localStartOffset();
   }
@@ -114,7 +115,7 @@ public final class PartitionLog {
     return log.segments.first().baseOffset();
   }
 
-  /// The offset that the next record gets.
+  @Override
   public long logEndOffset() {
     return log.nextOffset;
   }
@@ -138,17 +139,17 @@ public final class PartitionLog {
         : Math.min(log.indexedPoint, log.damage.getFirst().firstOffset());
   }
 
-  /// Leader epoch of the last batch or of the last [LeaderEpochs#assign]; -1 when there is none.
+  @Override
   public int latestEpoch() {
     return log.epochs.latestEpoch();
   }
 
-  /// Bytes of all segments.
+  @Override
   public long size() {
     return log.segments.size();
   }
 
-  /// Base offset of the segment that appends go to.
+  @Override
   public long activeSegmentBaseOffset() {
     return log.segments.active().baseOffset();
   }
@@ -157,7 +158,7 @@ public final class PartitionLog {
     return log.segments.count();
   }
 
-  /// Counts cuts: what was copied before one may be gone.
+  @Override
   public int truncations() {
     return log.truncations;
   }
@@ -170,15 +171,17 @@ public final class PartitionLog {
     original.log.epochs.forEach(log.epochs::assign);
   }
 
-  /// The wall clock that this log uses for timestamps.
+  @Override
   public long nowMs() {
     return log.nowMs();
   }
 
+  @Override
   public LeaderEpochs epochs() {
     return log.epochs;
   }
 
+  @Override
   public ProducerStates producers() {
     return producers;
   }
@@ -219,8 +222,7 @@ public final class PartitionLog {
     return log.firstDamage();
   }
 
-  /// Up to where it is known which offsets the log has: its end, but where the last batches are
-  /// damaged. Those may have had more offsets than the log counts, as long as a replica may know.
+  @Override
   public long knownEnd() {
     CorruptRange damaged = log.damagedEnd();
     return damaged == null || damaged.lost() ? log.nextOffset : damaged.firstOffset();
@@ -300,8 +302,7 @@ public final class PartitionLog {
     return appender.asFollower(bytes, position, length, leaderEpoch);
   }
 
-  /// Whether this log is empty and the first of these batches spans its start: what a leader sends
-  /// whose log was deleted up to the middle of a batch.
+  @Override
   public boolean isSpannedBy(ByteBuffer bytes, int position, int length) {
     return log.logStartOffset == log.nextOffset
         && BatchFraming.sizeAt(bytes, position, position + length) > 0
@@ -322,13 +323,7 @@ public final class PartitionLog {
     return outcome;
   }
 
-  /// Finds the batches from the one that holds `startOffset` on.
-  ///
-  /// @param maxBytes upper bound of the slice
-  /// @param maxOffsetExclusive only batches below: high watermark, last stable offset or log end,
-  ///   by who asks
-  /// @param minOneBatch whether the first batch is given whole even when larger than `maxBytes`;
-  ///   otherwise nothing is read where it does not fit
+  @Override
   public LogRead read(
       long startOffset, int maxBytes, long maxOffsetExclusive, boolean minOneBatch) {
     return reader.read(startOffset, maxBytes, maxOffsetExclusive, minOneBatch);
@@ -353,7 +348,7 @@ public final class PartitionLog {
     return reader.upperBound(startOffset, slice);
   }
 
-  /// Aborted transactions that touch `[startOffset, endOffset)`, for read_committed fetches.
+  @Override
   public List<AbortedTransaction> abortedTransactions(long startOffset, long endOffset)
       throws IOException {
     List<AbortedTransaction> found = null;
@@ -377,13 +372,12 @@ public final class PartitionLog {
     return found != null ? found : List.of();
   }
 
-  /// The first record with a timestamp at or after the target; offset -1 when there is none. May
-  /// read a good part of one segment.
+  @Override
   public OffsetTimestamp searchTimestamp(long targetTimestampMs) throws IOException {
     return run(TimestampSearch.firstAtOrAfter(targetTimestampMs));
   }
 
-  /// The record with the largest timestamp; offset -1 when the log has none.
+  @Override
   public OffsetTimestamp maxTimestamp() throws IOException {
     return run(TimestampSearch.largest());
   }
@@ -395,10 +389,7 @@ public final class PartitionLog {
     return search.found();
   }
 
-  /// Takes a search by time further.
-  ///
-  /// @return whether it is over; else [TimestampSearch#read] is due, which needs no guard
-  /// @throws CorruptIndexException when an index is made anew, and the search is to begin again
+  @Override
   public boolean locate(TimestampSearch search) throws IOException {
     return search.locate(log, truncations());
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the log remembers of each producer: its epoch and last batches (to refuse gaps and to
 /// recognise repetitions), and its open transaction. Used under the log's guard.
-public final class ProducerStates {
+public final class ProducerStates implements ProducersView {
 
   private final LogState log;
 
@@ -15,12 +15,12 @@ public final class ProducerStates {
     this.log = log;
   }
 
-  /// All producers that have not expired, in the order in which they appeared.
+  @Override
   public List<ActiveProducer> activeProducers() {
     return log.producers.active();
   }
 
-  /// A view that is valid until the next call on the log.
+  @Override
   public @Nullable ProducerState state(long producerId) {
     return log.producers.producer(producerId);
   }
@@ -29,8 +29,7 @@ public final class ProducerStates {
     return log.producers.size();
   }
 
-  /// First offset of the earliest transaction that is open, or decided at or above the high
-  /// watermark; -1 when there is none.
+  @Override
   public long firstUnstableOffset() {
     long first = log.producers.firstUnstableOffset();
     return first < 0 ? -1 : Math.max(first, log.logStartOffset);
@@ -76,7 +75,7 @@ public final class ProducerStates {
     log.accountProducers();
   }
 
-  /// See [io.millrace.log.producer.ProducerTable#transactionalEnd].
+  @Override
   public long transactionalEnd() {
     return log.producers.transactionalEnd();
   }

@@ -165,4 +165,9 @@ public final class Tierable {
   public void beginBehind(LogPrefix prefix) throws IOException {
     new LogTruncation(log, owner).behind(prefix);
   }
+
+  /// See [LogHead#extendLocalTo].
+  public void extendLocalTo(long offset) throws IOException {
+    log.head.extendLocalTo(offset);
+  }
 }

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 /// assigned: what it lacks after a crash is found again in the batches above the recovery point.
 /// Epochs without a record are left out, since a start drops them: a new leader of thousands of
 /// partitions would have to write as many files for nothing.
-public final class LeaderEpochs {
+public final class LeaderEpochs implements EpochsView {
 
   private int[] epochs = new int[4];
   private long[] starts = new long[4];
@@ -42,7 +42,7 @@ public final class LeaderEpochs {
     return loaded;
   }
 
-  /// A copy with the epochs that begin below the offset.
+  @Override
   public LeaderEpochs below(long offset) {
     LeaderEpochs copy = new LeaderEpochs();
     forEachBelow(offset, copy::add);
@@ -59,7 +59,7 @@ public final class LeaderEpochs {
     return count;
   }
 
-  /// -1 when there is none.
+  @Override
   public int latestEpoch() {
     return count == 0 ? -1 : epochs[count - 1];
   }
@@ -74,7 +74,7 @@ public final class LeaderEpochs {
     return count == 0 ? -1 : starts[0];
   }
 
-  /// -1 when there is none.
+  @Override
   public int earliestEpoch() {
     return count == 0 ? -1 : epochs[0];
   }
@@ -109,8 +109,7 @@ public final class LeaderEpochs {
     }
   }
 
-  /// The end of `epoch`: the start of the next higher one, or `logEndOffset` for the latest. An
-  /// epoch above the latest is undefined.
+  @Override
   public EpochEnd endOffsetFor(int epoch, long logEndOffset) {
     if (epoch < 0) {
       return EpochEnd.UNDEFINED;
@@ -125,8 +124,7 @@ public final class LeaderEpochs {
     return new EpochEnd(higher == 0 ? epoch : epochs[higher - 1], starts[higher]);
   }
 
-  /// Like [#endOffsetFor], for a log whose leader does not record its own epoch: an epoch above the
-  /// latest ends at the log end.
+  @Override
   public EpochEnd mirroredEndOffsetFor(int epoch, long logEndOffset) {
     return epoch > latestEpoch()
         ? new EpochEnd(count == 0 ? epoch : latestEpoch(), logEndOffset)
@@ -141,8 +139,7 @@ public final class LeaderEpochs {
     }
   }
 
-  /// The first offset with this epoch or a later one. Rises with the log start offset, unless the
-  /// epoch is pinned.
+  @Override
   public long startOffsetFor(int epoch, long logEndOffset) {
     if (epoch == pinnedEpoch && pinnedStart >= 0) {
       return pinnedStart;
@@ -151,7 +148,7 @@ public final class LeaderEpochs {
     return index == count ? logEndOffset : starts[index];
   }
 
-  /// The epoch that the record at `offset` has, -1 when the offset lies before all that is known.
+  @Override
   public int epochForOffset(long offset) {
     int found = Arrays.binarySearch(starts, 0, count, offset);
     int index = found >= 0 ? found : -found - 2;
@@ -225,7 +222,7 @@ public final class LeaderEpochs {
     forEach(countBelow(logEndOffset), action);
   }
 
-  /// Every entry in ascending order.
+  @Override
   public void forEach(BiConsumer<Integer, Long> action) {
     forEach(count, action);
   }

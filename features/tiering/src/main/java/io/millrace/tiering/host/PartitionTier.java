@@ -116,7 +116,7 @@ public record PartitionTier(Partition partition) {
       PartitionLog log = replica.log();
       try {
         if (log.localStartOffset() == localStart && log.logStartOffset() <= from) {
-          log.head().extendLocalTo(from);
+          log.tierable().extendLocalTo(from);
           replica.repairCorruption();
         }
       } catch (IOException e) {
