@@ -1,6 +1,5 @@
 package io.millrace.log;
 
-import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.tier.CompactedPrefix;
@@ -195,9 +194,5 @@ final class Retention {
     } else {
       log.snapshots.deleteBelow(offset);
     }
-  }
-
-  static boolean isDeletedFile(String name) {
-    return name.endsWith(LogFiles.DELETED);
   }
 }

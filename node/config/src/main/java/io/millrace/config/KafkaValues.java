@@ -1,8 +1,6 @@
 package io.millrace.config;
 
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.TopicConfig;
@@ -99,13 +97,6 @@ public final class KafkaValues extends AbstractKafkaConfig {
   public String metadataLogDir() {
     @Nullable String dir = getString(MetadataLogConfig.METADATA_LOG_DIR_CONFIG);
     return dir != null ? dir : logDirs().getFirst();
-  }
-
-  /// Lower-cased names of the rebalance protocols that the group coordinator speaks.
-  public List<String> rebalanceProtocols() {
-    return getList("group.coordinator.rebalance.protocols").stream()
-        .map(name -> name.toLowerCase(Locale.ROOT))
-        .toList();
   }
 
   private long millisOrHours(String millisKey, String hoursKey) {

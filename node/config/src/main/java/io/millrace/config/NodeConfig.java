@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.raft.QuorumConfig;
 
 /// What a node is started with: Kafka's `server.properties`, checked as a whole. Immutable.
@@ -182,10 +181,6 @@ public final class NodeConfig {
 
   public QuorumConfig quorum() {
     return new QuorumConfig(values);
-  }
-
-  public GroupCoordinatorConfig groupCoordinator() {
-    return new GroupCoordinatorConfig(values);
   }
 
   /// What the user should know, though it does not stop the start; each a sentence.

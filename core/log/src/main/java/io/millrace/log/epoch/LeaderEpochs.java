@@ -64,11 +64,6 @@ public final class LeaderEpochs implements EpochsView {
     return count == 0 ? -1 : epochs[count - 1];
   }
 
-  /// Start of the latest epoch, -1 when there is none.
-  public long latestStartOffset() {
-    return count == 0 ? -1 : starts[count - 1];
-  }
-
   /// Start of the earliest epoch, -1 when there is none.
   public long earliestStartOffset() {
     return count == 0 ? -1 : starts[0];

@@ -45,19 +45,6 @@ public record TopicSettings(
     this(log, minInSyncReplicas, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 1);
   }
 
-  /// Sets `unclean.leader.election.enable`.
-  public TopicSettings withUncleanElection(boolean enabled) {
-    return new TopicSettings(
-        log,
-        minInSyncReplicas,
-        throttledLeaders,
-        throttledFollowers,
-        reassignmentThrottles,
-        minInSyncRacks,
-        enabled,
-        policy);
-  }
-
   /// Also limits the log's cleanup as the policy demands.
   public TopicSettings withPolicy(PartitionPolicy next) {
     return new TopicSettings(

@@ -54,11 +54,6 @@ final class Bytes {
     return unsignedVarint() - 1;
   }
 
-  /// Skips a compact string or byte field, null included.
-  Bytes skipCompact() {
-    return skip(Math.max(0, compactLength()));
-  }
-
   /// Skips a section of tagged fields.
   Bytes skipTags() {
     for (int left = unsignedVarint(); left > 0; left--) {
