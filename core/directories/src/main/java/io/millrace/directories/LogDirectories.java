@@ -112,7 +112,8 @@ public final class LogDirectories {
     this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
     this.removal = new FolderRemoval(world, this::workers, this::fail, this::isClosing);
     this.futures = new FutureLogs(world.disk(), this, removal);
-    this.producerBudget = config.budgets().producerBudget(world.memory().heapBytes());
+    this.producerBudget =
+        config.budgets().producerBudget(world.budgets(), world.memory().heapBytes());
     // The kernel has one limit for all devices.
     LongSupplier dirtyShare = () -> world.disk().dirtyLimit() / this.directories.size();
     for (LogDirectory directory : directories) {

@@ -4,10 +4,12 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.MemoryLimits;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.real.RealWorld;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -24,6 +26,7 @@ final class StagedWorld implements World, AutoCloseable {
   /// A Sunday in November 2026.
   static final long START_MS = 1_795_000_000_000L;
 
+  private final Budgets budgets = new Budgets(MemoryLimits.USUAL.heapBytes());
   private final RealWorld real = RealWorld.builder().build();
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
   private final PriorityQueue<Due> timers =
@@ -94,6 +97,11 @@ final class StagedWorld implements World, AutoCloseable {
         return nanos;
       }
     };
+  }
+
+  @Override
+  public Budgets budgets() {
+    return budgets;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.runtime;
 
+import io.millrace.runtime.budget.Budgets;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +51,9 @@ public interface World {
   default MemoryLimits memory() {
     return MemoryLimits.USUAL;
   }
+
+  /// The limits on the state that clients create on this node.
+  Budgets budgets();
 
   /// Takes whatever pause the start of this node has left to take now: it has loaded what it needs,
   /// and soon others wait for it. Blocks; on a worker. Worlds without such pauses do nothing.

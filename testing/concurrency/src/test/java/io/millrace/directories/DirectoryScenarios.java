@@ -11,6 +11,9 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.runtime.PeriodicTask;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
+import io.millrace.runtime.budget.Charge;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,9 +69,9 @@ public final class DirectoryScenarios {
     assertThat(runs).hasValue(2);
   }
 
-  @Explores(LogUsage.class)
+  @Explores({Budget.class, Charge.class})
   public static void aDeletedLogReturnsItsProducerBudget() {
-    ProducerBudget budget = BudgetSettings.DEFAULTS.producerBudget(1 << 20);
+    ProducerBudget budget = BudgetSettings.DEFAULTS.producerBudget(new Budgets(1 << 20), 1 << 20);
     var usage = new LogUsage();
     usage.join(null, budget, "orders", () -> {});
     new Threads().run(() -> usage.setProducers(3, 300), usage::leave);

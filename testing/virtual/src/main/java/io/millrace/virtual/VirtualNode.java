@@ -3,10 +3,12 @@ package io.millrace.virtual;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.MemoryLimits;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// One incarnation of a process on a virtual machine, as the [World] of the code that runs in it.
 public final class VirtualNode implements World {
 
+  private final Budgets budgets = new Budgets(MemoryLimits.USUAL.heapBytes());
   private final Machine machine;
   private final int number;
   private final Scheduler scheduler;
@@ -66,6 +69,11 @@ public final class VirtualNode implements World {
   @Override
   public Clock clock() {
     return machine.clock();
+  }
+
+  @Override
+  public Budgets budgets() {
+    return budgets;
   }
 
   @Override

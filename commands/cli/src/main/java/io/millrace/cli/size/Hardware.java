@@ -34,8 +34,7 @@ final class Hardware {
       case NETWORK_IN, NETWORK_OUT -> networkGbit * 1e9 / Byte.SIZE;
       case CPU -> cores;
       case HEAP -> heapGb * 1e9;
-      case PRODUCER_STATE ->
-          BudgetSettings.DEFAULTS.producerBudget((long) (heapGb * 1e9)).limitBytes();
+      case PRODUCER_STATE -> BudgetSettings.DEFAULTS.maxProducerBytes((long) (heapGb * 1e9));
     };
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.log.budget;
 
+import io.millrace.runtime.budget.Budgets;
+
 /// Limits that protect a node's disks and heap. Kafka has neither.
 ///
 /// @param minFreeBytes the free-space floor of each directory; 0 for none, or [#AUTOMATIC]
@@ -16,7 +18,13 @@ public record BudgetSettings(long minFreeBytes, long producerStateBytes) {
     return minFreeBytes == AUTOMATIC ? Math.clamp(volumeBytes / 16, 1, 128 << 20) : minFreeBytes;
   }
 
-  public ProducerBudget producerBudget(long heapBytes) {
-    return new ProducerBudget(producerStateBytes == AUTOMATIC ? heapBytes / 4 : producerStateBytes);
+  public long maxProducerBytes(long heapBytes) {
+    return producerStateBytes == AUTOMATIC ? heapBytes / 4 : producerStateBytes;
+  }
+
+  /// Other budgets do not reduce a configured limit.
+  public ProducerBudget producerBudget(Budgets budgets, long heapBytes) {
+    return new ProducerBudget(
+        budgets, Math.max(0, producerStateBytes), maxProducerBytes(heapBytes));
   }
 }

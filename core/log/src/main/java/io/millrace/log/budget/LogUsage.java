@@ -1,13 +1,15 @@
 package io.millrace.log.budget;
 
 import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.budget.Charge;
 import org.jspecify.annotations.Nullable;
 
 /// Connects one log to the budgets and the background work of its directory. A log that has not
 /// joined, such as the metadata log, has no limits. Used under the log's guard.
 public final class LogUsage {
   private @Nullable DirectorySpace space;
-  private ProducerBudget.@Nullable Share share;
+  private @Nullable ProducerBudget budget;
+  private @Nullable Charge charge;
   private Runnable onActive = () -> {};
   private boolean internal;
   private boolean active;
@@ -20,17 +22,17 @@ public final class LogUsage {
     // Tiered storage needs its internal topic to free disk space.
     this.internal = topic.startsWith("__");
     this.onActive = onActive;
-    share = budget.join(topic);
-    share.add(producerBytes);
+    this.budget = budget;
+    charge = budget.open(topic);
+    charge.set(producerBytes);
     active = false;
     markActive();
   }
 
   /// Returns the log's share of the producer budget. Any thread.
-  public synchronized void leave() {
-    if (share != null) {
-      share.leave(producerBytes);
-      share = null;
+  public void leave() {
+    if (charge != null) {
+      charge.close();
     }
   }
 
@@ -71,21 +73,20 @@ public final class LogUsage {
 
   /// Without the guard, the result may be slightly outdated.
   public boolean admitsNewProducer() {
-    ProducerBudget.Share shared = share;
-    return shared == null || internal || shared.admitsAnother(producers);
+    return budget == null || charge == null || internal || budget.admitsAnother(charge, producers);
+  }
+
+  public void onProducerRefused() {
+    if (budget != null) {
+      budget.recordRefusal();
+    }
   }
 
   public void setProducers(int count, long bytes) {
     producers = count;
-    if (bytes != producerBytes) {
-      account(bytes);
-    }
-  }
-
-  private synchronized void account(long bytes) {
-    if (share != null) {
-      share.add(bytes - producerBytes);
-    }
     producerBytes = bytes;
+    if (charge != null) {
+      charge.set(bytes);
+    }
   }
 }

@@ -1,7 +1,8 @@
 package io.millrace.log.budget;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
+import io.millrace.runtime.budget.Charge;
 
 /// Bounds the heap for producer state over all replicas of a node. Thread-safe.
 ///
@@ -10,10 +11,10 @@ import java.util.Map;
 /// | a quarter | a sweep each minute counts how long producers are idle |
 /// | a half | the sweep expires producers that are idle for [#IDLE_SWEEPS] minutes |
 ///
-/// Leaders refuse new producers of a topic that holds [#FREE_MULTIPLE] times as much as is still
-/// free (the *dynamic threshold* of Choudhury and Hahne). So the largest topics are limited first,
-/// and always leave space for the others. The state of an active producer is never dropped.
+/// The owners in its [Budget] are topics, because followers do not know a producer's application.
+/// The state of an active producer is never dropped.
 public final class ProducerBudget {
+  public static final String NAME = "producers";
   public static final long SWEEP_INTERVAL_MS = 60_000;
 
   /// Three times the longest default delivery timeout of common clients, so no retry is pending.
@@ -32,80 +33,40 @@ public final class ProducerBudget {
   /// rest: their leaders do not know this node's free space.
   private static final int GUARANTEED_PART = 8;
 
-  private final long limitBytes;
+  private final Budget budget;
 
-  // Changed under this object's lock.
-  private final Map<String, Share> shares = new HashMap<>();
-  private volatile int topics;
-  private volatile long usedBytes;
-
-  /// Counts no topic beyond its limit. Followers keep whatever several leaders have accepted, and
-  /// that must not block the other topics.
-  private volatile long chargedBytes;
-
-  ProducerBudget(long limitBytes) {
-    this.limitBytes = limitBytes;
+  ProducerBudget(Budgets budgets, long minBytes, long maxBytes) {
+    budget = budgets.heap(NAME, FREE_MULTIPLE, minBytes, maxBytes);
   }
 
   public long limitBytes() {
-    return limitBytes;
+    return budget.limit();
   }
 
   public long usedBytes() {
-    return usedBytes;
+    return budget.used();
   }
 
   public boolean needsSweep() {
-    return usedBytes > limitBytes / 4;
+    return usedBytes() > limitBytes() / 4;
   }
 
   public boolean needsExpiry() {
-    return usedBytes > limitBytes / 2;
+    return usedBytes() > limitBytes() / 2;
   }
 
   /// Adds one log of a topic.
-  synchronized Share join(String topic) {
-    Share share = shares.computeIfAbsent(topic, Share::new);
-    share.logs++;
-    topics = shares.size();
-    return share;
+  Charge open(String topic) {
+    return budget.open(topic);
   }
 
-  /// The state of one topic's logs.
-  final class Share {
-    private final String topic;
-    private volatile long bytes;
-    private int logs;
+  boolean admitsAnother(Charge log, int producersOfLog) {
+    return producersOfLog < GUARANTEED_PRODUCERS
+        || log.admitsNew(1)
+        || log.ownerAmount() * budget.owners() < limitBytes() / GUARANTEED_PART;
+  }
 
-    private Share(String topic) {
-      this.topic = topic;
-    }
-
-    boolean admitsAnother(int producersOfLog) {
-      return producersOfLog < GUARANTEED_PRODUCERS
-          || bytes * topics < limitBytes / GUARANTEED_PART
-          || bytes < FREE_MULTIPLE * (limitBytes - chargedBytes);
-    }
-
-    void add(long change) {
-      long maxBytes = Math.ceilDiv(limitBytes * FREE_MULTIPLE, FREE_MULTIPLE + 1);
-      synchronized (ProducerBudget.this) {
-        long before = bytes;
-        bytes = before + change;
-        usedBytes = usedBytes + change;
-        chargedBytes = chargedBytes + Math.min(bytes, maxBytes) - Math.min(before, maxBytes);
-      }
-    }
-
-    /// Removes one log, with its producers.
-    void leave(long bytesOfLog) {
-      synchronized (ProducerBudget.this) {
-        add(-bytesOfLog);
-        if (--logs == 0) {
-          shares.remove(topic);
-          topics = shares.size();
-        }
-      }
-    }
+  void recordRefusal() {
+    budget.recordRefusal();
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.runtime.MemoryLimits;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.NioDisk;
 import io.millrace.runtime.real.kernel.TimeSlice;
@@ -58,6 +59,7 @@ public final class RealWorld implements World, AutoCloseable {
   private final ThreadWorkers coldReaders;
   private final NettyNetwork network;
   private final MemoryLimits memory;
+  private final Budgets budgets = new Budgets(Runtime.getRuntime().maxMemory());
   private volatile boolean closing;
 
   private RealWorld(Builder options) {
@@ -127,6 +129,11 @@ public final class RealWorld implements World, AutoCloseable {
   @Override
   public Entropy entropy() {
     return entropy;
+  }
+
+  @Override
+  public Budgets budgets() {
+    return budgets;
   }
 
   @Override

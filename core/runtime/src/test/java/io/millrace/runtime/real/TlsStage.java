@@ -11,6 +11,7 @@ import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -151,6 +152,11 @@ final class TlsStage implements Stage {
     @Override
     public Entropy entropy() {
       return real.entropy();
+    }
+
+    @Override
+    public Budgets budgets() {
+      return real.budgets();
     }
 
     @Override

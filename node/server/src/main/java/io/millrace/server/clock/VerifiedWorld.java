@@ -8,6 +8,7 @@ import io.millrace.runtime.Network;
 import io.millrace.runtime.ObjectStore;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,11 @@ public record VerifiedWorld(World machine, VerifiedClock clock) implements World
   @Override
   public Entropy entropy() {
     return machine.entropy();
+  }
+
+  @Override
+  public Budgets budgets() {
+    return machine.budgets();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import java.util.List;
@@ -44,6 +45,11 @@ public record ClientMachine(World world, EveryRequestAnswered answers, NobodySta
   @Override
   public Entropy entropy() {
     return world.entropy();
+  }
+
+  @Override
+  public Budgets budgets() {
+    return world.budgets();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -98,6 +99,11 @@ public final class ClientProcess implements World {
   @Override
   public Entropy entropy() {
     return machine.entropy();
+  }
+
+  @Override
+  public Budgets budgets() {
+    return machine.budgets();
   }
 
   @Override

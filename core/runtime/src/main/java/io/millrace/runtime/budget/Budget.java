@@ -1,0 +1,174 @@
+package io.millrace.runtime.budget;
+
+import io.millrace.runtime.Application;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Bounds one kind of state that clients create, and refuses its largest creator first.
+/// Thread-safe.
+///
+/// An owner may create state while it holds at most a multiple of what remains free (the *dynamic
+/// threshold* of Choudhury and Hahne). So a single owner can use most of the budget, and always
+/// leaves space for smaller ones. A budget only refuses: it never drops state, and counts loaded or
+/// replicated state even beyond its limit.
+public final class Budget {
+  public static final String BYTES = "bytes";
+
+  /// One owner can take 15/16 of the budget.
+  public static final int FREE_MULTIPLE = 15;
+
+  /// Existing state may grow until this much less is free, so it continues when its owner is
+  /// refused new state.
+  private static final int GROWTH_FACTOR = 4;
+
+  /// Each time this many more accounts exist, new applications are grouped more coarsely. That
+  /// bounds the accounts, and makes one owner of an application with random client ids.
+  private static final int ACCOUNTS_PER_LEVEL = 1_024;
+
+  private static final int[] CLIENT_ID_PREFIXES = {Integer.MAX_VALUE, 12, 4, 0};
+  private static final int REPORTED_OWNERS = 5;
+
+  private final String name;
+  private final String unit;
+  private final int freeMultiple;
+  private final LongSupplier capacity;
+  private volatile double reserveFactor = 1;
+
+  // Changed under this object's lock, as are accounts and charges.
+  private final Map<String, Account> accounts = new LinkedHashMap<>();
+  private volatile long used;
+  private long refusals;
+
+  /// Updated when an account changes, so it may be outdated after the largest one has shrunk.
+  private Account largest = new Account("");
+
+  static final class Account {
+    final String owner;
+    volatile long used;
+    private int charges;
+
+    private Account(String owner) {
+      this.owner = owner;
+    }
+  }
+
+  /// @param unit of all amounts, in the plural
+  public Budget(String name, String unit, long limit) {
+    this(name, unit, FREE_MULTIPLE, () -> limit);
+  }
+
+  /// @param capacity must not block
+  public Budget(String name, String unit, int freeMultiple, LongSupplier capacity) {
+    this.name = name;
+    this.unit = unit;
+    this.freeMultiple = freeMultiple;
+    this.capacity = capacity;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public long used() {
+    return used;
+  }
+
+  public long limit() {
+    return (long) (capacity.getAsLong() / reserveFactor);
+  }
+
+  /// Keeps space for this multiple of the state, which a failover can bring to this node.
+  public void reserveFor(double factor) {
+    reserveFactor = Math.max(1, factor);
+  }
+
+  long reserved() {
+    return (long) (used * reserveFactor);
+  }
+
+  public synchronized int owners() {
+    return accounts.size();
+  }
+
+  /// Opens an empty charge.
+  public synchronized Charge open(Application owner) {
+    String id = owner.clientId();
+    for (int level = 0; level < CLIENT_ID_PREFIXES.length; level++) {
+      int length = CLIENT_ID_PREFIXES[level];
+      String prefix = id.length() <= length ? id : id.substring(0, length) + "*";
+      String account = new Application(owner.principal(), prefix, owner.address()).toString();
+      if (accounts.containsKey(account) || accounts.size() < (level + 1) * ACCOUNTS_PER_LEVEL) {
+        return open(account);
+      }
+    }
+    return open("other applications");
+  }
+
+  /// For owners whose number is bounded otherwise, such as topics.
+  public synchronized Charge open(String owner) {
+    Account account = accounts.computeIfAbsent(owner, Account::new);
+    account.charges++;
+    return new Charge(this, account);
+  }
+
+  /// Charges new state to its creator; null if that is refused.
+  public synchronized @Nullable Charge tryOpen(Application owner, long amount) {
+    Charge charge = open(owner);
+    if (charge.tryAdd(amount)) {
+      return charge;
+    }
+    charge.close();
+    return null;
+  }
+
+  public synchronized void recordRefusal() {
+    refusals++;
+  }
+
+  public synchronized BudgetUsage usage() {
+    List<BudgetUsage.Owner> owners =
+        accounts.values().stream()
+            .filter(account -> account.used > 0)
+            .sorted(Comparator.comparingLong(account -> -account.used))
+            .limit(REPORTED_OWNERS)
+            .map(account -> new BudgetUsage.Owner(account.owner, account.used))
+            .toList();
+    return new BudgetUsage(name, unit, used, limit(), refusals, owners);
+  }
+
+  synchronized boolean admitsNew(Account account, long amount) {
+    long limit = limit();
+    // Loaded or replicated state can put an owner above its maximum. That must not block others.
+    long excess = Math.max(0, largest.used - (limit - limit / (freeMultiple + 1)));
+    return account.used + amount <= freeMultiple * (limit - (used - excess) - amount);
+  }
+
+  synchronized boolean admitsGrowth(Account account, long size, long amount) {
+    long threshold = freeMultiple * (limit() - used - amount);
+    return (size + amount <= threshold && account.used + amount <= GROWTH_FACTOR * threshold)
+        || admitsNew(account, amount);
+  }
+
+  /// State that returns to an earlier size may use the failover reserve, and an eighth more.
+  boolean admitsReturn(long amount) {
+    return used + amount <= capacity.getAsLong() * 9 / 8;
+  }
+
+  synchronized void add(Account account, long amount) {
+    account.used = account.used + amount;
+    used = used + amount;
+    if (account.used > largest.used) {
+      largest = account;
+    }
+  }
+
+  synchronized void release(Account account) {
+    if (--account.charges == 0) {
+      accounts.remove(account.owner);
+    }
+  }
+}
