@@ -129,7 +129,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   void tickLeaders() {
     for (int due = ticking.size(); due > 0; due--) {
       Partition partition = ticking.remove();
-      if (partition.onTick()) {
+      if (partition.transitions().onTick()) {
         ticking.add(partition);
       }
     }

@@ -31,10 +31,10 @@ public final class DeferredJoins {
 
   /// The partition has applied a new state or new settings.
   void onChange(Partition partition) {
-    if (enabled && partition.mayDeferJoin()) {
+    if (enabled && partition.following().mayDeferJoin()) {
       deferred.add(partition);
-      partition.setJoinDeferred(true);
-    } else if (deferred.contains(partition) && !partition.mayDeferJoin()) {
+      partition.following().setJoinDeferred(true);
+    } else if (deferred.contains(partition) && !partition.following().mayDeferJoin()) {
       release(partition);
     }
   }
@@ -66,7 +66,7 @@ public final class DeferredJoins {
 
   private void release(Partition partition) {
     deferred.remove(partition);
-    partition.setJoinDeferred(false);
+    partition.following().setJoinDeferred(false);
     fetchers.restart(partition);
   }
 

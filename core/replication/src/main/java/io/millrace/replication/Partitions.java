@@ -148,7 +148,7 @@ public final class Partitions implements ImageListener {
             reports,
             reportLoop,
             partition -> table.partition(partition),
-            () -> table.partitions().forEach(Partition::onBrokers));
+            () -> table.partitions().forEach(it -> it.transitions().onBrokers()));
     this.fetchers = new ReplicaFetchers(services);
     this.joins = new DeferredJoins(fetchers);
     this.placements = new PlacementReports(brokerId, reports);
@@ -295,7 +295,7 @@ public final class Partitions implements ImageListener {
     joins.onImage(delta.image().cluster(), image.cluster());
     if (delta.clusterDelta() != null) {
       // Whoever was waited for may be fenced now, whoever was fenced may join.
-      table.partitions().forEach(Partition::onBrokers);
+      table.partitions().forEach(it -> it.transitions().onBrokers());
     }
     placements.onImage(image.topics(), image.cluster(), services.isRegistered());
     for (ImageListener follower : followers) {
@@ -406,7 +406,7 @@ public final class Partitions implements ImageListener {
       placements.report(partition);
     }
     LeaderState state = LeaderState.of(registration);
-    partition.apply(state, topicSettings);
+    partition.transitions().apply(state, topicSettings);
     joins.onChange(partition);
     boolean leaves = departing && !state.isInSync(brokerId);
     if (!leaves) {
@@ -447,7 +447,7 @@ public final class Partitions implements ImageListener {
             || (assigned != null && !ReplicaPlacement.of(assigned, brokerId).here()),
         "%s is deleted for good, but was not reassigned",
         id);
-    partition.retire();
+    partition.transitions().retire();
     traffic.onLeft(partition.id().topic(), partition);
     placements.forget(partition);
     joins.forget(partition);
@@ -496,7 +496,7 @@ public final class Partitions implements ImageListener {
       }
       try {
         directories.admit(topicSettings.log());
-        partition.configure(topicSettings);
+        partition.transitions().configure(topicSettings);
         joins.onChange(partition);
         fetchers.reconsider(partition);
       } catch (IOException e) {
@@ -512,7 +512,7 @@ public final class Partitions implements ImageListener {
         table.partitions().stream()
             .filter(partition -> partition.hosted().directory() == directory)
             .toList();
-    services.roles().during(() -> failed.forEach(Partition::takeOffline));
+    services.roles().during(() -> failed.forEach(it -> it.transitions().takeOffline()));
     // Each request of a fetch session counts as a fetch of all partitions that remain in it.
     metadataLoop.execute(() -> failed.forEach(fetchers::unfollow));
   }
@@ -538,7 +538,7 @@ public final class Partitions implements ImageListener {
   public void stopServing() {
     stopped = true;
     metadataLoop.execute(fetchers::close);
-    services.roles().during(() -> table.partitions().forEach(Partition::stopServing));
+    services.roles().during(() -> table.partitions().forEach(it -> it.transitions().stopServing()));
     moves.close();
     services.links().close();
     services.repairs().close();

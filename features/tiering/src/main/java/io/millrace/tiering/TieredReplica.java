@@ -140,7 +140,7 @@ final class TieredReplica implements RemoteLog {
                     ? null
                     : log.localStartOffset());
     if (start != null) {
-      partition.raiseLogStart(start, StartReason.NOT_STORED);
+      partition.deletions().raiseLogStart(start, StartReason.NOT_STORED);
     }
   }
 

@@ -358,7 +358,7 @@ public final class Tiering implements RemoteTrash {
   private void maybeTrim(TopicPartition shard, long firstNeededOffset) {
     Partition partition = hosted.get().partition(shard);
     if (partition != null && firstNeededOffset - partition.logStartOffset() >= TRIM_RECORDS) {
-      partition.deleteRecords(firstNeededOffset);
+      partition.deletions().deleteRecords(firstNeededOffset);
     }
   }
 

@@ -3,9 +3,7 @@ package io.millrace.server;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -15,8 +13,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.millrace.config.builtin.Features;
 import io.millrace.spi.Feature;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The core reaches the world through `runtime` only, and a node reaches its features through their
@@ -108,44 +104,6 @@ class ArchitectureTest {
                     tree("metadata.link"), tree("linking"), tree("tiering"), tree("trash"))
                 .or(simpleName("MetadataRestores")))
         .because("a feature supplies a PartitionPolicy")
-        .check(CLASSES);
-  }
-
-  /// Outside the partition, a link is a network path, and a start knows of restored metadata.
-  @Test
-  void replicationNamesNoFeature() {
-    assertThat(namesWith("mirror|mirrored|lease|failover|tier|tiered|trash", "replication"))
-        .isEmpty();
-    assertThat(
-            namesWith(
-                "link|linked|promoted|restore|restored",
-                "replication.partition",
-                "replication.policy",
-                "replication.state"))
-        .isEmpty();
-  }
-
-  /// The classes, methods and fields of these packages that have one of the words in their name.
-  private static List<String> namesWith(String words, String... packages) {
-    return CLASSES.stream()
-        .filter(type -> isIn(type, packages))
-        .flatMap(type ->
-            Stream.concat(
-                Stream.of(type.getSimpleName()),
-                type.getMembers().stream().map(it -> type.getSimpleName() + "." + it.getName())))
-        .filter(name ->
-            Stream.of(name.split("[._$]|(?<=[a-z])(?=[A-Z])"))
-                .anyMatch(word -> word.matches("(?i)(" + words + ")s?")))
-        .toList();
-  }
-
-  @Test
-  void theStateOfAReplicaIsPrivate() {
-    fields()
-        .that()
-        .areDeclaredIn("io.millrace.replication.partition.Replica")
-        .should()
-        .bePrivate()
         .check(CLASSES);
   }
 

@@ -32,10 +32,10 @@ public interface CoordinatorLog {
   /// The epoch that this node leads the partition in; in a later one it is another log.
   int leaderEpoch();
 
-  /// See [io.millrace.replication.partition.Partition#beginVerification].
+  /// See [io.millrace.replication.partition.Appends#beginVerification].
   Verification beginVerification(long producerId, short epoch, boolean bumps, Object token);
 
-  /// See [io.millrace.replication.partition.Partition#confirm].
+  /// See [io.millrace.replication.partition.Appends#confirm].
   void confirm(long producerId, Object token);
 
   /// Puts whole batches, up to the log end, into `into` as far as they fit, the first of which ends

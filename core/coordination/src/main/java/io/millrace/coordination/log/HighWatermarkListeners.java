@@ -31,7 +31,7 @@ final class HighWatermarkListeners {
 
   /// What a wait for everything below `endOffset` came to.
   ///
-  /// @param error as [io.millrace.replication.partition.Partition#awaitAck] and its waiters tell it
+  /// @param error as [io.millrace.replication.partition.Appends#awaitAck] and its waiters tell it
   synchronized void onAck(long endOffset, Errors error) {
     if (error != Errors.NONE && error != Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
       listeners.clear();

@@ -58,15 +58,17 @@ final class HostedPartitionLog implements CoordinatorLog {
   public Appended append(MemoryRecords batches, AppendOrigin origin) {
     ByteBuffer bytes = lend(batches.sizeInBytes());
     bytes.put(batches.buffer().duplicate()).flip();
-    partition.append(
-        bytes,
-        0,
-        bytes.limit(),
-        (short) -1,
-        origin,
-        ApiKeys.PRODUCE.latestVersion(),
-        leaderEpoch,
-        answer);
+    partition
+        .appends()
+        .append(
+            bytes,
+            0,
+            bytes.limit(),
+            (short) -1,
+            origin,
+            ApiKeys.PRODUCE.latestVersion(),
+            leaderEpoch,
+            answer);
     if (answer.error() == Errors.FENCED_LEADER_EPOCH) {
       // It leads again, and another may have written meanwhile: the shard is about to be reloaded.
       return Appended.refused(Errors.NOT_LEADER_OR_FOLLOWER, answer.message());
@@ -86,12 +88,12 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   @Override
   public Verification beginVerification(long producerId, short epoch, boolean bumps, Object token) {
-    return partition.beginVerification(producerId, epoch, NO_SEQUENCE, bumps, token);
+    return partition.appends().beginVerification(producerId, epoch, NO_SEQUENCE, bumps, token);
   }
 
   @Override
   public void confirm(long producerId, Object token) {
-    partition.confirm(producerId, token);
+    partition.appends().confirm(producerId, token);
   }
 
   private ByteBuffer lend(int size) {
@@ -188,7 +190,7 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   @Override
   public Errors deleteBefore(long offset) {
-    return partition.deleteRecords(offset).error();
+    return partition.deletions().deleteRecords(offset).error();
   }
 
   @Override
@@ -230,7 +232,8 @@ final class HostedPartitionLog implements CoordinatorLog {
 
   @Override
   public void awaitCommit(long endOffset, Runnable then) {
-    if (partition.awaitAck(leaderEpoch, endOffset, true, PendingAck.of(_ -> then.run())) != null) {
+    if (partition.appends().awaitAck(leaderEpoch, endOffset, true, PendingAck.of(_ -> then.run()))
+        != null) {
       then.run();
     }
   }
@@ -238,7 +241,7 @@ final class HostedPartitionLog implements CoordinatorLog {
   /// Has the listeners told once everything below `endOffset` is committed.
   private void follow(long endOffset) {
     PendingAck ack = PendingAck.of(error -> listeners.onAck(endOffset, error));
-    Errors outcome = partition.awaitAck(leaderEpoch, endOffset, true, ack);
+    Errors outcome = partition.appends().awaitAck(leaderEpoch, endOffset, true, ack);
     if (outcome != null) {
       listeners.onAck(endOffset, outcome);
     }

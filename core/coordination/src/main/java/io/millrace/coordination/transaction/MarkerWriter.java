@@ -84,15 +84,17 @@ public final class MarkerWriter {
                 marker.coordinatorEpoch));
     AppendResult result = new AppendResult();
     result.acknowledgeTo(PendingAck.of(then));
-    partition.append(
-        batch.buffer(),
-        0,
-        batch.sizeInBytes(),
-        (short) -1,
-        CoordinatorLog.originOf(marker.version),
-        ApiKeys.PRODUCE.latestVersion(),
-        -1,
-        result);
+    partition
+        .appends()
+        .append(
+            batch.buffer(),
+            0,
+            batch.sizeInBytes(),
+            (short) -1,
+            CoordinatorLog.originOf(marker.version),
+            ApiKeys.PRODUCE.latestVersion(),
+            -1,
+            result);
     if (result.awaitOffset() == AppendResult.ACKED) {
       then.accept(result.error());
     }

@@ -130,7 +130,7 @@ final class FramedPartition {
 
   private Fallback deliver(long offset, FetchedPartition fetched, ByteBuffer response) {
     FetchedOutcome outcome =
-        followed.partition.onFetched(followed.leaderEpoch, offset, fetched, response);
+        followed.partition.following().onFetched(followed.leaderEpoch, offset, fetched, response);
     highWatermark = fetched.highWatermark;
     leaderLogStartOffset = fetched.logStartOffset;
     return switch (outcome) {

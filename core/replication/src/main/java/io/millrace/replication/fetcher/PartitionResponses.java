@@ -111,7 +111,7 @@ final class PartitionResponses {
     host.world()
         .workers()
         .execute(() -> {
-          followed.partition.cut(followed.leaderEpoch, point);
+          followed.partition.rewrites().cut(followed.leaderEpoch, point);
           loop.execute(() -> {
             fetcher.resume(followed);
             fetcher.maybeFetch(true);
@@ -128,7 +128,7 @@ final class PartitionResponses {
       return;
     }
     FetchedOutcome outcome =
-        followed.partition.onFetched(followed.leaderEpoch, offset, fetched, response);
+        followed.partition.following().onFetched(followed.leaderEpoch, offset, fetched, response);
     handleOutcome(followed, offset, outcome, fetched, response);
     if (followed.inSession) {
       followed.mayJoinFrames = fetched.recordsLength <= BACKLOG_BYTES;

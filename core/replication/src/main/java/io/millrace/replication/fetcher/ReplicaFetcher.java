@@ -299,7 +299,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       if (followed.delayed) {
         continue;
       }
-      switch (followed.partition.position(followed.leaderEpoch, position)) {
+      switch (followed.partition.following().position(followed.leaderEpoch, position)) {
         case READY -> {
           pending.remove(followed);
           stopWatching(followed);
@@ -413,7 +413,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     if (!followed.awaitsSync) {
       followed.awaitsSync = true;
       followed.partition.watch(syncWatcher, position.progress);
-      followed.partition.requestSync();
+      followed.partition.following().requestSync();
     }
   }
 

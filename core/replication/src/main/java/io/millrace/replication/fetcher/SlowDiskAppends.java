@@ -52,7 +52,8 @@ final class SlowDiskAppends {
     host.slowAppends(one.partition)
         .execute(() -> {
           copy.worker = Thread.currentThread();
-          FetchedOutcome outcome = one.partition.onFetched(one.leaderEpoch, offset, copy, records);
+          FetchedOutcome outcome =
+              one.partition.following().onFetched(one.leaderEpoch, offset, copy, records);
           one.partition.afterDiskCall();
           loop.execute(() -> {
             pendingBytes -= copy.recordsLength;

@@ -3,7 +3,7 @@ package io.millrace.replication.follower;
 import io.millrace.replication.limits.ReplicationThrottle;
 
 /// Where a follower goes on fetching. Filled by
-/// [io.millrace.replication.partition.Partition#position], used again.
+/// [io.millrace.replication.partition.Following#position], used again.
 public final class FollowerPosition {
 
   /// Whether a fetch makes sense now.

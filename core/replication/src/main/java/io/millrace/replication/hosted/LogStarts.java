@@ -34,7 +34,8 @@ public final class LogStarts {
     this.loop = loop;
   }
 
-  /// [Partition#onLogStartStored] tells when it is done. Does not wait.
+  /// [io.millrace.replication.partition.Deletions#onLogStartStored] tells when it is done. Does not
+  /// wait.
   public synchronized void request(Partition partition) {
     LogDirectory directory = partition.hosted().directory();
     boolean idle = !waiting.containsKey(directory);
@@ -56,7 +57,7 @@ public final class LogStarts {
     }
     try {
       directories.storeLogStarts(directory);
-      starts.forEach(Partition::onLogStartStored);
+      starts.forEach((partition, start) -> partition.deletions().onLogStartStored(start));
     } catch (IOException e) {
       directories.fail(directory, e);
       if (directory.isOnline()) {

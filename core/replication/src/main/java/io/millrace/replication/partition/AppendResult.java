@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The result of one [Partition#append]. The caller owns it, and may use it again.
+/// The result of one [Appends#append]. The caller owns it, and may use it again.
 public final class AppendResult {
 
   /// [#awaitOffset] when there is nothing to wait for.
@@ -46,7 +46,7 @@ public final class AppendResult {
   }
 
   /// From now on, an append that has an [#awaitOffset] queues `pending` in the same step, and
-  /// `pending` completes exactly once. The caller then needs no [Partition#awaitAck].
+  /// `pending` completes exactly once. The caller then needs no [Appends#awaitAck].
   public void acknowledgeTo(PendingAck pending) {
     ack = pending;
   }
@@ -136,7 +136,7 @@ public final class AppendResult {
     return awaitOffset;
   }
 
-  /// The leader epoch of the append, for [Partition#awaitAck].
+  /// The leader epoch of the append, for [Appends#awaitAck].
   public int leaderEpoch() {
     return leaderEpoch;
   }

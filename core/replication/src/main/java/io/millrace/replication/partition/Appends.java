@@ -3,6 +3,7 @@ package io.millrace.replication.partition;
 import io.millrace.log.ProducerStates;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
+import io.millrace.log.append.BatchOpening;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.policy.AppendRules.Refusal;
 import io.millrace.replication.policy.PartitionPolicy;
@@ -13,17 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Appends for clients and coordinators. One step admits a batch, validates and writes it, and
 /// queues its acknowledgement.
-final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
+public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
-  Appends(Partition partition, Replica replica) {
-    this.partition = partition;
+  Appends(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
-  void append(
+  /// Appends batches for a client or a coordinator of this node.
+  ///
+  /// @param bytes lent; offsets, epoch and possibly timestamps are set in place
+  /// @param requiredAcks 0, 1 or -1 (all)
+  /// @param produceVersion of the request
+  /// @param expectedEpoch the leader epoch that the caller relies on, -1 for any
+  public void append(
       ByteBuffer bytes,
       int position,
       int length,
@@ -34,12 +41,12 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
       AppendResult result) {
     result.begin(requiredAcks, length);
     Effects effects;
-    synchronized (replica) {
+    synchronized (guard) {
       if (replica.suspended().any()) {
-        partition.awaitSteps();
+        replica.suspended().awaitNone();
       }
       Errors error = replica.checkEpoch(expectedEpoch, true);
-      if (error == Errors.NONE && partition.disk().isBlocked() && !partition.disk().mayWait()) {
+      if (error == Errors.NONE && replica.disk().isBlocked() && !replica.disk().mayWait()) {
         error = Errors.KAFKA_STORAGE_ERROR;
       }
       if (error != Errors.NONE) {
@@ -47,7 +54,7 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
         noteStorageRefusal(bytes, position, length, origin, error);
         return;
       }
-      effects = replica.begin();
+      effects = guard.begin();
       Refusal refusal = admit(bytes, position, length, requiredAcks, origin);
       if (refusal == null) {
         write(bytes, position, length, origin, produceVersion, result);
@@ -57,9 +64,18 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
       if (result.opening == null) {
         replica.traffic().onProduce(origin, result.error, length);
       }
-      effects.end(replica);
+      effects.end();
     }
-    effects.run(partition, replica);
+    effects.run();
+  }
+
+  /// Responds to a client's batch that has failed validation outside the guard.
+  public void refuse(BatchOpening failed, AppendResult result) {
+    result.refuse(failed.error(), failed.message(), failed.recordErrors());
+    guard.run(_ -> {
+      result.logStartOffset = replica.log().logStartOffset();
+      replica.traffic().onProduce(AppendOrigin.CLIENT, failed.error(), failed.receivedBytes());
+    });
   }
 
   /// Returns null if the batch goes on to the log, which validates it.
@@ -107,7 +123,7 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
     if (result.awaitOffset != AppendResult.ACKED && result.ack instanceof PendingAck ack) {
       Errors now = queueAck(result.leaderEpoch, result.awaitOffset, result.requiredAcks == -1, ack);
       if (now != null) {
-        replica.effects().completedAcks().addCompleted(ack, now);
+        guard.effects().completedAcks().addCompleted(ack, now);
       }
     }
   }
@@ -162,18 +178,27 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
   @Override
   public Errors onFailed(AppendOutcome.Failed failed, AppendResult result) {
     result.message = failed.cause().getMessage();
-    replica.effects().failDisk(failed.cause());
+    guard.effects().failDisk(failed.cause());
     return Errors.KAFKA_STORAGE_ERROR;
   }
 
-  Verification beginVerification(
+  /// A transaction is about to write here for the first time. If the result has a token, its
+  /// coordinator must be asked whether the partition takes part, and [#confirm] told; until then no
+  /// batch of it is taken (KIP-890).
+  ///
+  /// @param firstSequence of its first batch, -1 where it has none
+  /// @param bumps whether the producer's epoch goes up with each transaction
+  /// @param token a new object that tells this verification from others
+  public Verification beginVerification(
       long producerId, short epoch, int firstSequence, boolean bumps, Object token) {
-    Errors refusal = checkPolicy(producerId);
-    if (refusal != Errors.NONE) {
-      return Verification.refused(refusal);
-    }
-    synchronized (replica) {
-      Errors error = replica.leaderError();
+    return guard.update(_ -> {
+      Errors error =
+          replica.isLeading()
+              ? replica.policy().beforeTransaction(replica.view(), producerId)
+              : Errors.NONE;
+      if (error == Errors.NONE) {
+        error = replica.leaderError();
+      }
       if (error != Errors.NONE) {
         return Verification.refused(error);
       }
@@ -183,28 +208,13 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
           : new Verification(
               Errors.NONE,
               producers.beginVerification(producerId, epoch, firstSequence, bumps, token));
-    }
+    });
   }
 
-  private Errors checkPolicy(long producerId) {
-    Effects effects;
-    Errors error;
-    synchronized (replica) {
-      if (replica.policy().isDefault() || !replica.isLeading()) {
-        return Errors.NONE;
-      }
-      effects = replica.begin();
-      error = replica.policy().beforeTransaction(replica.view(), producerId);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    return error;
-  }
-
-  void confirm(long producerId, Object token) {
-    synchronized (replica) {
-      replica.log().producers().confirm(producerId, token);
-    }
+  /// The coordinator knows that this partition takes part in the producer's transaction. Without
+  /// effect where that has ended meanwhile.
+  public void confirm(long producerId, Object token) {
+    guard.run(_ -> replica.log().producers().confirm(producerId, token));
   }
 
   private boolean mustWaitForReplicas(ByteBuffer bytes, int position, int length) {
@@ -285,13 +295,29 @@ final class Appends implements AppendOutcome.Cases<AppendResult, Errors> {
     return waits ? endOffset : AppendResult.ACKED;
   }
 
-  /// See [Partition#awaitAck]. Under the guard.
-  @Nullable Errors queueAck(int leaderEpoch, long endOffset, boolean all, PendingAck ack) {
+  /// Waits until everything below `endOffset` may be acknowledged.
+  ///
+  /// @param leaderEpoch of the append. If this replica has stopped leading since, the offsets may
+  ///   belong to other records, and the result is NOT_LEADER_OR_FOLLOWER
+  /// @param all whether the whole ISR must have it (acks=all), or this replica's disk is enough
+  /// @return the outcome if it is known now; null if `ack` is queued
+  public @Nullable Errors awaitAck(int leaderEpoch, long endOffset, boolean all, PendingAck ack) {
+    return guard.<@Nullable Errors>update(_ -> queueAck(leaderEpoch, endOffset, all, ack));
+  }
+
+  /// Stops waiting, after a timeout or a disconnect.
+  ///
+  /// @return false if `ack` has its outcome already, which may not have been reported yet
+  public boolean cancelAck(PendingAck ack) {
+    return guard.update(_ -> replica.acks().remove(ack));
+  }
+
+  private @Nullable Errors queueAck(int leaderEpoch, long endOffset, boolean all, PendingAck ack) {
     Errors error = replica.leaderError();
     if (error != Errors.NONE) {
       return error;
     }
-    if (!replica.hasLedSince(leaderEpoch)) {
+    if (!replica.roles().hasLedSince(leaderEpoch)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.state.IsrProposal;
+import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.waiting.AckList;
 import java.io.IOException;
@@ -12,15 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// What follows a step under a partition's guard. The step fills it while it holds the guard, and
 /// [#run] does it afterwards: always all of it, in the same order.
 ///
-/// ```
-///  synchronized (replica) {
-///    effects = replica.begin();
-///    …                        the step changes the replica, and asks for what it needs
-///    effects.end(replica);
-///  }
-///  effects.run(partition, replica);
-/// ```
-///
 /// No step has to think of readers and of the controller: [#end] sees by itself that the replica
 /// has made progress, or that its leader proposes another ISR.
 ///
@@ -29,10 +21,13 @@ final class Effects {
 
   private static final long NONE = -1;
 
+  private final Guard guard;
+  private final Replica replica;
   private final AckList completedAcks = new AckList();
   private long progressBefore;
   private @Nullable IsrProposal proposedBefore;
   private boolean wakesReaders;
+  private boolean skipsTick;
 
   /// Whether the step's only progress is an append above the high watermark.
   private boolean uncommitted;
@@ -51,11 +46,18 @@ final class Effects {
   private long suspected = NONE;
   private List<CorruptRange> corrupt = List.of();
   private @Nullable IOException diskFailure;
+  private @Nullable LeaderState metadata;
 
-  /// [Replica#begin] calls this. Under the guard, as all that follows but [#run].
-  void begin(Replica replica) {
+  Effects(Guard guard, Replica replica) {
+    this.guard = guard;
+    this.replica = replica;
+  }
+
+  /// [Guard#begin] calls this. Under the guard, as all that follows but [#run].
+  void begin() {
     progressBefore = replica.progress();
     uncommitted = false;
+    skipsTick = false;
     proposedBefore = replica.proposal();
   }
 
@@ -69,22 +71,24 @@ final class Effects {
     suspected = NONE;
     corrupt = List.of();
     diskFailure = null;
+    metadata = null;
   }
 
   /// The step is over.
-  void end(Replica replica) {
+  void end() {
     replica.leaderFrames().onStepEnd();
     replica.followerFrames().onStepEnd();
-    replica.signalNewLogStart();
-    wakesReaders = replica.progress() != progressBefore;
-    uncommitted &= replica.progress() == progressBefore + 1;
+    replica.logStart().signalIfMoved();
+    long progress = replica.progress();
+    wakesReaders = progress != progressBefore;
+    uncommitted &= progress == progressBefore + 1;
     IsrProposal proposal = replica.proposal();
     // Once: whoever carries proposals repeats them until the controller has answered.
     if (proposal != null && proposal != proposedBefore) {
       repeatProposal();
     }
     proposedBefore = null;
-    if (replica.startTicking()) {
+    if (!skipsTick && guard.startTicking()) {
       asked = true;
       requestsTick = true;
     }
@@ -94,7 +98,7 @@ final class Effects {
   }
 
   /// The leader has appended. Consumers are woken only if the step makes further progress.
-  void onAppend(Replica replica) {
+  void onAppend() {
     replica.markProgress();
     uncommitted = true;
   }
@@ -153,13 +157,24 @@ final class Effects {
     diskFailure = cause;
   }
 
+  /// This metadata, if any, is to be applied in a step of its own.
+  void apply(@Nullable LeaderState state) {
+    asked = true;
+    metadata = state;
+  }
+
+  /// The step gives an idle leader no reason to check its followers.
+  void skipTick() {
+    skipsTick = true;
+  }
+
   /// Whether the step went without a failure of the disk, so far.
   boolean isDiskSound() {
     return diskFailure == null;
   }
 
   /// Does what the step asked for. Without the guard.
-  void run(Partition partition, Replica replica) {
+  void run() {
     if (roleChange != null) {
       replica.host().onRoleChange(roleChange);
     }
@@ -172,10 +187,10 @@ final class Effects {
     }
     completedAcks.complete();
     if (asked) {
-      runAsked(partition, replica.host());
+      runAsked(replica.partition(), replica.host());
       clear();
     }
-    replica.reuse(this);
+    guard.reuse(this);
   }
 
   private void runAsked(Partition partition, ReplicaHost host) {
@@ -200,6 +215,9 @@ final class Effects {
     IOException cause = diskFailure;
     if (cause != null) {
       host.onDiskFailure(partition, cause);
+    }
+    if (metadata != null) {
+      partition.transitions().apply(metadata);
     }
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// if the replica needs ordinary Fetch.
 public final class FollowerFrames {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
   private @Nullable Membership current;
 
@@ -24,8 +24,8 @@ public final class FollowerFrames {
   private record Membership(
       FollowerSlot slot, FollowerReplica role, PartitionLog log, int truncations, boolean syncs) {}
 
-  FollowerFrames(Partition partition, Replica replica) {
-    this.partition = partition;
+  FollowerFrames(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
@@ -33,39 +33,33 @@ public final class FollowerFrames {
   ///
   /// @return the command for the leader; null if the replica needs ordinary Fetch
   public @Nullable Join join(int leaderEpoch, FollowerSlot slot) {
-    Effects effects;
-    Join join = null;
-    synchronized (replica) {
+    return guard.<@Nullable Join>update(effects -> {
       FollowerReplica role = replica.follower(leaderEpoch);
-      if (role == null || partition.disk().isSlow()) {
+      if (role == null || replica.disk().isSlow()) {
         return null;
       }
-      effects = replica.begin();
       PartitionLog log = replica.log();
       var joining = new Membership(slot, role, log, log.truncations(), replica.syncsBeforeAck());
-      if (obstacle(joining) == Fallback.NONE) {
-        close(Fallback.SUPERSEDED);
-        current = joining;
-        storingLogStart = -1;
-        if (replica.acknowledgedEnd() < log.logEndOffset()) {
-          effects.flush();
-        }
-        publish(joining);
-        join =
-            new Join(
-                replica.id().topicId(),
-                replica.id().partition(),
-                leaderEpoch,
-                log.logEndOffset(),
-                log.latestEpoch(),
-                replica.acknowledgedEnd(),
-                replica.durableLogStart(),
-                joining.syncs);
+      if (obstacle(joining) != Fallback.NONE) {
+        return null;
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    return join;
+      close(Fallback.SUPERSEDED);
+      current = joining;
+      storingLogStart = -1;
+      if (replica.acknowledgedEnd() < log.logEndOffset()) {
+        effects.flush();
+      }
+      publish(joining);
+      return new Join(
+          replica.id().topicId(),
+          replica.id().partition(),
+          leaderEpoch,
+          log.logEndOffset(),
+          log.latestEpoch(),
+          replica.acknowledgedEnd(),
+          replica.logStart().durable(),
+          joining.syncs);
+    });
   }
 
   /// The fetcher has given the slot up.
@@ -73,16 +67,12 @@ public final class FollowerFrames {
     if (slot.fallback() != Fallback.NONE) {
       return;
     }
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(_ -> {
       if (current != null && current.slot == slot) {
         applyHighWatermark();
         current = null;
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 
   // All further methods run within a step.
@@ -105,7 +95,7 @@ public final class FollowerFrames {
     if (reason != Fallback.NONE) {
       close(reason);
     } else if (publish(member)) {
-      replica.effects().wake(member.slot.wakeup());
+      guard.effects().wake(member.slot.wakeup());
     }
   }
 
@@ -119,7 +109,7 @@ public final class FollowerFrames {
     if (replica.lifecycle().isRewriting()
         || !isUnchanged(member)
         || !member.log.damage().isEmpty()
-        || partition.hosted().directory().isImpaired()
+        || replica.hosted().directory().isImpaired()
         || member.syncs != replica.syncsBeforeAck()
         || (!member.syncs && replica.acknowledgedEnd() < member.log.logEndOffset())) {
       return Fallback.STORAGE;
@@ -134,11 +124,11 @@ public final class FollowerFrames {
   }
 
   private boolean publish(Membership member) {
-    long logStartOffset = replica.durableLogStart();
+    long logStartOffset = replica.logStart().durable();
     if (logStartOffset != member.log.logStartOffset()
         && storingLogStart != member.log.logStartOffset()) {
       storingLogStart = member.log.logStartOffset();
-      replica.effects().storeLogStart();
+      guard.effects().storeLogStart();
     }
     return member.slot.publish(
         member.syncs ? replica.acknowledgedEnd() : FollowerSlot.NOT_SYNCING,
@@ -151,7 +141,7 @@ public final class FollowerFrames {
       applyHighWatermark();
       current = null;
       member.slot.close(reason);
-      replica.effects().wake(member.slot.wakeup());
+      guard.effects().wake(member.slot.wakeup());
     }
   }
 }

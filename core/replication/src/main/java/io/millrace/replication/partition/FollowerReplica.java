@@ -2,18 +2,10 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.StartReason;
 import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.history.Comparison;
-import io.millrace.log.history.Decision;
-import io.millrace.log.history.Facts;
-import io.millrace.log.history.Policy;
-import io.millrace.log.history.Role;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
 import java.nio.ByteBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A partition's following on this broker, of one leader in one epoch: takes over what the leader
 /// sends, as it is, and cuts what the leader does not have. Used under the partition's guard.
@@ -24,8 +16,6 @@ import org.slf4j.LoggerFactory;
 /// not count. Where the topic asks for fsync it acknowledges only the part of its log that is
 /// synced. So it is with its log start: it acknowledges deletions.
 final class FollowerReplica implements ReplicaRole {
-
-  private static final Logger LOG = LoggerFactory.getLogger(FollowerReplica.class);
 
   private final Replica replica;
   private final int leaderEpoch;
@@ -55,14 +45,14 @@ final class FollowerReplica implements ReplicaRole {
     long end = replica.log().logEndOffset();
     long acknowledged = replica.acknowledgedEnd();
     into.fetchOffset = Math.min(acknowledged, fetchOffset());
-    into.logStartOffset = replica.durableLogStart();
+    into.logStartOffset = replica.logStart().durable();
     into.lastFetchedEpoch =
         acknowledged < end
             ? replica.log().epochs().epochForOffset(into.fetchOffset - 1)
             : fetchEpoch();
     into.inSync = replica.state().isInSync(replica.brokerId());
     into.throttle = replica.followerThrottle();
-    return !replica.isLogStartDurable() || acknowledged < end
+    return !replica.logStart().isDurable() || acknowledged < end
         ? FollowerPosition.Readiness.SYNCING
         : FollowerPosition.Readiness.READY;
   }
@@ -104,37 +94,5 @@ final class FollowerReplica implements ReplicaRole {
   /// Committed records that this replica lacks.
   long lag() {
     return Math.max(0, leaderHighWatermark - replica.log().logEndOffset());
-  }
-
-  Decision decide(CutPoint point) {
-    Facts facts =
-        ReplicaFacts.of(
-            replica,
-            point instanceof CutPoint.Unlike ? Facts.Corruption.CORRUPT : Facts.Corruption.NONE);
-    Decision decision = Policy.decide(Role.FOLLOWER, point.compare(replica.log()), facts);
-    if (decision instanceof Decision.SaveThenTruncate truncation) {
-      long lowered = replica.history().truncationTarget(replica.view(), point, truncation.offset());
-      if (lowered < truncation.offset()) {
-        return Policy.decide(Role.FOLLOWER, Comparison.Diverged.byEpochs(lowered), facts);
-      }
-    }
-    return decision;
-  }
-
-  void logCut(CutPoint point, long target) {
-    long end = replica.log().logEndOffset();
-    if (target < replica.highWatermark()) {
-      LOG.warn(
-          "{}: truncated from {} to {}, below the high watermark {}, by {}",
-          replica,
-          end,
-          target,
-          replica.highWatermark(),
-          point);
-    } else if (target == end) {
-      LOG.info("{}: {}", replica, point);
-    } else {
-      LOG.info("{}: truncated from {} to {} by {}", replica, end, target, point);
-    }
   }
 }

@@ -20,21 +20,26 @@ import org.slf4j.LoggerFactory;
 ///
 /// Every call names the leader epoch that it belongs to, so that an answer which is overtaken by
 /// the metadata has no effect: nobody has to wait for a fetcher to stop.
-final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
+public final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Following.class);
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
+  private final HeadComparison head;
+  private final PartitionCorruption corruption;
   private boolean joinDeferred;
 
-  Following(Partition partition, Replica replica) {
-    this.partition = partition;
+  Following(Replica replica, HeadComparison head, PartitionCorruption corruption) {
+    this.head = head;
+    this.corruption = corruption;
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
-  FollowerPosition.Readiness position(int leaderEpoch, FollowerPosition into) {
-    synchronized (replica) {
+  /// Where this follower goes on fetching from the leader of `leaderEpoch`.
+  public FollowerPosition.Readiness position(int leaderEpoch, FollowerPosition into) {
+    synchronized (guard) {
       into.progress = replica.progress();
       if (replica.isStopped() || leaderEpoch < replica.state().leaderEpoch()) {
         return FollowerPosition.Readiness.GONE;
@@ -48,36 +53,46 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       }
       FollowerPosition.Readiness readiness = follower.position(into);
       into.paused = false;
-      if (partition.hosted().directory().isImpaired()) {
-        into.paused = mustPause(partition.hosted().directory(), into.inSync);
+      if (replica.hosted().directory().isImpaired()) {
+        into.paused = mustPause(replica.hosted().directory(), into.inSync);
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
       } else if (joinDeferred && mayDeferJoin()) {
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
       }
       // The fetcher's other partitions would wait for this sync too.
       return readiness == FollowerPosition.Readiness.SYNCING
-              && partition.hosted().directory().has(Impairment.STALLED)
+              && replica.hosted().directory().has(Impairment.STALLED)
           ? FollowerPosition.Readiness.LATER
           : readiness;
     }
   }
 
-  /// Under the guard.
-  boolean isCatchingUp() {
-    return !replica.isStopped()
-        && replica.state().leader() >= 0
-        && !replica.state().isInSync(replica.brokerId());
+  /// Asks for the sync that [FollowerPosition.Readiness#SYNCING] waits for.
+  public void requestSync() {
+    guard.run(effects -> {
+      if (replica.lifecycle().hasLog() && !replica.logStart().isDurable()) {
+        effects.storeLogStart();
+      }
+      effects.flush();
+    });
   }
 
-  /// Only while the ISR takes writes, and keeps them if one broker, rack or region fails. Under the
-  /// guard.
-  boolean mayDeferJoin() {
-    return isCatchingUp() && !replica.needsReplicas();
+  /// Whether this replica follows a leader, and is not in sync.
+  public boolean isCatchingUp() {
+    return guard.inspect(replica ->
+        !replica.isStopped()
+            && replica.state().leader() >= 0
+            && !replica.state().isInSync(replica.brokerId()));
   }
 
-  /// Under the guard.
-  void setJoinDeferred(boolean deferred) {
-    joinDeferred = deferred;
+  /// Whether this replica is catching up, and the partition can do without it for a few seconds.
+  public boolean mayDeferJoin() {
+    return guard.inspect(replica -> isCatchingUp() && !replica.needsReplicas());
+  }
+
+  /// While it is set, fetches do not ask to join the ISR. The fetcher must send the position again.
+  public void setJoinDeferred(boolean deferred) {
+    guard.run(_ -> joinDeferred = deferred);
   }
 
   /// A slow replica never pauses. A hanging or nearly full one does if the ISR survives a failure
@@ -92,38 +107,41 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
         && !replica.needsReplicas();
   }
 
-  FetchedOutcome onFetched(
+  /// Takes over what the leader of `leaderEpoch` sent for a fetch from `fetchOffset` on.
+  ///
+  /// @param bytes lent
+  public FetchedOutcome onFetched(
       int leaderEpoch, long fetchOffset, FetchedPartition fetched, ByteBuffer bytes) {
-    partition.head().onFetchResponse(leaderEpoch, fetched.logStartOffset);
+    head.onFetchResponse(leaderEpoch, fetched.logStartOffset);
     Effects effects;
     FetchedOutcome outcome;
-    synchronized (replica) {
+    synchronized (guard) {
       FollowerReplica follower = replica.follower(leaderEpoch);
       if (follower == null || follower.fetchOffset() != fetchOffset) {
         return FetchedOutcome.STALE;
       }
-      if (fetched.recordsLength > 0 && partition.disk().isBlocked()) {
+      if (fetched.recordsLength > 0 && replica.disk().isBlocked()) {
         return FetchedOutcome.REFUSED;
       }
       if (replica.history().mustCopyAgain(replica.view(), fetchOffset, fetched, bytes)) {
         return FetchedOutcome.COPY_AGAIN;
       }
-      effects = replica.begin();
+      effects = guard.begin();
       outcome = fetched.recordsLength == 0 ? FetchedOutcome.TAKEN : take(follower, fetched, bytes);
       // On a full disk, retention needs the leader's log start offset to free space.
       if (outcome == FetchedOutcome.TAKEN
           || (replica.log().shortage() != null && replica.log().firstDamage() == null)) {
         follower.follow(fetched);
         if (replica.state().isInSync(replica.brokerId()) && follower.lag() == 0) {
-          partition.comparison().confirm();
+          replica.comparison().confirm();
         }
       }
       fetched.logEndOffset = replica.log().logEndOffset();
       fetched.acknowledgedOffset = replica.acknowledgedEnd();
       fetched.appendWaitNanos = replica.log().pace().waitNanos();
-      effects.end(replica);
+      effects.end();
     }
-    effects.run(partition, replica);
+    effects.run();
     return outcome;
   }
 
@@ -136,7 +154,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
       if (fit.fits()) {
         return FetchedOutcome.REFILLS;
       }
-      if (partition.corruption().decide(Role.FOLLOWER, corrupt, fit) == Decision.Keep.WAIT) {
+      if (corruption.decide(Role.FOLLOWER, corrupt, fit) == Decision.Keep.WAIT) {
         LOG.debug("{}: {} waits for its repair: {}", replica, corrupt, fit.misfit());
         return FetchedOutcome.REFUSED;
       }
@@ -147,7 +165,7 @@ final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
     replica.suspended().appendOn(fetched.worker);
     AppendOutcome appended = follower.append(fetched, bytes);
     replica.suspended().appendOn(null);
-    FetchedOutcome outcome = appended.match(this, replica.effects());
+    FetchedOutcome outcome = appended.match(this, guard.effects());
     if (outcome != FetchedOutcome.REFUSED) {
       return outcome;
     }

@@ -22,7 +22,7 @@ final class FrameFeed implements FrameSource {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameFeed.class);
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
   private final LeaderReplica leader;
   private final FollowerProgress follower;
@@ -36,13 +36,8 @@ final class FrameFeed implements FrameSource {
   private long highWatermark = -1;
   private long logStartOffset = -1;
 
-  FrameFeed(
-      Partition partition,
-      Replica replica,
-      LeaderReplica leader,
-      FollowerProgress follower,
-      LeaderSlot slot) {
-    this.partition = partition;
+  FrameFeed(Replica replica, LeaderReplica leader, FollowerProgress follower, LeaderSlot slot) {
+    this.guard = replica.guard();
     this.replica = replica;
     this.leader = leader;
     this.follower = follower;
@@ -83,7 +78,7 @@ final class FrameFeed implements FrameSource {
     if (replica.leader() == null
         || replica.log() != log
         || !log.damage().isEmpty()
-        || !replica.effects().isDiskSound()) {
+        || !guard.effects().isDiskSound()) {
       return Fallback.STORAGE;
     }
     if (log.logEndOffset() < logEndOffset || log.logStartOffset() > follower.logEndOffset()) {
@@ -128,7 +123,7 @@ final class FrameFeed implements FrameSource {
 
   /// @return false if the batches at the slot's end cannot be read without waiting
   private boolean offerFromLog() {
-    DiskMonitor disk = partition.disk();
+    DiskMonitor disk = replica.disk();
     long start = slot.endOffset();
     long end = log.logEndOffset();
     if (disk.isBlocked()) {
@@ -162,17 +157,17 @@ final class FrameFeed implements FrameSource {
   @Override
   public void acknowledge(long offset, long sentOffset, long followerLogStart, long sentBytes) {
     Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    synchronized (guard) {
+      effects = guard.begin();
       replica.traffic().fetchRequests.incrementAndGet();
       replica.traffic().onRead(follower.brokerId(), sentBytes);
       if (stays()) {
         Invariant.check(offset >= follower.logEndOffset(), "F6: a follower's progress goes back");
         noteProgress(offset, sentOffset, followerLogStart);
       }
-      effects.end(replica);
+      effects.end();
     }
-    effects.run(partition, replica);
+    effects.run();
   }
 
   private void noteProgress(long offset, long sentOffset, long followerLogStart) {
@@ -187,27 +182,21 @@ final class FrameFeed implements FrameSource {
     if (offset == end) {
       follower.beginIdle(slot.lastRequestNanos());
     }
-    replica.advance(replica.effects());
+    replica.advance(guard.effects());
   }
 
   @Override
   public void refill() {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(_ -> {
       if (stays() && !offerFromLog()) {
         evict(Fallback.STORAGE);
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 
   @Override
   public void detach(Fallback reason) {
-    synchronized (replica) {
-      end(reason);
-    }
+    guard.run(_ -> end(reason));
   }
 
   /// Within a step.
@@ -227,7 +216,7 @@ final class FrameFeed implements FrameSource {
 
   private void wakeIf(boolean wakes) {
     if (wakes) {
-      replica.effects().wake(slot.wakeup());
+      guard.effects().wake(slot.wakeup());
     }
   }
 }

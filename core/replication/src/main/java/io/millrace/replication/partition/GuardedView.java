@@ -17,12 +17,12 @@ final class GuardedView implements GuardedReplica {
 
   private static final Object[] NO_ATTACHMENTS = {};
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
   private Object[] attachments = NO_ATTACHMENTS;
 
-  GuardedView(Partition partition, Replica replica) {
-    this.partition = partition;
+  GuardedView(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
@@ -33,7 +33,7 @@ final class GuardedView implements GuardedReplica {
 
   @Override
   public LogOwner owner() {
-    return partition;
+    return replica.partition();
   }
 
   @Override
@@ -105,17 +105,13 @@ final class GuardedView implements GuardedReplica {
   }
 
   @Override
-  public boolean isCopyingAt(int leaderEpoch, long logEndOffset) {
+  public @Nullable Mirror mirrorAt(int leaderEpoch, long logEndOffset) {
     return replica.isUsable()
-        && replica.leader() instanceof LeaderReplica leader
-        && leader.copiesUpstream()
-        && leader.leaderEpoch() == leaderEpoch
-        && replica.log().logEndOffset() == logEndOffset;
-  }
-
-  @Override
-  public boolean followersAreAtEnd() {
-    return replica.leader() instanceof LeaderReplica leader && leader.followersAreAtEnd();
+            && replica.leader() instanceof MirrorLeader leader
+            && leader.leaderEpoch() == leaderEpoch
+            && replica.log().logEndOffset() == logEndOffset
+        ? leader
+        : null;
   }
 
   @Override
@@ -123,14 +119,14 @@ final class GuardedView implements GuardedReplica {
     boolean elected =
         replica.state().leader() == replica.brokerId()
             && !replica.isStopped()
-            && !replica.hasResigned()
-            && !partition.comparison().isWaiting();
+            && !replica.roles().hasResigned()
+            && !replica.comparison().isWaiting();
     return elected && replica.isUsable() && !replica.isLeading() ? leaderEpoch() : -1;
   }
 
   @Override
   public @Nullable Resignation resignation() {
-    return replica.resignation();
+    return replica.roles().resignation();
   }
 
   @Override
@@ -152,11 +148,6 @@ final class GuardedView implements GuardedReplica {
   }
 
   @Override
-  public void countCopied(long records, int bytes) {
-    replica.traffic().onAppend(records, bytes);
-  }
-
-  @Override
   public AppendOutcome appendUnchanged(ByteBuffer bytes, int position, int length) {
     AppendOutcome outcome = replica.log().appendAsFollower(bytes, position, length, leaderEpoch());
     if (outcome instanceof AppendOutcome.Appended appended) {
@@ -174,11 +165,11 @@ final class GuardedView implements GuardedReplica {
 
   @Override
   public void repairCorruption() {
-    replica.effects().repair(replica.log().corruption());
+    guard.effects().repair(replica.log().corruption());
   }
 
   @Override
   public void failDisk(IOException cause) {
-    replica.effects().failDisk(cause);
+    guard.effects().failDisk(cause);
   }
 }

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /// Called without the partition's guard.
 final class HeadComparison {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
   /// The followers that have no earlier records.
@@ -20,8 +20,8 @@ final class HeadComparison {
   /// Keeps ordinary fetches from taking the guard. Only opening a log infers a start offset.
   private volatile boolean pending;
 
-  HeadComparison(Partition partition, Replica replica) {
-    this.partition = partition;
+  HeadComparison(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
     this.pending = replica.log().head().isStartInferred();
   }
@@ -70,29 +70,23 @@ final class HeadComparison {
     try {
       replica.log().head().extendTo(start);
       replica.markProgress();
-      replica.forgetStoredLogStart();
-      replica.effects().storeLogStart();
-      replica.effects().repair(replica.log().corruption());
+      replica.logStart().forgetStored();
+      guard.effects().storeLogStart();
+      guard.effects().repair(replica.log().corruption());
     } catch (IOException e) {
-      replica.effects().failDisk(e);
+      guard.effects().failDisk(e);
     }
   }
 
   private boolean step(Runnable comparison) {
-    Effects effects;
-    synchronized (replica) {
-      if (!replica.isUsable() || replica.isStopped()) {
-        return true;
+    return guard.update(effects -> {
+      if (replica.isUsable() && !replica.isStopped()) {
+        pending = replica.log().head().isStartInferred();
+        if (pending) {
+          comparison.run();
+        }
       }
-      effects = replica.begin();
-      pending = replica.log().head().isStartInferred();
-      if (pending) {
-        comparison.run();
-      }
-      effects.end(replica);
-    }
-    boolean succeeded = effects.isDiskSound();
-    effects.run(partition, replica);
-    return succeeded;
+      return effects.isDiskSound();
+    });
   }
 }

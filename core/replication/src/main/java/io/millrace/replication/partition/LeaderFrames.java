@@ -15,22 +15,20 @@ public final class LeaderFrames {
 
   private static final FrameFeed[] NONE = {};
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
   /// At most one per follower (F6). Replaced on change, so that a loop over it may remove feeds.
   private FrameFeed[] feeds = NONE;
 
-  LeaderFrames(Partition partition, Replica replica) {
-    this.partition = partition;
+  LeaderFrames(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
   /// Attaches the slot, or evicts it. On the stream's loop.
   public void join(int followerId, long brokerEpoch, Join join, LeaderSlot slot) {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(_ -> {
       LeaderReplica leader = replica.leader();
       FollowerProgress follower = leader == null ? null : leader.follower(followerId);
       if (leader == null || follower == null || leader.leaderEpoch() != join.leaderEpoch()) {
@@ -41,15 +39,13 @@ public final class LeaderFrames {
         slot.evict(Fallback.LOG_MISMATCH);
       } else {
         evict(follower);
-        var feed = new FrameFeed(partition, replica, leader, follower, slot);
+        var feed = new FrameFeed(replica, leader, follower, slot);
         feeds = Arrays.copyOf(feeds, feeds.length + 1);
         feeds[feeds.length - 1] = feed;
         slot.attach(feed);
         feed.onJoin(join);
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 
   /// A join follows an ordinary fetch of the same process in this leader epoch. One that was
@@ -77,9 +73,7 @@ public final class LeaderFrames {
 
   /// How many followers get frames.
   public int followers() {
-    synchronized (replica) {
-      return feeds.length;
-    }
+    return (int) guard.inspectLong(_ -> feeds.length);
   }
 
   // All further methods run within a step.

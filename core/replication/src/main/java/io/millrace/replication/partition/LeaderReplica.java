@@ -24,18 +24,17 @@ import org.slf4j.LoggerFactory;
 /// While a change is pending nobody knows whether it took effect. So the high watermark waits for
 /// the old and the new set (the *maximal* ISR), while `min.insync.replicas` is held against what
 /// the metadata says.
-final class LeaderReplica implements ReplicaRole {
+sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderReplica.class);
   private static final int NOBODY = -1;
   private static final long NEW_NANOS = 1_000_000_000L;
 
-  private final Replica replica;
+  protected final Replica replica;
   private final ReplicaHost host;
   private final long maxLagNanos;
   private final long sinceNanos;
   private final int leaderEpoch;
-  private final boolean copiesUpstream;
   private final RefusedProducers refusedProducers = new RefusedProducers();
   private final RefusedProducers unknownProducers = new RefusedProducers();
   private FollowerProgress[] followers = {};
@@ -45,13 +44,12 @@ final class LeaderReplica implements ReplicaRole {
   /// Whether the controller may have heard of [#pending], which must then stay as it is.
   private boolean asked;
 
-  LeaderReplica(Replica replica, ReplicaHost host) {
+  LeaderReplica(Replica replica) {
     this.replica = replica;
-    this.host = host;
+    this.host = replica.host();
     this.maxLagNanos = host.settings().lagTimeMaxNanos();
     this.sinceNanos = host.nanos();
     this.leaderEpoch = replica.state().leaderEpoch();
-    this.copiesUpstream = replica.copiesUpstream();
   }
 
   @Override
@@ -64,9 +62,9 @@ final class LeaderReplica implements ReplicaRole {
     return "leader";
   }
 
-  /// Whether this leader epoch copies an upstream log.
-  boolean copiesUpstream() {
-    return copiesUpstream;
+  /// Whether DeleteRecords may raise the log start.
+  boolean allowsTrim() {
+    return replica.log().config().allowsTrim();
   }
 
   /// Whether this leader epoch began a moment ago.
@@ -118,17 +116,17 @@ final class LeaderReplica implements ReplicaRole {
 
   private void beginEpoch() {
     epochStart = replica.log().logEndOffset();
-    if (copiesUpstream) {
-      replica.log().epochs().truncateFromEnd(epochStart);
-    } else {
-      // Even without a record: a follower may have entries of an epoch that this log lacks, and
-      // must find that the epoch ended here.
-      replica.log().epochs().assign(replica.state().leaderEpoch(), epochStart);
-    }
+    recordEpochStart();
     long now = host.nanos();
     for (FollowerProgress follower : followers) {
       follower.onLeaderEpoch(epochStart, replica.state().isInSync(follower.brokerId()), now);
     }
+  }
+
+  /// Even without a record: a follower may have entries of an epoch that this log lacks, and must
+  /// find that the epoch ended here.
+  void recordEpochStart() {
+    replica.log().epochs().assign(leaderEpoch, epochStart);
   }
 
   /// The log turned out to be longer than it seemed when the epoch began, in which nothing was
@@ -217,7 +215,7 @@ final class LeaderReplica implements ReplicaRole {
   /// come to be, has it any more, not even after a crash. -1 while nobody knows, or while so few
   /// are in sync that one of the others may be elected.
   long lowWatermark() {
-    return lowWatermark(replica.durableLogStart());
+    return lowWatermark(replica.logStart().durable());
   }
 
   /// The low watermark as it would be if this leader had its own log start on disk.
@@ -340,7 +338,7 @@ final class LeaderReplica implements ReplicaRole {
     }
     if (!lagging.isEmpty() && replica.racks().allowsShrink(replica.state(), lagging)) {
       LOG.debug("{}: {} lag behind and are to leave", replica, lagging);
-      replica.onFollowerLag();
+      replica.roles().onFollowerLag();
       propose(isrMembers(NOBODY, lagging));
     }
   }
@@ -409,7 +407,7 @@ final class LeaderReplica implements ReplicaRole {
   }
 
   /// Whether all in-sync followers have fetched from the log end in this epoch.
-  boolean followersAreAtEnd() {
+  public boolean followersAreAtEnd() {
     return Arrays.stream(followers)
         .allMatch(follower ->
             !inMaximalIsr(follower.brokerId())

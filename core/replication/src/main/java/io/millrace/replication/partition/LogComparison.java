@@ -48,7 +48,7 @@ public final class LogComparison {
   /// @param sourceStart the follower's log start offset
   public record Fetch(int source, int leaderEpoch, long offset, int lastEpoch, long sourceStart) {}
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
   private final LogRewrites rewrites;
   private final Map<Integer, Extent> reported = new TreeMap<>();
@@ -68,10 +68,10 @@ public final class LogComparison {
 
   private long sinceNanos;
 
-  LogComparison(Partition partition, Replica replica, LogRewrites rewrites) {
-    this.partition = partition;
+  LogComparison(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
-    this.rewrites = rewrites;
+    this.rewrites = new LogRewrites(replica);
   }
 
   /// Called before the first metadata is applied.
@@ -79,11 +79,11 @@ public final class LogComparison {
   /// @param isNew whether the log was just created
   /// @param lostNothing whether the broker's files claim that its last process lost no records
   public void require(boolean isNew, boolean lostNothing) {
-    synchronized (replica) {
+    guard.run(_ -> {
       confirmed = false;
       created = isNew;
       expectsEligibility = lostNothing;
-    }
+    });
   }
 
   /// The replica's state has changed. Within a step.
@@ -93,7 +93,7 @@ public final class LogComparison {
     if (unclean
         && previous != LeaderState.UNKNOWN
         && !Replicas.contains(previous.lastKnownElr(), next.leader())) {
-      replica.onUncleanElection();
+      replica.roles().onUncleanElection();
       if (next.leader() == replica.brokerId() && replica.log().logEndOffset() == 0) {
         // The controller may have chosen a new disk although a running replica has the records.
         confirmed = false;
@@ -163,7 +163,7 @@ public final class LogComparison {
         replica.log().markFreshness(freshness);
       }
     } catch (IOException e) {
-      replica.effects().failDisk(e);
+      guard.effects().failDisk(e);
     }
   }
 
@@ -175,19 +175,19 @@ public final class LogComparison {
             ? replica.log().logEndOffset() > 0 && !copying
             : replica.log().freshness() == Freshness.CURRENT;
     return trusted
-        || replica.copiesUpstream()
+        || replica.history().copiesUpstream()
         || replica.log().knownEnd() < replica.log().logEndOffset();
   }
 
   private boolean isElectedUncleanly() {
-    return replica.uncleanEpoch() == waitingEpoch;
+    return replica.roles().uncleanEpoch() == waitingEpoch;
   }
 
   private boolean hasEnoughReports() {
     List<Integer> absent = awaited();
     boolean stale = replica.log().freshness() == Freshness.STALE;
     boolean doubtful =
-        !replica.allowsUncleanElection()
+        !replica.settings().uncleanElection()
             && !isElectedUncleanly()
             && absent.stream().anyMatch(broker -> stale || elected.isEligible(broker))
             && reported.keySet().stream().noneMatch(replica.state()::isEligible);
@@ -237,18 +237,17 @@ public final class LogComparison {
   /// Whether the log may be truncated at the divergence that a fetch has shown. Committed records
   /// never are: this replica then leads, and the followers save theirs.
   public boolean mayTruncate(Fetch fetch, CutPoint point) {
-    synchronized (replica) {
-      return isCurrent(fetch)
-          && reported.get(fetch.source) instanceof Extent source
-          && mayHaveReplacedTail(source)
-          && new FollowerReplica(replica).decide(point) instanceof Decision.SaveThenTruncate cut
-          && cut.reason() == TruncationReason.UNCOMMITTED;
-    }
+    return guard.inspect(_ ->
+        isCurrent(fetch)
+            && reported.get(fetch.source) instanceof Extent source
+            && mayHaveReplacedTail(source)
+            && rewrites.decide(point) instanceof Decision.SaveThenTruncate cut
+            && cut.reason() == TruncationReason.UNCOMMITTED);
   }
 
   /// Truncates the log if [#mayTruncate] still holds. Blocks.
   public void truncate(Fetch fetch, CutPoint point) {
-    rewrites.cutAsElected(fetch.leaderEpoch, point, () -> mayTruncate(fetch, point));
+    rewrites.cutIf(fetch.leaderEpoch, point, () -> mayTruncate(fetch, point));
   }
 
   /// Notes where a follower's log ends.
@@ -263,34 +262,30 @@ public final class LogComparison {
       reported.put(
           fetch.replicaId,
           new Extent(fetch.followerLogStart, fetch.fetchOffset, fetch.lastFetchedEpoch));
-      replica.host().compareLogs(partition);
+      replica.host().compareLogs(replica.partition());
     }
   }
 
   /// Whether this replica is elected, and does not lead because of the comparison.
   public boolean isWaiting() {
-    synchronized (replica) {
-      return waitingEpoch >= 0 && !replica.isStopped();
-    }
+    return guard.inspect(replica -> waitingEpoch >= 0 && !replica.isStopped());
   }
 
   /// The followers that have a log, and have not reported its end.
   public List<Integer> awaited() {
-    synchronized (replica) {
-      return replica.others().stream()
-          .filter(broker ->
-              !reported.containsKey(broker)
-                  && !replica.host().isDirectoryOffline(replica.id(), broker))
-          .toList();
-    }
+    return guard.inspect(replica ->
+        replica.others().stream()
+            .filter(broker ->
+                !reported.containsKey(broker)
+                    && !replica.host().isDirectoryOffline(replica.id(), broker))
+            .toList());
   }
 
   /// Lets the replica lead if the comparison is complete.
   ///
   /// @return null if there is nothing to copy now
   public @Nullable Fetch poll() {
-    LeaderState state;
-    synchronized (replica) {
+    return guard.<@Nullable Fetch>update(effects -> {
       if (!isWaiting() || !replica.isUsable() || !hasEnoughReports()) {
         return null;
       }
@@ -305,10 +300,9 @@ public final class LogComparison {
                 replica.log().latestEpoch(),
                 source.getValue().startOffset());
       }
-      state = replica.state();
-    }
-    partition.apply(state);
-    return null;
+      effects.apply(replica.state());
+      return null;
+    });
   }
 
   private boolean isCurrent(Fetch fetch) {
@@ -321,33 +315,24 @@ public final class LogComparison {
 
   /// @return whether the log has grown
   public boolean append(Fetch fetch, FetchedPartition fetched, ByteBuffer bytes) {
-    Effects effects;
-    boolean grown;
-    synchronized (replica) {
+    return guard.update(_ -> {
       if (!isCurrent(fetch)) {
         return false;
       }
-      effects = replica.begin();
       replica.view().appendUnchanged(bytes, fetched.recordsAt, fetched.recordsLength);
-      grown = replica.log().logEndOffset() > fetch.offset;
+      boolean grown = replica.log().logEndOffset() > fetch.offset;
       copying |= grown;
       advanced |= grown;
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    return grown;
+      return grown;
+    });
   }
 
   /// Begins the log again at the source's log start, which lies beyond its end. Blocks.
   ///
   /// @param batches the source's first ones; empty if it has none
   public void restartAt(Fetch fetch, ByteBuffer batches) {
-    synchronized (replica) {
-      if (!isCurrent(fetch)) {
-        return;
-      }
-      replica.beginRewrite();
-      copying = true;
+    if (!guard.update(_ -> beginRestart(fetch))) {
+      return;
     }
     rewrites.rewrite(
         fetch.sourceStart,
@@ -362,10 +347,19 @@ public final class LogComparison {
         });
   }
 
+  private boolean beginRestart(Fetch fetch) {
+    if (!isCurrent(fetch)) {
+      return false;
+    }
+    replica.beginRewrite();
+    copying = true;
+    return true;
+  }
+
   /// The source did not respond, or its log has changed. It must report again, and gets a new grace
   /// period for that if it has sent records.
   public void forget(Fetch fetch) {
-    synchronized (replica) {
+    guard.run(_ -> {
       if (isCurrent(fetch)) {
         reported.remove(fetch.source);
         if (advanced) {
@@ -373,15 +367,15 @@ public final class LogComparison {
           sinceNanos = replica.host().nanos();
         }
       }
-    }
+    });
   }
 
   /// The source's log does not extend this one, or cannot be read.
   public void giveUp(Fetch fetch) {
-    synchronized (replica) {
+    guard.run(_ -> {
       if (isCurrent(fetch)) {
         reported.put(fetch.source, new Extent(-1, -1));
       }
-    }
+    });
   }
 }

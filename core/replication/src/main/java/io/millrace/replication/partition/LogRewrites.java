@@ -3,9 +3,13 @@ package io.millrace.replication.partition;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.DamagedBatchException;
+import io.millrace.log.history.Comparison;
 import io.millrace.log.history.Decision;
 import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.log.history.Facts;
+import io.millrace.log.history.Policy;
 import io.millrace.log.history.Receipt;
+import io.millrace.log.history.Role;
 import io.millrace.log.history.TruncationDriver;
 import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.hosted.LogOwner;
@@ -14,9 +18,9 @@ import io.millrace.replication.policy.GuardedReplica;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,69 +34,71 @@ public final class LogRewrites {
   /// A change after which the log ends at `endOffset` or later.
   public record Rewrite(long endOffset, LogOwner.LogStep change) {}
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
-  private final RoleTransitions transitions;
 
-  LogRewrites(Partition partition, Replica replica, RoleTransitions transitions) {
-    this.partition = partition;
+  LogRewrites(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
-    this.transitions = transitions;
   }
 
   /// Truncates a follower's log, on evidence from the leader of `leaderEpoch`.
-  void cut(int leaderEpoch, CutPoint point) {
-    Supplier<@Nullable FollowerReplica> follower =
+  public void cut(int leaderEpoch, CutPoint point) {
+    cutIf(
+        leaderEpoch,
+        point,
         () ->
             replica.follower(leaderEpoch) instanceof FollowerReplica it
-                    && point.isAbout(it.fetchOffset(), it.fetchEpoch())
-                ? it
-                : null;
-    new Cut(leaderEpoch, point, follower).run();
-  }
-
-  /// Truncates the log of an elected replica that does not lead yet, on evidence from a follower.
-  ///
-  /// @param permitted evaluated under the guard
-  void cutAsElected(int leaderEpoch, CutPoint point, BooleanSupplier permitted) {
-    new Cut(leaderEpoch, point, () -> asFollowerIf(permitted.getAsBoolean())).run();
+                && point.isAbout(it.fetchOffset(), it.fetchEpoch()));
   }
 
   /// Truncates the log of a leader that copies an upstream log, unless its leader epoch or its log
   /// end has changed. It stops leading until the next leader epoch, in which followers and
   /// consumers detect the truncation as after an unclean election.
   public void cutAsLeader(int leaderEpoch, CutPoint point) {
-    new Cut(
-            leaderEpoch,
-            point,
-            () -> asFollowerIf(replica.view().isCopyingAt(leaderEpoch, point.asked())))
-        .run();
+    cutIf(leaderEpoch, point, () -> replica.view().mirrorAt(leaderEpoch, point.asked()) != null);
   }
 
-  private @Nullable FollowerReplica asFollowerIf(boolean permitted) {
-    return permitted ? new FollowerReplica(replica) : null;
+  /// @param isCurrent whether the point still applies; evaluated under the guard
+  void cutIf(int leaderEpoch, CutPoint point, BooleanSupplier isCurrent) {
+    guard.inspect(_ -> new Cut(leaderEpoch, point, isCurrent)).run();
+  }
+
+  /// Under the guard.
+  Decision decide(CutPoint point) {
+    Facts facts =
+        ReplicaFacts.of(
+            replica,
+            point instanceof CutPoint.Unlike ? Facts.Corruption.CORRUPT : Facts.Corruption.NONE);
+    Decision decision = Policy.decide(Role.FOLLOWER, point.compare(replica.log()), facts);
+    if (decision instanceof Decision.SaveThenTruncate truncation) {
+      long lowered = replica.history().truncationTarget(replica.view(), point, truncation.offset());
+      if (lowered < truncation.offset()) {
+        return Policy.decide(Role.FOLLOWER, Comparison.Diverged.byEpochs(lowered), facts);
+      }
+    }
+    return decision;
   }
 
   /// Lets a replica lead that its policy has delayed in this epoch.
   ///
   /// @param plan runs under the guard; returns null if the log stays as it is
   public void lead(int leaderEpoch, Function<GuardedReplica, @Nullable Rewrite> plan) {
-    LeaderState state;
-    Rewrite planned;
-    synchronized (replica) {
-      if (replica.view().delayedEpoch() != leaderEpoch) {
-        return;
-      }
-      state = replica.state();
-      planned = plan.apply(replica.view());
-      if (planned != null) {
-        replica.beginRewrite();
-      }
-    }
-    if (planned != null) {
-      rewrite(planned.endOffset(), () -> planned.change().run(replica.log()));
-    }
-    partition.apply(state);
+    Optional<Rewrite> planned =
+        guard.update(effects -> {
+          if (replica.view().delayedEpoch() != leaderEpoch) {
+            return Optional.empty();
+          }
+          Rewrite rewrite = plan.apply(replica.view());
+          if (rewrite == null) {
+            effects.apply(replica.state());
+          } else {
+            replica.beginRewrite();
+            replica.roles().postpone(replica.state());
+          }
+          return Optional.ofNullable(rewrite);
+        });
+    planned.ifPresent(it -> rewrite(it.endOffset(), () -> it.change().run(replica.log())));
   }
 
   /// Carries out the decision on one [CutPoint]. The guard is free while records are saved, so the
@@ -100,27 +106,21 @@ public final class LogRewrites {
   private final class Cut implements TruncationDriver.Saver<Boolean> {
     private final int leaderEpoch;
     private final CutPoint point;
+    private final BooleanSupplier isCurrent;
+    private final PartitionLog decidedLog = replica.log();
+    private final Decision decision;
+    private long target;
+    private long committedBelow;
 
-    /// Returns null if the point is obsolete. Under the guard.
-    private final Supplier<@Nullable FollowerReplica> currentFollower;
-
-    private @Nullable PartitionLog decidedLog;
-
-    Cut(int leaderEpoch, CutPoint point, Supplier<@Nullable FollowerReplica> currentFollower) {
+    /// Under the guard.
+    Cut(int leaderEpoch, CutPoint point, BooleanSupplier isCurrent) {
       this.leaderEpoch = leaderEpoch;
       this.point = point;
-      this.currentFollower = currentFollower;
+      this.isCurrent = isCurrent;
+      this.decision = isCurrent.getAsBoolean() ? decide(point) : Decision.Keep.WAIT;
     }
 
     void run() {
-      Decision decision;
-      synchronized (replica) {
-        decidedLog = replica.log();
-        decision =
-            currentFollower.get() instanceof FollowerReplica it
-                ? it.decide(point)
-                : Decision.Keep.WAIT;
-      }
       if (decision instanceof SaveThenTruncate truncation) {
         TruncationDriver.run(truncation, this, this::apply);
       } else if (decision == Decision.Keep.COPY) {
@@ -131,11 +131,11 @@ public final class LogRewrites {
     @Override
     public Boolean save(SaveThenTruncate decision, Function<Saved, Boolean> then) {
       try {
-        return replica.host().saveTail(partition, decision.saveFrom(), decision.reason())
+        return replica.host().saveTail(replica.partition(), decision.saveFrom(), decision.reason())
                 instanceof Saved saved
             && then.apply(saved);
       } catch (IOException e) {
-        replica.host().onDiskFailure(partition, e);
+        replica.host().onDiskFailure(replica.partition(), e);
         return false;
       }
     }
@@ -143,32 +143,29 @@ public final class LogRewrites {
     /// @param receipt null to copy
     /// @return false if the decision no longer holds
     private boolean apply(@Nullable Receipt receipt) {
-      Effects effects;
-      long target;
-      long committedBelow;
-      synchronized (replica) {
-        FollowerReplica follower = currentFollower.get();
-        if (follower == null
-            || replica.log() != decidedLog
-            || (receipt != null && !receipt.isFor(follower.decide(point)))) {
-          return false;
-        }
-        long claimed = point.target(replica.log());
-        target = receipt == null ? claimed : receipt.decision().offset();
-        committedBelow =
-            Math.min(replica.highWatermark(), replica.history().discardedFrom(replica.view()));
-        follower.logCut(point, target);
-        effects = replica.begin();
-        if (replica.isLeading()) {
-          replica.resign(
-              replica.history().invalidatesRemoteSegments(replica.view(), target) ? claimed : -1);
-        }
-        replica.beginRewrite();
-        replica.lowerHighWatermark(target);
-        effects.end(replica);
+      boolean begun = guard.update(_ -> begin(receipt));
+      if (begun) {
+        rewrite(target, () -> cutAt(point, leaderEpoch, receipt, committedBelow));
       }
-      effects.run(partition, replica);
-      rewrite(target, () -> cutAt(point, leaderEpoch, receipt, committedBelow));
+      return begun;
+    }
+
+    private boolean begin(@Nullable Receipt receipt) {
+      if (!isCurrent.getAsBoolean()
+          || replica.log() != decidedLog
+          || (receipt != null && !receipt.isFor(decide(point)))) {
+        return false;
+      }
+      long claimed = point.target(replica.log());
+      target = receipt == null ? claimed : receipt.decision().offset();
+      committedBelow =
+          Math.min(replica.highWatermark(), replica.history().discardedFrom(replica.view()));
+      logCut(point, target);
+      if (replica.role() instanceof MirrorLeader leader) {
+        leader.resign(target, claimed);
+      }
+      replica.beginRewrite();
+      replica.lowerHighWatermark(target);
       return true;
     }
   }
@@ -185,42 +182,40 @@ public final class LogRewrites {
 
   /// Changes the log without the guard, and ends the rewrite that the caller has begun.
   void rewrite(long target, LogDirectories.DiskStep change) {
-    IOException failure = null;
-    boolean damaged = false;
-    partition.awaitSteps();
-    long formerStart = partition.logStartOffset();
+    long formerStart =
+        guard.inspectLong(_ -> {
+          replica.suspended().awaitNone();
+          return replica.log().logStartOffset();
+        });
     try {
-      replica.host().maintain(partition, change);
+      replica.host().maintain(replica.partition(), change);
+      guard.run(_ -> endRewrite(formerStart));
     } catch (DamagedBatchException e) {
       // The leader's next response asks for the truncation again; by then it may be repaired.
       LOG.warn(
           "{}: truncation is postponed until the log is repaired: {}", replica, e.getMessage());
-      damaged = true;
-    } catch (IOException e) {
-      failure = e;
-    }
-    LeaderState next;
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
-      replica.markProgress();
-      if (failure == null && replica.lifecycle().hasLog()) {
-        adoptOffsets(formerStart);
-      }
-      replica.endRewrite();
-      next = transitions.takePostponed();
-      if (damaged) {
+      guard.run(effects -> {
+        endRewrite(formerStart);
         effects.suspect(target);
-      }
-      if (failure != null) {
-        effects.failDisk(failure);
-      }
-      effects.end(replica);
+      });
+    } catch (IOException e) {
+      guard.run(effects -> {
+        replica.endRewrite();
+        effects.failDisk(e);
+        LeaderState next = replica.roles().takePostponed();
+        // After a shortage the directory stays online, and this metadata is not sent again.
+        effects.apply(e instanceof ShortageException ? next : null);
+      });
     }
-    effects.run(partition, replica);
-    // After a shortage the directory stays online, and this metadata is not sent again.
-    if (next != null && (failure == null || failure instanceof ShortageException)) {
-      partition.apply(next);
+  }
+
+  private void endRewrite(long formerStart) {
+    if (replica.lifecycle().hasLog()) {
+      adoptOffsets(formerStart);
+    }
+    replica.endRewrite();
+    if (replica.roles().takePostponed() instanceof LeaderState next) {
+      guard.effects().apply(next);
     }
   }
 
@@ -232,8 +227,25 @@ public final class LogRewrites {
     log.producers().onHighWatermark(replica.highWatermark());
     if (log.logStartOffset() < formerStart) {
       // After a restart, the checkpointed offset would delete the new records below it.
-      replica.forgetStoredLogStart();
-      replica.effects().storeLogStart();
+      replica.logStart().forgetStored();
+      guard.effects().storeLogStart();
+    }
+  }
+
+  private void logCut(CutPoint point, long target) {
+    long end = replica.log().logEndOffset();
+    if (target < replica.highWatermark()) {
+      LOG.warn(
+          "{}: truncated from {} to {}, below the high watermark {}, by {}",
+          replica,
+          end,
+          target,
+          replica.highWatermark(),
+          point);
+    } else if (target == end) {
+      LOG.info("{}: {}", replica, point);
+    } else {
+      LOG.info("{}: truncated from {} to {} by {}", replica, end, target, point);
     }
   }
 }

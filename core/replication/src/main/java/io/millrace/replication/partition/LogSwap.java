@@ -5,9 +5,9 @@ import io.millrace.log.FlushTicket;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
-import io.millrace.log.shutdown.Freshness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// How a copy in another log directory takes the place of a partition's log
 /// ([io.millrace.replication.move.DirectoryMove]).
@@ -29,42 +29,37 @@ public final class LogSwap {
 
   private static final int PIECE_BYTES = 1 << 20;
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
-  LogSwap(Partition partition, Replica replica) {
-    this.partition = partition;
+  LogSwap(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
   /// Whether other replicas may still show that the log has lost its first segments. A copy would
   /// record its start offset as confirmed, and those replicas would delete the earlier records.
   public boolean awaitsHeadComparison() {
-    synchronized (replica) {
-      return replica.log().head().isStartInferred() && !replica.others().isEmpty();
-    }
+    return guard.inspect(
+        replica -> replica.log().head().isStartInferred() && !replica.others().isEmpty());
   }
 
   /// Marks the copy of a log that may lack records likewise. It would otherwise lead without a
   /// [LogComparison]. Durable with the copy's next full flush.
   public void copyFreshness(PartitionLog copy) throws IOException {
-    Freshness freshness;
-    synchronized (replica) {
-      freshness = replica.log().freshness();
-    }
-    copy.markFreshness(freshness);
+    copy.markFreshness(guard.inspect(replica -> replica.log().freshness()));
   }
 
   /// Whether a copy that an earlier process began is a beginning of the log: it ends within, in the
   /// epoch that the log has there.
   public boolean agrees(PartitionLog copy) {
-    synchronized (replica) {
+    return guard.inspect(replica -> {
       PartitionLog log = replica.log();
       long end = copy.logEndOffset();
       return end >= log.logStartOffset()
           && end <= log.logEndOffset()
           && copy.latestEpoch() == log.epochs().epochForOffset(Math.max(0, end - 1));
-    }
+    });
   }
 
   /// Lets the copy be the log. Acknowledgements wait from then on, until [#release].
@@ -76,8 +71,7 @@ public final class LogSwap {
     if (!syncAsFarAsTheLog(copy)) {
       return false;
     }
-    Effects effects;
-    synchronized (replica) {
+    return guard.step(effects -> {
       PartitionLog log = replica.log();
       if (replica.isBusy()
           || replica.isStopped()
@@ -87,13 +81,11 @@ public final class LogSwap {
           || !completes(copy)) {
         return false;
       }
-      effects = replica.begin();
       long acknowledged = replica.acknowledgedEnd();
       copy.adopt(log);
       copy.producers().onHighWatermark(replica.highWatermark());
-      partition.relocate(swap.run());
-      replica.replaceLog(copy);
-      if (!replica.isLogStartDurable()) {
+      replica.replaceLog(copy, swap.run());
+      if (!replica.logStart().isDurable()) {
         effects.storeLogStart();
       }
       if (replica.acknowledgedEnd() < copy.logEndOffset()) {
@@ -101,44 +93,32 @@ public final class LogSwap {
         effects.flush();
       }
       replica.holdAcknowledgements(acknowledged);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
-    return true;
+      return true;
+    });
   }
 
   /// No crash brings the old log back any more.
   public void release() {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(effects -> {
       replica.releaseAcknowledgements();
       replica.advance(effects);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 
   /// What the log has on its device may have been acknowledged for that reason. Without the guard.
   private boolean syncAsFarAsTheLog(PartitionLog copy) throws IOException {
-    long synced;
-    synchronized (replica) {
-      synced = replica.log().durableEnd();
-    }
+    long synced = guard.inspectLong(replica -> replica.log().durableEnd());
     if (copy.recoveryPoint() >= synced) {
       return true;
     }
     while (copy.logEndOffset() < synced) {
-      LogRead read;
-      synchronized (replica) {
-        if (!replica.isUsable()) {
-          return false;
-        }
-        read =
-            replica
-                .log()
-                .read(copy.logEndOffset(), PIECE_BYTES, replica.log().logEndOffset(), true);
-      }
+      LogRead read =
+          guard.<@Nullable LogRead>inspect(replica ->
+              replica.isUsable()
+                  ? replica
+                      .log()
+                      .read(copy.logEndOffset(), PIECE_BYTES, replica.log().logEndOffset(), true)
+                  : null);
       if (!append(copy, read)) {
         return false;
       }
@@ -164,7 +144,7 @@ public final class LogSwap {
     return copy.logEndOffset() == log.logEndOffset();
   }
 
-  private static boolean append(PartitionLog copy, LogRead read) throws IOException {
+  private static boolean append(PartitionLog copy, @Nullable LogRead read) throws IOException {
     if (!(read instanceof LogRead.Data data)) {
       return false;
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// ([io.millrace.replication.repair.CorruptionRepairs]). Any thread.
 public final class PartitionCorruption {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
   /// How often a batch was found undecodable. A source may have the same batch, so each attempt
@@ -38,29 +38,28 @@ public final class PartitionCorruption {
   /// The ranges that the operator has given up.
   private List<CorruptRange> abandoned = List.of();
 
-  PartitionCorruption(Partition partition, Replica replica) {
-    this.partition = partition;
+  PartitionCorruption(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
   /// The other replicas, in the order in which they are likely to have what this one lacks.
   public List<Integer> sources() {
-    synchronized (replica) {
+    return guard.inspect(replica -> {
       List<Integer> sources = new ArrayList<>(replica.others());
       Collections.rotate(sources, replacements);
       return sources;
-    }
+    });
   }
 
   /// Whether this replica leads, and its log ends with this range: until that is repaired, no
   /// follower hears what is committed.
   public boolean isLeadersEnd(CorruptRange range) {
-    synchronized (replica) {
-      return replica.isUsable()
-          && replica.isLeading()
-          && replica.log().knownEnd() < replica.log().logEndOffset()
-          && replica.log().knownEnd() == range.firstOffset();
-    }
+    return guard.inspect(replica ->
+        replica.isUsable()
+            && replica.isLeading()
+            && replica.log().knownEnd() < replica.log().logEndOffset()
+            && replica.log().knownEnd() == range.firstOffset());
   }
 
   /// Writes another replica's bytes over a corrupt range ([io.millrace.log.RangeRepair#repair]).
@@ -71,7 +70,7 @@ public final class PartitionCorruption {
       replica
           .host()
           .maintain(
-              partition,
+              replica.partition(),
               () -> {
                 maintained(log -> outcome[0] = log.repairs().begin(range, bytes, position, length));
                 if (outcome[0] instanceof RepairOutcome.Fits(var write)) {
@@ -79,7 +78,7 @@ public final class PartitionCorruption {
                 }
               });
     } catch (IOException e) {
-      replica.host().onDiskFailure(partition, e);
+      replica.host().onDiskFailure(replica.partition(), e);
       return RepairOutcome.GONE;
     }
     return outcome[0];
@@ -89,11 +88,11 @@ public final class PartitionCorruption {
   /// about to cut it waits, and nobody else may use the log then ([Replica#isUsable]), but a repair
   /// comes to its end first. Readers would be refused for good what is whole again.
   private void maintained(LogOwner.LogStep step) throws IOException {
-    synchronized (replica) {
+    guard.run(_ -> {
       if (replica.lifecycle().hasLog()) {
         step.run(replica.log());
       }
-    }
+    });
   }
 
   private RepairOutcome write(RangeWrite write) throws IOException {
@@ -116,20 +115,18 @@ public final class PartitionCorruption {
 
   /// Whether a lost file began with deleted records, which no replica serves any more.
   public boolean spansLogStart(CorruptRange range) {
-    synchronized (replica) {
-      return replica.isUsable()
-          && replica.log().inventory().isIncomplete(range.segmentOffset())
-          && range.firstOffset() < replica.log().logStartOffset()
-          && range.nextOffset() > replica.log().logStartOffset();
-    }
+    return guard.inspect(replica ->
+        replica.isUsable()
+            && replica.log().inventory().isIncomplete(range.segmentOffset())
+            && range.firstOffset() < replica.log().logStartOffset()
+            && range.nextOffset() > replica.log().logStartOffset());
   }
 
   /// The repair's next step with batches that do not fit. `READ` asks for all offsets of the
   /// [#replaceable] range.
   public Decision decide(CorruptRange range, RangeFit fit) {
-    synchronized (replica) {
-      return replica.isUsable() ? decide(Role.REPAIR, range, fit) : Decision.Keep.WAIT;
-    }
+    return guard.inspect(
+        replica -> replica.isUsable() ? decide(Role.REPAIR, range, fit) : Decision.Keep.WAIT);
   }
 
   /// Under the guard.
@@ -147,7 +144,7 @@ public final class PartitionCorruption {
 
   /// All that is corrupt in the range's segment, to be replaced as a whole.
   public @Nullable CorruptRange replaceable(CorruptRange range) {
-    synchronized (replica) {
+    return guard.<@Nullable CorruptRange>inspect(replica -> {
       if (!replica.isUsable()) {
         return null;
       }
@@ -158,7 +155,7 @@ public final class PartitionCorruption {
         }
       }
       return all;
-    }
+    });
   }
 
   /// Puts another replica's batches in the place of a range, in a new segment ([Compactor#refill]).
@@ -168,13 +165,13 @@ public final class PartitionCorruption {
   public boolean replace(CorruptRange range, DiskFile batches, Compactor compactor) {
     boolean[] whole = new boolean[1];
     try {
-      OwnedLog log = new OwnedLog(partition.hosted(), partition);
+      OwnedLog log = new OwnedLog(replica.hosted(), replica.partition());
       whole[0] = compactor.refill(log, range, batches);
       if (whole[0]) {
-        replica.host().maintain(partition, () -> endDamageOf(range.segmentOffset()));
+        replica.host().maintain(replica.partition(), () -> endDamageOf(range.segmentOffset()));
       }
     } catch (IOException e) {
-      replica.host().onDiskFailure(partition, e);
+      replica.host().onDiskFailure(replica.partition(), e);
     }
     if (whole[0]) {
       tellReaders();
@@ -186,9 +183,9 @@ public final class PartitionCorruption {
   public void sync(CorruptRange range, DiskFile repaired) {
     try {
       repaired.sync();
-      replica.host().maintain(partition, () -> endDamage(range));
+      replica.host().maintain(replica.partition(), () -> endDamage(range));
     } catch (IOException e) {
-      replica.host().onDiskFailure(partition, e);
+      replica.host().onDiskFailure(replica.partition(), e);
     } finally {
       repaired.release();
     }
@@ -228,69 +225,60 @@ public final class PartitionCorruption {
   }
 
   private void tellReaders() {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(effects -> {
       replica.markProgress();
       if (replica.isUsable() && replica.acknowledgedEnd() < replica.log().logEndOffset()) {
         // What the repair has added to the log's end is committed only when it counts as synced.
         effects.flush();
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 
   /// Nobody has this range: readers are told so.
   ///
   /// @return the range as the log has it now
   public CorruptRange markLost(CorruptRange range) {
-    synchronized (replica) {
+    return guard.update(_ -> {
       if (!replica.isUsable()) {
         return range;
       }
       replica.log().repairs().markLost(range, true);
       return range.asLost(true);
-    }
+    });
   }
 
   /// Whether it still is, or may be, since the log is being cut.
   public boolean contains(CorruptRange range) {
-    synchronized (replica) {
-      return replica.lifecycle().hasLog()
-          && (replica.lifecycle().isRewriting() || replica.log().corruption().contains(range));
-    }
+    return guard.inspect(replica ->
+        replica.lifecycle().hasLog()
+            && (replica.lifecycle().isRewriting() || replica.log().corruption().contains(range)));
   }
 
   /// The corrupt range that contains an offset, if any.
   public @Nullable CorruptRange rangeAt(long offset) {
-    synchronized (replica) {
-      return replica.isUsable()
-          ? replica.log().corruption().stream()
-              .filter(range -> range.firstOffset() <= offset && offset < range.nextOffset())
-              .findFirst()
-              .orElse(null)
-          : null;
-    }
+    return guard.<@Nullable CorruptRange>inspect(replica ->
+        replica.isUsable()
+            ? replica.log().corruption().stream()
+                .filter(range -> range.firstOffset() <= offset && offset < range.nextOffset())
+                .findFirst()
+                .orElse(null)
+            : null);
   }
 
   /// Permits the repair to remove a range that no replica has.
   public void abandon(CorruptRange range) {
-    synchronized (replica) {
-      abandoned =
-          Stream.concat(abandoned.stream(), Stream.of(range.asLost(true))).distinct().toList();
-    }
+    guard.run(_ ->
+        abandoned =
+            Stream.concat(abandoned.stream(), Stream.of(range.asLost(true))).distinct().toList());
   }
 
   public boolean isAbandoned(CorruptRange range) {
-    synchronized (replica) {
-      return abandoned.contains(range.asLost(true));
-    }
+    return guard.inspect(_ -> abandoned.contains(range.asLost(true)));
   }
 
   /// An empty batch with the offsets of a lost, abandoned range; null for any other range.
   public @Nullable ByteBuffer placeholder(CorruptRange range) {
-    synchronized (replica) {
+    return guard.<@Nullable ByteBuffer>inspect(replica -> {
       if (!replica.isUsable() || !abandoned.contains(range)) {
         return null;
       }
@@ -309,7 +297,7 @@ public final class PartitionCorruption {
           false,
           false);
       return batch.flip();
-    }
+    });
   }
 
   /// Repairs a batch that has a valid checksum but cannot be decoded. Followers cannot fetch it
@@ -317,7 +305,7 @@ public final class PartitionCorruption {
   public void replaceBatch(long baseOffset) {
     @Nullable CorruptRange[] noted = new CorruptRange[1];
     try {
-      partition.guarded(log -> {
+      guard.runOnLog(log -> {
         if (baseOffset < replica.highWatermark()
             && replica.others().stream().anyMatch(replica.state()::isInSync)) {
           noted[0] = log.repairs().noteBatch(baseOffset);
@@ -326,10 +314,10 @@ public final class PartitionCorruption {
       });
     } catch (IOException e) {
       // The scrub tells corruption from a failed disk.
-      partition.suspect(baseOffset);
+      replica.host().suspect(replica.partition(), baseOffset);
     }
     if (noted[0] instanceof CorruptRange range) {
-      replica.host().repair(partition, range);
+      replica.host().repair(replica.partition(), range);
     }
   }
 }

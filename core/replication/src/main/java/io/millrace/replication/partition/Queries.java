@@ -12,20 +12,18 @@ import org.apache.kafka.common.protocol.Errors;
 /// Lookups in a partition that return no records.
 final class Queries {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
-  Queries(Partition partition, Replica replica) {
-    this.partition = partition;
+  Queries(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
   PartitionQuery query(
       int currentLeaderEpoch, boolean leaderOnly, PartitionQuery.Question question) {
     PartitionQuery result = new PartitionQuery();
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+    guard.run(effects -> {
       result.error = replica.checkEpoch(currentLeaderEpoch, true);
       if (!leaderOnly && result.error == Errors.NOT_LEADER_OR_FOLLOWER && replica.isUsable()) {
         result.error = Errors.NONE;
@@ -49,14 +47,12 @@ final class Queries {
           result.error = Errors.KAFKA_STORAGE_ERROR;
         }
       }
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
     return result;
   }
 
   List<ReplicaView> replicasHolding(long offset) {
-    synchronized (replica) {
+    return guard.inspect(replica -> {
       LeaderReplica leader = replica.leader();
       if (leader == null) {
         return List.of();
@@ -76,6 +72,6 @@ final class Queries {
         }
       }
       return views;
-    }
+    });
   }
 }

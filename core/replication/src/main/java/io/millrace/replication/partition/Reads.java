@@ -23,34 +23,36 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   /// How long a fetch waits for a cold lookup, even if its client wants no wait.
   private static final int COLD_WAIT_MS = 500;
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
+  private final HeadComparison head;
   private final TailRead tail = new TailRead();
   private @Nullable RepeatedFetches repeats;
 
-  Reads(Partition partition, Replica replica) {
-    this.partition = partition;
+  Reads(Replica replica, HeadComparison head) {
+    this.head = head;
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
   void read(ReadRequest request, ReadResult result) {
     result.clear();
-    if (!partition.head().onFetchRequest(request)) {
+    if (!head.onFetchRequest(request)) {
       result.refuse(Errors.KAFKA_STORAGE_ERROR);
       return;
     }
     Effects effects;
-    synchronized (replica) {
+    synchronized (guard) {
       Errors error = check(request);
       if (error == Errors.NONE && request.lastFetchedEpoch >= 0) {
         error = compareEpochs(request, result);
       }
       if (error != Errors.NONE) {
-        partition.comparison().onRefused(request);
+        replica.comparison().onRefused(request);
         result.refuse(error);
         return;
       }
-      effects = replica.begin();
+      effects = guard.begin();
       if (request.isProgress && result.diverging == null) {
         noteProgress(request, effects);
       }
@@ -71,9 +73,9 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
         result.endOffset = limit(request, result);
         records(request, result.endOffset, result);
       }
-      effects.end(replica);
+      effects.end();
     }
-    effects.run(partition, replica);
+    effects.run();
   }
 
   private void noteProgress(ReadRequest request, Effects effects) {
@@ -108,7 +110,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     }
     long suspect = repeats.suspectAfter(offset, replica.host().nanos());
     if (suspect >= 0) {
-      replica.effects().suspect(suspect);
+      guard.effects().suspect(suspect);
     }
   }
 
@@ -176,7 +178,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   /// A client may have read more upstream than this log has so far. It must retry.
   private boolean readsCopy(ReadRequest request) {
-    return request.replicaId < 0 && replica.copiesUpstream();
+    return request.replicaId < 0 && replica.history().copiesUpstream();
   }
 
   /// A follower that catches up waits while it has paused, or the quota is exceeded.
@@ -214,7 +216,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   private void records(ReadRequest request, long limit, ReadResult result) {
     long offset = request.readOffset();
-    DiskMonitor disk = partition.disk();
+    DiskMonitor disk = replica.disk();
     if (offset < limit && disk.isBlocked() && !disk.mayWait()) {
       result.refuse(Errors.KAFKA_STORAGE_ERROR);
       return;
@@ -226,7 +228,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     if (error != Errors.NONE) {
       replica.traffic().failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
       boolean beyond =
-          replica.effects().isDiskSound() && request.fetchOffset > replica.log().logEndOffset();
+          guard.effects().isDiskSound() && request.fetchOffset > replica.log().logEndOffset();
       result.release();
       result.refuse(beyond ? beyondLog(request) : error);
     } else if (result.bytes() > 0) {
@@ -256,7 +258,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     if (request.replicaId < 0) {
       suspectIfRepeated(request.fetchOffset);
     } else if (isUseless(request)) {
-      replica.effects().suspect(request.fetchOffset);
+      guard.effects().suspect(request.fetchOffset);
     }
   }
 
@@ -274,7 +276,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   /// The general path: any segment, local or remote, and transactions.
   private Errors search(ReadRequest request, long limit, ReadResult result) {
-    DiskMonitor disk = partition.disk();
+    DiskMonitor disk = replica.disk();
     try {
       disk.requireCachedReads(request.cachedOnly);
       Errors error = local(request, request.readOffset(), limit, result);
@@ -373,13 +375,13 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
 
   private Errors onFailure(IOException cause, ReadResult result) {
     if (cause instanceof DiskMonitor.NotCachedException cold) {
-      cold.load(partition::afterDiskCall);
+      cold.load(guard::afterDiskCall);
       result.release();
       result.more = false;
       result.remoteWaitMs = COLD_WAIT_MS;
       return Errors.NONE;
     }
-    replica.effects().failDisk(cause);
+    guard.effects().failDisk(cause);
     return Errors.KAFKA_STORAGE_ERROR;
   }
 }

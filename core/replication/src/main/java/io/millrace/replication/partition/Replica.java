@@ -3,9 +3,9 @@ package io.millrace.replication.partition;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.policy.GuardedReplica;
-import io.millrace.replication.policy.GuardedReplica.Resignation;
 import io.millrace.replication.policy.HistoryRules;
 import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.state.IsrProposal;
@@ -14,32 +14,32 @@ import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.AckQueue;
 import io.millrace.replication.waiting.Watchers;
+import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.Invariant;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/// The guard of a [Partition], and the state under it. The state is private, and changes only
-/// through the methods here, which keep the [ReplicaInvariants]. Each method needs the monitor of
-/// this object, unless it says otherwise.
+/// The state of a [Partition]. It is private, and changes only through the methods here, which keep
+/// the [ReplicaInvariants]. Each method needs the [Guard], unless it says otherwise.
 final class Replica {
 
-  /// Clients ask for metadata more often, or when they are told that it is old.
-  private static final long REMEMBERED_AS_LEADER_NANOS = 30_000_000_000L;
-
+  private final Guard guard = new Guard(this);
+  private final Partition partition;
   private final TopicIdPartition id;
   private final int brokerId;
   private final ReplicaHost host;
-  private final GuardedReplica view;
+  private final GuardedReplica view = new GuardedView(this);
   private final MinInSyncRacks racks;
-  private final LeaderFrames leaderFrames;
-  private final FollowerFrames followerFrames;
+  private final LogStart logStart;
+  private final LeaderFrames leaderFrames = new LeaderFrames(this);
+  private final FollowerFrames followerFrames = new FollowerFrames(this);
+  private final LogComparison comparison = new LogComparison(this);
+  private final RoleHistory roles = new RoleHistory(this);
   private final AckQueue acks = new AckQueue();
   private final Watchers watchers = new Watchers();
   private final Traffic traffic = new Traffic();
@@ -52,39 +52,15 @@ final class Replica {
   private boolean throttledAsLeader;
   private boolean throttledAsFollower;
 
-  private Effects effects = new Effects();
-
-  /// The effects of a finished step, for the next one. Returned without the guard.
-  private final AtomicReference<@Nullable Effects> spareEffects = new AtomicReference<>(effects);
-
   private final AtomicLong progress = new AtomicLong();
-
-  /// The log start of which the watchers were last notified.
-  private long signalledLogStart;
-
-  private boolean ticking;
-
-  /// The log start offset that survives a crash: from the load, or stored since.
-  private long durableLogStart;
 
   /// While the log changes its directory, nothing beyond this offset is acknowledged.
   private long heldAt = Long.MAX_VALUE;
 
   private ReplicaRole role = ReplicaRole.None.NONE;
 
-  /// Of the last role that was not [ReplicaRole.None].
-  private int roleEpoch = Integer.MIN_VALUE;
-
-  /// The first leader epoch of the current, uninterrupted leadership.
-  private int leadingSinceEpoch;
-
-  private boolean hasLed;
-  private long ledUntilNanos;
-  private @Nullable Resignation resignation;
-  private int laggedInEpoch = -1;
-  private int uncleanEpoch = -1;
-
   // Written under the guard, read by any thread.
+  private volatile HostedLog hosted;
   private volatile boolean leading;
   private volatile long highWatermark;
 
@@ -92,25 +68,48 @@ final class Replica {
       Partition partition,
       TopicIdPartition id,
       int brokerId,
-      PartitionLog log,
+      HostedLog hosted,
       long checkpointedHighWatermark,
       ReplicaHost host) {
     this.id = id;
     this.brokerId = brokerId;
-    this.log = log;
+    this.partition = partition;
+    this.hosted = hosted;
+    this.log = hosted.log();
     this.host = host;
-    this.view = new GuardedView(partition, this);
     this.racks = new MinInSyncRacks(host);
-    this.leaderFrames = new LeaderFrames(partition, this);
-    this.followerFrames = new FollowerFrames(partition, this);
     this.settings = new TopicSettings(log.config(), 1);
-    this.durableLogStart = log.logStartOffset();
-    this.signalledLogStart = log.logStartOffset();
+    this.logStart = new LogStart(this, log.logStartOffset());
     this.highWatermark =
         Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
   }
 
   // Parts. The final ones may be taken without the guard.
+
+  Guard guard() {
+    return guard;
+  }
+
+  /// Identifies the replica to its host.
+  Partition partition() {
+    return partition;
+  }
+
+  HostedLog hosted() {
+    return hosted;
+  }
+
+  DiskMonitor disk() {
+    return hosted.directory().monitor();
+  }
+
+  LogComparison comparison() {
+    return comparison;
+  }
+
+  RoleHistory roles() {
+    return roles;
+  }
 
   TopicIdPartition id() {
     return id;
@@ -127,6 +126,10 @@ final class Replica {
   /// The argument for the rules of the policy.
   GuardedReplica view() {
     return view;
+  }
+
+  LogStart logStart() {
+    return logStart;
   }
 
   MinInSyncRacks racks() {
@@ -161,35 +164,7 @@ final class Replica {
     return log;
   }
 
-  // Steps.
-
-  /// Begins a step, which [Effects#end] ends.
-  Effects begin() {
-    Effects spare = spareEffects.getAcquire();
-    if (spare == null) {
-      spare = new Effects();
-    } else {
-      spareEffects.setRelease(null);
-    }
-    effects = spare;
-    spare.begin(this);
-    return spare;
-  }
-
-  /// Of the current step.
-  Effects effects() {
-    return effects;
-  }
-
-  /// A suspended step is the current one again.
-  void resume(Effects ofStep) {
-    effects = ofStep;
-  }
-
-  /// Takes back effects that have been run. Any thread.
-  void reuse(Effects done) {
-    spareEffects.setRelease(done);
-  }
+  // Readers.
 
   /// Counts the changes that a parked fetch may wait for.
   long progress() {
@@ -199,32 +174,6 @@ final class Replica {
   /// Wakes the watchers after this step.
   void markProgress() {
     progress.incrementAndGet();
-  }
-
-  /// Whether the log start has moved since the watchers were last notified of it.
-  boolean hasNewLogStart() {
-    return isUsable() && log.logStartOffset() != signalledLogStart;
-  }
-
-  /// Readers at the end of the log are not read again until they are notified.
-  void signalNewLogStart() {
-    if (hasNewLogStart()) {
-      signalledLogStart = log.logStartOffset();
-      markProgress();
-    }
-  }
-
-  /// Returns true if the host must be asked for a [Partition#onTick] now.
-  boolean startTicking() {
-    boolean starts = !ticking && leading;
-    ticking |= starts;
-    return starts;
-  }
-
-  /// Returns false if the replica needs no more ticks before its next step.
-  boolean keepTicking() {
-    ticking = role instanceof LeaderReplica leader && !leader.isIdle();
-    return ticking;
   }
 
   // Lifecycle.
@@ -254,6 +203,7 @@ final class Replica {
 
   void endRewrite() {
     lifecycle = lifecycle.afterRewrite();
+    markProgress();
   }
 
   /// The caller ends the role in the same step.
@@ -287,17 +237,16 @@ final class Replica {
     limitLog();
   }
 
+  TopicSettings settings() {
+    return settings;
+  }
+
   PartitionPolicy policy() {
     return settings.policy();
   }
 
   HistoryRules history() {
     return settings.policy().history();
-  }
-
-  /// See [HistoryRules#copiesUpstream].
-  boolean copiesUpstream() {
-    return history().copiesUpstream();
   }
 
   /// Passes the policy's limits for readers and compaction on to the log.
@@ -311,10 +260,11 @@ final class Replica {
   }
 
   /// Continues with a copy of the log in another directory.
-  void replaceLog(PartitionLog copy) {
+  void replaceLog(PartitionLog copy, HostedLog location) {
+    hosted = location;
     log = copy;
     limitLog();
-    forgetStoredLogStart();
+    logStart.forgetStored();
     markProgress();
   }
 
@@ -323,11 +273,6 @@ final class Replica {
     return log.config().compact()
         || log.compactable().compactedBelow() > 0
         || history().wasCompacted();
-  }
-
-  /// `unclean.leader.election.enable`.
-  boolean allowsUncleanElection() {
-    return settings.uncleanElection();
   }
 
   /// Whether the topic asks for fsync before any acknowledgement.
@@ -349,6 +294,10 @@ final class Replica {
     return underMinInSync() || !racks.survivesFailure(state, state.isr());
   }
 
+  List<Integer> others() {
+    return state.others(brokerId);
+  }
+
   /// Limits what this leader sends to a follower that is not in sync.
   ReplicationThrottle leaderThrottle(int follower) {
     return host.quotas().leaderThrottle(throttledAsLeader, reassignmentRate(follower));
@@ -365,17 +314,6 @@ final class Replica {
         : null;
   }
 
-  /// The other replicas: the leader, those in sync, the rest.
-  List<Integer> others() {
-    return Arrays.stream(state.replicas())
-        .boxed()
-        .filter(broker -> broker != brokerId)
-        .sorted(
-            Comparator.comparing((Integer broker) -> broker != state.leader())
-                .thenComparing(broker -> !state.isInSync(broker)))
-        .toList();
-  }
-
   // Roles and epochs.
 
   ReplicaRole role() {
@@ -390,45 +328,19 @@ final class Replica {
       return;
     }
     followerFrames.applyHighWatermark();
-    if (next != ReplicaRole.None.NONE) {
-      ReplicaInvariants.beforeRole(this, next, roleEpoch);
-      roleEpoch = next.leaderEpoch();
-      resignation = null;
-    }
-    effects.changeRole(
-        new RoleChange(
-            id.topicPartition(),
-            role.describe(),
-            next.describe(),
-            state.leaderEpoch(),
-            log.logEndOffset(),
-            reason));
-    if (leading && !(next instanceof LeaderReplica)) {
-      hasLed = true;
-      ledUntilNanos = host.nanos();
-    }
-    if (!leading && next instanceof LeaderReplica) {
-      leadingSinceEpoch = next.leaderEpoch();
-    }
+    roles.beforeChange(next);
+    guard
+        .effects()
+        .changeRole(
+            new RoleChange(
+                id.topicPartition(),
+                role.describe(),
+                next.describe(),
+                state.leaderEpoch(),
+                log.logEndOffset(),
+                reason));
     role = next;
     leading = next instanceof LeaderReplica;
-  }
-
-  /// Stops leading for the rest of this leader epoch.
-  ///
-  /// @param invalidFrom see [Resignation]
-  void resign(long invalidFrom) {
-    become(ReplicaRole.None.NONE, "it truncates its log to follow the upstream log");
-    failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
-    resignation = new Resignation(state.leaderEpoch(), invalidFrom);
-  }
-
-  @Nullable Resignation resignation() {
-    return resignation;
-  }
-
-  boolean hasResigned() {
-    return resignation != null && resignation.leaderEpoch() == state.leaderEpoch();
   }
 
   /// Any thread.
@@ -455,37 +367,8 @@ final class Replica {
         : null;
   }
 
-  /// Whether this replica has led without interruption since that epoch. A leader never truncates.
-  boolean hasLedSince(int leaderEpoch) {
-    return leading && leadingSinceEpoch <= leaderEpoch;
-  }
-
-  boolean maySoonLead() {
-    return role instanceof FollowerReplica
-        && state.isInSync(brokerId)
-        && !(hasLed && host.nanos() - ledUntilNanos < REMEMBERED_AS_LEADER_NANOS);
-  }
-
-  /// The last partition epoch in which this leader proposed to remove a lagging follower.
-  int laggedInEpoch() {
-    return laggedInEpoch;
-  }
-
-  void onFollowerLag() {
-    laggedInEpoch = state.partitionEpoch();
-  }
-
-  /// The last leader epoch that is known to have begun with a deliberate unclean election.
-  int uncleanEpoch() {
-    return uncleanEpoch;
-  }
-
-  void onUncleanElection() {
-    uncleanEpoch = state.leaderEpoch();
-  }
-
   EpochEnd endOfEpoch(int epoch) {
-    return copiesUpstream()
+    return history().copiesUpstream()
         ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())
         : log.epochs().endOffsetFor(epoch, log.logEndOffset());
   }
@@ -518,7 +401,8 @@ final class Replica {
 
   /// Follows every append of a leader, or of an elected replica that completes its log.
   void onLeaderAppend(AppendOutcome.Appended appended) {
-    effects.onAppend(this);
+    Effects effects = guard.effects();
+    effects.onAppend();
     if (appended.flushDue()) {
       effects.flush();
     }
@@ -543,7 +427,7 @@ final class Replica {
   }
 
   void failAcks(Errors error) {
-    acks.takeAll(error, effects.completedAcks());
+    acks.takeAll(error, guard.effects().completedAcks());
   }
 
   /// Any thread.
@@ -592,28 +476,6 @@ final class Replica {
   void releaseAcknowledgements() {
     heldAt = Long.MAX_VALUE;
     markProgress();
-  }
-
-  /// The log start offset after a crash: the stored one, or the base offset of the first segment.
-  /// With remote segments, the local files do not show it.
-  long durableLogStart() {
-    long byFiles = log.config().tier().enabled() ? 0 : log.firstSegmentOffset();
-    return Math.min(log.logStartOffset(), Math.max(durableLogStart, byFiles));
-  }
-
-  boolean isLogStartDurable() {
-    return durableLogStart() == log.logStartOffset();
-  }
-
-  /// @param start may be older than the current log start offset
-  void onLogStartStored(long start) {
-    durableLogStart = Math.max(durableLogStart, start);
-    markProgress();
-  }
-
-  /// The stored offset no longer applies: the log has another directory, or a lower start.
-  void forgetStoredLogStart() {
-    durableLogStart = 0;
   }
 
   @Override

@@ -26,10 +26,10 @@ final class ReplicaFacts {
     if (replica.history().followsUpstreamTruncations(replica.view())) {
       return Election.POSSIBLY_UNCLEAN;
     }
-    if (Math.max(replica.uncleanEpoch(), replica.host().uncleanEpoch(replica.id()))
+    if (Math.max(replica.roles().uncleanEpoch(), replica.host().uncleanEpoch(replica.id()))
         > replica.log().latestEpoch()) {
       return Election.UNCLEAN;
     }
-    return replica.allowsUncleanElection() ? Election.POSSIBLY_UNCLEAN : Election.CLEAN;
+    return replica.settings().uncleanElection() ? Election.POSSIBLY_UNCLEAN : Election.CLEAN;
   }
 }

@@ -71,13 +71,13 @@ public interface ReplicaHost {
     throw new UnsupportedOperationException("this host has no monitored disk");
   }
 
-  /// A leader has changed, and needs periodic calls of [Partition#onTick].
+  /// A leader has changed, and needs periodic calls of [RoleTransitions#onTick].
   default void requestTick(Partition partition) {}
 
   /// `flush.messages` is reached.
   void requestFlush(Partition partition);
 
-  /// The log start was raised: it shall be written down soon. [Partition#onLogStartStored] tells.
+  /// The log start was raised: it shall be written down soon. [Deletions#onLogStartStored] tells.
   void storeLogStart(Partition partition);
 
   /// The partition's log directory failed under it.

@@ -1,77 +1,51 @@
 package io.millrace.replication.partition;
 
+import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Applies metadata and settings to a replica, which then leads, follows or stops.
-final class RoleTransitions {
+/// Applies metadata and settings to a replica, which then leads, follows or stops. Any thread.
+public final class RoleTransitions {
 
-  private final Partition partition;
+  private final Guard guard;
   private final Replica replica;
 
-  /// The newest metadata that arrived while the replica was busy. Under the guard.
-  private @Nullable LeaderState postponed;
-
-  RoleTransitions(Partition partition, Replica replica) {
-    this.partition = partition;
+  RoleTransitions(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
-  /// Called in the order of the metadata records.
-  void apply(LeaderState next, TopicSettings settings) {
-    synchronized (replica) {
+  /// Applies a metadata record. Called in the order of records.
+  public void apply(LeaderState next, TopicSettings settings) {
+    guard.run(effects -> {
       replica.configure(settings);
-    }
-    apply(next);
+      onState(next, effects);
+    });
   }
 
-  /// Ignores postponed metadata that a later record has replaced.
+  /// Applies postponed metadata, unless a later record has replaced it.
   void apply(LeaderState next) {
-    Effects effects;
-    synchronized (replica) {
-      if (next.partitionEpoch() < replica.state().partitionEpoch()) {
-        return;
-      }
-      effects = replica.begin();
-      if (replica.isBusy()) {
-        postpone(next);
-      } else {
-        takeOver(next, effects);
-      }
-      effects.end(replica);
+    guard.run(effects -> onState(next, effects));
+  }
+
+  private void onState(LeaderState next, Effects effects) {
+    if (next.partitionEpoch() < replica.state().partitionEpoch()) {
+      return;
     }
-    effects.run(partition, replica);
+    if (replica.isBusy()) {
+      postpone(next);
+    } else {
+      takeOver(next, effects);
+    }
   }
 
   private void postpone(LeaderState next) {
-    if (postponed == null || postponed.partitionEpoch() <= next.partitionEpoch()) {
-      postponed = next;
-    }
+    replica.roles().postpone(next);
     if (next.leader() != replica.brokerId()) {
       replica.failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
-    }
-  }
-
-  /// Under the guard.
-  @Nullable LeaderState takePostponed() {
-    LeaderState next = postponed;
-    postponed = null;
-    return next;
-  }
-
-  /// A slow disk call has returned.
-  void resume() {
-    LeaderState next;
-    synchronized (replica) {
-      replica.markProgress();
-      next = takePostponed();
-    }
-    replica.watchers().signal();
-    if (next != null) {
-      apply(next);
     }
   }
 
@@ -79,7 +53,7 @@ final class RoleTransitions {
     LeaderState previous = replica.state();
     replica.onState(next);
     if (!replica.isStopped()) {
-      partition.comparison().onState(previous);
+      replica.comparison().onState(previous);
       replica.become(nextRole(previous), reason(previous, next));
     }
     replica.advance(effects);
@@ -122,15 +96,15 @@ final class RoleTransitions {
       // Follower offsets of an earlier epoch do not count: another leader may have been between.
       boolean sameEpoch = previous.leaderEpoch() == next.leaderEpoch();
       LeaderReplica same = sameEpoch ? replica.leader() : null;
-      if (partition.comparison().delaysLeader()) {
-        replica.host().compareLogs(partition);
+      if (replica.comparison().delaysLeader()) {
+        replica.host().compareLogs(replica.partition());
         return ReplicaRole.None.NONE;
       }
-      if (replica.hasResigned()
+      if (replica.roles().hasResigned()
           || (!replica.isLeading() && replica.policy().remote().delaysLeader(replica.view()))) {
         return ReplicaRole.None.NONE;
       }
-      LeaderReplica leader = same != null ? same : new LeaderReplica(replica, replica.host());
+      LeaderReplica leader = same != null ? same : newLeader();
       leader.onState(same == null);
       return leader;
     }
@@ -147,57 +121,97 @@ final class RoleTransitions {
     return new FollowerReplica(replica);
   }
 
-  void configure(TopicSettings settings) {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+  private LeaderReplica newLeader() {
+    return replica.history().copiesUpstream()
+        ? new MirrorLeader(replica)
+        : new LeaderReplica(replica);
+  }
+
+  /// Applies new topic settings, including the policy.
+  public void configure(TopicSettings settings) {
+    guard.run(effects -> {
       replica.failForbiddenAcks();
       replica.configure(settings);
       replica.log().updateConfig(settings.log());
       replica.markProgress();
       replica.advance(effects);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
+  }
+
+  /// Lets a leader check its followers, and repeat its pending ISR change.
+  ///
+  /// @return false if it needs no more ticks until it calls [ReplicaHost#requestTick]
+  public boolean onTick() {
+    return guard.update(effects -> {
+      checkFollowers(true, effects);
+      return guard.keepTicking();
+    });
+  }
+
+  /// Brokers have come or gone, so a leader checks its followers.
+  public void onBrokers() {
+    guard.run(effects -> checkFollowers(false, effects));
   }
 
   /// Lets a leader reconsider its ISR.
   ///
   /// @param periodic whether time has passed; otherwise brokers have come or gone
-  void checkFollowers(boolean periodic) {
-    Effects effects;
-    synchronized (replica) {
-      LeaderReplica leader = replica.leader();
-      if (leader == null) {
-        return;
-      }
-      effects = replica.begin();
-      replica.advance(effects);
-      leader.onTick();
-      tickPolicy();
-      if (!periodic && replica.state().isr().length < replica.state().replicas().length) {
-        // A follower that could not join may do so now, so its parked fetch reads again.
-        replica.markProgress();
-      }
-      if (periodic && leader.pending() != null) {
-        effects.repeatProposal();
-      }
-      effects.end(replica);
+  private void checkFollowers(boolean periodic, Effects effects) {
+    LeaderReplica leader = replica.leader();
+    if (leader == null) {
+      return;
     }
-    effects.run(partition, replica);
+    replica.advance(effects);
+    leader.onTick();
+    tickPolicy();
+    if (!periodic && replica.state().isr().length < replica.state().replicas().length) {
+      // A follower that could not join may do so now, so its parked fetch reads again.
+      replica.markProgress();
+    }
+    if (periodic && leader.pending() != null) {
+      effects.repeatProposal();
+    }
+  }
+
+  /// What the controller is told by this leader now, null when there is nothing to say. From now on
+  /// it stays as it is until the metadata shows it, or something else.
+  public @Nullable IsrProposal proposal() {
+    return guard.<@Nullable IsrProposal>update(
+        _ -> replica.leader() instanceof LeaderReplica leader ? leader.ask() : null);
+  }
+
+  /// The controller did not apply this proposal and never will.
+  public void onRejected(IsrProposal proposal) {
+    guard.run(_ -> {
+      LeaderReplica leader = replica.leader();
+      if (leader != null) {
+        leader.onRejected(proposal);
+      }
+    });
+  }
+
+  /// The partition leaves this broker, for good.
+  public void retire() {
+    stop(Lifecycle::toDeleted, Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
+  }
+
+  /// The log directory is gone.
+  public void takeOffline() {
+    stop(Lifecycle::toOffline, Errors.KAFKA_STORAGE_ERROR, "its log directory is offline");
+  }
+
+  /// The broker shuts down. Requests are refused, and the log stays in use until it is closed.
+  public void stopServing() {
+    stop(Lifecycle::toStopped, Errors.NOT_LEADER_OR_FOLLOWER, "the broker stops");
   }
 
   /// Ends the role for good, and fails the pending acknowledgements with `error`.
-  void stop(UnaryOperator<Lifecycle> transition, Errors error, String reason) {
-    Effects effects;
-    synchronized (replica) {
-      effects = replica.begin();
+  private void stop(UnaryOperator<Lifecycle> transition, Errors error, String reason) {
+    guard.run(_ -> {
       replica.stop(transition.apply(replica.lifecycle()));
-      partition.comparison().onStop();
+      replica.comparison().onStop();
       replica.become(ReplicaRole.None.NONE, reason);
       replica.failAcks(error);
-      effects.end(replica);
-    }
-    effects.run(partition, replica);
+    });
   }
 }

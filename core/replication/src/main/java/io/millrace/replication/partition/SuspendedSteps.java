@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// An append keeps the log readable during its calls, so fetches and acknowledgements continue.
 /// Once a call hangs, the partition refuses all requests. Used under the guard.
 final class SuspendedSteps {
+  private final Guard guard;
   private final Replica replica;
   private int suspended;
   private int stalled;
   private @Nullable Thread appender;
 
   SuspendedSteps(Replica replica) {
+    this.guard = replica.guard();
     this.replica = replica;
   }
 
@@ -32,38 +34,34 @@ final class SuspendedSteps {
     appender = worker;
   }
 
-  /// Waits until no step is suspended. Called before a step begins.
+  /// Waits until no step is suspended. Called before a step reads or changes anything.
   ///
-  /// @param evenIfStalled false on a connection loop
-  /// @return false if a step is still suspended
-  boolean awaitNone(boolean evenIfStalled) {
-    while (suspended > 0 && (evenIfStalled || stalled == 0)) {
+  /// @return false on a connection loop if a step hangs
+  boolean awaitNone() {
+    Effects waiting = guard.effects();
+    while (suspended > 0 && (stalled == 0 || replica.disk().mayWait())) {
       try {
-        replica.wait();
+        guard.wait();
       } catch (InterruptedException _) {
         // An interrupt would close the files of the next step.
       }
     }
+    guard.resume(waiting);
     return suspended == 0;
   }
 
   /// Lets the disk monitor suspend the current step.
-  DiskMonitor.Guard current(Partition partition) {
-    return new Step(partition);
+  DiskMonitor.Guard current() {
+    return new Step();
   }
 
   private final class Step implements DiskMonitor.Guard {
-    private final Partition partition;
-    private final Effects effects = replica.effects();
+    private final Effects effects = guard.effects();
     private boolean hasStalled;
-
-    Step(Partition partition) {
-      this.partition = partition;
-    }
 
     @Override
     public Object monitor() {
-      return replica;
+      return guard;
     }
 
     @Override
@@ -80,18 +78,18 @@ final class SuspendedSteps {
     public void onStall() {
       hasStalled = true;
       stalled++;
-      replica.notifyAll();
+      guard.notifyAll();
     }
 
     @Override
     public void onResume() {
       suspended--;
-      replica.resume(effects);
+      guard.resume(effects);
       if (hasStalled) {
         stalled--;
-        replica.host().afterStep(partition::afterDiskCall);
+        replica.host().afterStep(guard::afterDiskCall);
       }
-      replica.notifyAll();
+      guard.notifyAll();
     }
   }
 }

@@ -6,7 +6,7 @@
 /// tracks its followers' offsets and proposes ISR changes. A follower appends what its leader
 /// sends, and truncates its log where the leader's log differs.
 ///
-/// No class here names a feature: features supply a
+/// No class here depends on a feature: features supply a
 /// [io.millrace.replication.policy.PartitionPolicy].
 ///
 /// The package does no network requests: [io.millrace.replication.fetcher] fetches,

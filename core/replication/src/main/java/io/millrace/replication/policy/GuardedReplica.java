@@ -19,6 +19,15 @@ public interface GuardedReplica {
   /// @param invalidFrom where the log diverged, if all remote segments are invalid; otherwise -1
   record Resignation(int leaderEpoch, long invalidFrom) {}
 
+  /// The role of a leader that copies an upstream log.
+  interface Mirror {
+    /// Appends upstream batches unchanged. Needs a step. Returns false if the log refuses them.
+    boolean append(ByteBuffer bytes, int position, int length);
+
+    /// Whether all in-sync followers have fetched from the log end.
+    boolean followersAreAtEnd();
+  }
+
   TopicIdPartition id();
 
   /// The replica's `Partition`.
@@ -51,11 +60,8 @@ public interface GuardedReplica {
   /// The log end at which this leader's epoch began; -1 if it does not lead, or its disk hangs.
   long leaderEpochStart();
 
-  /// Whether this replica copies an upstream log as the leader of that epoch, with that log end.
-  boolean isCopyingAt(int leaderEpoch, long logEndOffset);
-
-  /// Whether this replica leads, and all in-sync followers have fetched from its log end.
-  boolean followersAreAtEnd();
+  /// Null unless this replica leads a mirror in that epoch, and its usable log has that end.
+  @Nullable Mirror mirrorAt(int leaderEpoch, long logEndOffset);
 
   /// The leader epoch in which this replica is elected and waits for [RemoteRules], or -1.
   int delayedEpoch();
@@ -71,9 +77,6 @@ public interface GuardedReplica {
 
   /// Whether this is the retry of the earliest batch that was passed here for its producer.
   boolean isFirstRetry(ByteBuffer bytes, int position, int length);
-
-  /// Counts records that the leader has copied as incoming traffic.
-  void countCopied(long records, int bytes);
 
   /// Appends batches that have their offsets and leader epochs already.
   AppendOutcome appendUnchanged(ByteBuffer bytes, int position, int length);

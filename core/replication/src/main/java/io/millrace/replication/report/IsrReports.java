@@ -82,7 +82,7 @@ final class IsrReports {
     while (next.hasNext() && asked.size() < MOST_PARTITIONS) {
       Partition partition = next.next();
       next.remove();
-      IsrProposal proposal = partition.proposal();
+      IsrProposal proposal = partition.transitions().proposal();
       if (proposal != null) {
         asked.put(
             new Key(partition.id().topicId(), partition.id().partition()),
@@ -199,7 +199,7 @@ final class IsrReports {
       case OPERATION_NOT_ATTEMPTED, INELIGIBLE_REPLICA -> {
         LOG.debug(
             "{}: the controller does not take {}: {}", asked.partition, asked.proposal, error);
-        asked.partition.onRejected(asked.proposal);
+        asked.partition.transitions().onRejected(asked.proposal);
         yield true;
       }
       // Newer metadata is on its way; until it comes nobody knows whether the change was applied.

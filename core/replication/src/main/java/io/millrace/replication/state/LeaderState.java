@@ -1,5 +1,8 @@
 package io.millrace.replication.state;
 
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
@@ -70,5 +73,16 @@ public record LeaderState(
   /// Whether the controller assumes that this broker has all committed records.
   public boolean isEligible(int broker) {
     return isInSync(broker) || Replicas.contains(elr, broker);
+  }
+
+  /// The other replicas: the leader, those in sync, the rest.
+  public List<Integer> others(int brokerId) {
+    return Arrays.stream(replicas())
+        .boxed()
+        .filter(broker -> broker != brokerId)
+        .sorted(
+            Comparator.comparing((Integer broker) -> broker != leader())
+                .thenComparing(broker -> !isInSync(broker)))
+        .toList();
   }
 }

@@ -119,15 +119,17 @@ class ReplicaFetcherTest {
     ByteBuffer batch =
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer();
     Produced.by(partition, batch);
-    partition.deleteRecords(1);
+    partition.deletions().deleteRecords(1);
     return partition;
   }
 
   private static FollowedPartition followed(Partition partition) {
     int[] replicas = {1, LEADER};
-    partition.apply(
-        new LeaderState(LEADER, EPOCH, 1, replicas, replicas, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    partition
+        .transitions()
+        .apply(
+            new LeaderState(LEADER, EPOCH, 1, replicas, replicas, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
     return new FollowedPartition(partition, EPOCH);
   }
 

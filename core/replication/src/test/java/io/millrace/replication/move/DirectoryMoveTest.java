@@ -90,10 +90,10 @@ class DirectoryMoveTest {
   private static void cutByAnotherLeader(Partition partition, long at) {
     int[] both = {1, 2};
     TopicSettings settings = new TopicSettings(SYNCED, 1);
-    partition.apply(new LeaderState(2, 1, 1, both, both, false), settings);
-    partition.cut(1, new CutPoint.LeaderEndsBelow(partition.logEndOffset(), at));
+    partition.transitions().apply(new LeaderState(2, 1, 1, both, both, false), settings);
+    partition.rewrites().cut(1, new CutPoint.LeaderEndsBelow(partition.logEndOffset(), at));
     int[] alone = {1};
-    partition.apply(new LeaderState(1, 2, 2, alone, alone, false), settings);
+    partition.transitions().apply(new LeaderState(1, 2, 2, alone, alone, false), settings);
   }
 
   /// Deletions end where they like, batches stay whole.
@@ -106,7 +106,7 @@ class DirectoryMoveTest {
     }
     append(broker, MemoryRecords.withRecords(Compression.NONE, records));
     world.runFor(1_000_000_000L);
-    assertThat(broker.partition().deleteRecords(4).error()).isEqualTo(Errors.NONE);
+    assertThat(broker.partition().deletions().deleteRecords(4).error()).isEqualTo(Errors.NONE);
     broker.move();
     broker.awaitMoved();
 

@@ -32,10 +32,12 @@ class BatchAcrossLogStartTest {
     TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
     Partition follower = broker.partition();
     int[] replicas = {LEADER, 1};
-    follower.apply(
-        new LeaderState(LEADER, EPOCH, 1, replicas, replicas, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
-    follower.cut(EPOCH, new CutPoint.LeaderStartsAbove(0, START));
+    follower
+        .transitions()
+        .apply(
+            new LeaderState(LEADER, EPOCH, 1, replicas, replicas, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
+    follower.rewrites().cut(EPOCH, new CutPoint.LeaderStartsAbove(0, START));
     assertThat(follower.logEndOffset()).isEqualTo(START);
 
     FetchedPartition fetched = new FetchedPartition();
@@ -43,15 +45,17 @@ class BatchAcrossLogStartTest {
     fetched.recordsLength = sent.limit();
     fetched.highWatermark = RECORDS;
     fetched.logStartOffset = START;
-    assertThat(follower.onFetched(EPOCH, START, fetched, sent))
+    assertThat(follower.following().onFetched(EPOCH, START, fetched, sent))
         .isEqualTo(FetchedOutcome.SPANS_START);
-    follower.cut(EPOCH, CutPoint.Within.firstOf(START, fetched, sent));
+    follower.rewrites().cut(EPOCH, CutPoint.Within.firstOf(START, fetched, sent));
 
     assertThat(follower.logStartOffset()).isEqualTo(START);
     assertThat(follower.logEndOffset()).isEqualTo(RECORDS);
     assertThat(follower.highWatermark()).isEqualTo(START);
 
-    follower.apply(new LeaderState(1, EPOCH + 1, 2, new int[] {1}, new int[] {1}, false));
+    follower
+        .transitions()
+        .apply(new LeaderState(1, EPOCH + 1, 2, new int[] {1}, new int[] {1}, false));
     AppendResult next = Produced.by(follower, batchFromZero());
     assertThat(next.error()).isEqualTo(Errors.NONE);
     assertThat(next.baseOffset()).isEqualTo(RECORDS);

@@ -61,6 +61,7 @@ class DamagedEndTest {
     int[] both = {1, FOLLOWER};
     broker
         .partition()
+        .transitions()
         .apply(new LeaderState(1, EPOCH, 1, both, both, false), new TopicSettings(SYNCED, 1));
     return broker;
   }
@@ -116,7 +117,7 @@ class DamagedEndTest {
     TwoDirectories follower = leader();
     Partition partition = follower.partition();
     int[] both = {1, FOLLOWER};
-    partition.apply(new LeaderState(FOLLOWER, EPOCH + 1, 2, both, both, false));
+    partition.transitions().apply(new LeaderState(FOLLOWER, EPOCH + 1, 2, both, both, false));
     ReadRequest request = new ReadRequest();
     request.replicaId = FOLLOWER;
     request.leaderOnly = true;

@@ -97,7 +97,7 @@ class DamagedLeaderTest {
     assertThat(read(broker, ROTTEN)).isEqualTo(Errors.CORRUPT_MESSAGE);
 
     int[] alone = {1};
-    broker.partition().apply(new LeaderState(1, 1, 1, alone, alone, false));
+    broker.partition().transitions().apply(new LeaderState(1, 1, 1, alone, alone, false));
 
     assertThat(broker.repairs).last().isEqualTo(lost);
   }

@@ -31,14 +31,14 @@ class DeletionsTest {
 
   @Test
   void waitsForNothingButTheLeadersDiskWithoutFollowers() {
-    assertThat(broker.partition().deleteRecords(TARGET).error()).isEqualTo(Errors.NONE);
+    assertThat(broker.partition().deletions().deleteRecords(TARGET).error()).isEqualTo(Errors.NONE);
 
-    PartitionQuery before = broker.partition().lowWatermark();
+    PartitionQuery before = broker.partition().deletions().lowWatermark();
     assertThat(before.logStartOffset()).isZero();
     assertThat(before.followersLogStart()).isEqualTo(TARGET);
 
-    broker.partition().onLogStartStored(TARGET);
-    assertThat(broker.partition().lowWatermark().logStartOffset()).isEqualTo(TARGET);
+    broker.partition().deletions().onLogStartStored(TARGET);
+    assertThat(broker.partition().deletions().lowWatermark().logStartOffset()).isEqualTo(TARGET);
   }
 
   @Test
@@ -46,13 +46,14 @@ class DeletionsTest {
     int[] replicas = {1, 2};
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(1, 0, 1, replicas, replicas, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));
-    assertThat(broker.partition().deleteRecords(TARGET).error()).isEqualTo(Errors.NONE);
-    broker.partition().onLogStartStored(TARGET);
+    assertThat(broker.partition().deletions().deleteRecords(TARGET).error()).isEqualTo(Errors.NONE);
+    broker.partition().deletions().onLogStartStored(TARGET);
 
-    PartitionQuery now = broker.partition().lowWatermark();
+    PartitionQuery now = broker.partition().deletions().lowWatermark();
     assertThat(now.logStartOffset()).isLessThan(TARGET);
     assertThat(now.followersLogStart()).isLessThan(TARGET);
   }

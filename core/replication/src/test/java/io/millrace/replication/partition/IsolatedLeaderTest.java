@@ -68,6 +68,7 @@ class IsolatedLeaderTest {
     int[] replicas = {1, 2};
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(1, EPOCH, 1, replicas, replicas, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));

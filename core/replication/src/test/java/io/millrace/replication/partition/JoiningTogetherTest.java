@@ -31,6 +31,7 @@ class JoiningTogetherTest {
   private void state(int partitionEpoch, int... isr) {
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(1, EPOCH, partitionEpoch, REPLICAS, isr, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));
@@ -50,7 +51,7 @@ class JoiningTogetherTest {
   }
 
   private @Nullable List<Integer> told() {
-    IsrProposal proposal = broker.partition().proposal();
+    IsrProposal proposal = broker.partition().transitions().proposal();
     return proposal == null
         ? null
         : proposal.isr().stream().map(IsrProposal.Member::brokerId).toList();
@@ -77,7 +78,10 @@ class JoiningTogetherTest {
   @Test
   void afterARefusalTheNextOneIsOpenAgain() {
     fetches(2);
-    broker.partition().onRejected(Objects.requireNonNull(broker.partition().proposal()));
+    broker
+        .partition()
+        .transitions()
+        .onRejected(Objects.requireNonNull(broker.partition().transitions().proposal()));
     fetches(3);
     fetches(2);
     assertThat(told()).containsExactly(1, 3, 2);
@@ -88,11 +92,12 @@ class JoiningTogetherTest {
     assertThat(broker.partition().hosted().log().latestEpoch()).isEqualTo(EPOCH);
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(2, EPOCH + 1, 2, REPLICAS, REPLICAS, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));
     FollowerPosition position = new FollowerPosition();
-    assertThat(broker.partition().position(EPOCH + 1, position))
+    assertThat(broker.partition().following().position(EPOCH + 1, position))
         .isEqualTo(FollowerPosition.Readiness.READY);
     assertThat(position.lastFetchedEpoch).isEqualTo(-1);
   }

@@ -24,15 +24,17 @@ class LaggingFollowerTest {
   }
 
   private void state(int partitionEpoch, int... isr) {
-    partition.apply(
-        new LeaderState(1, 1, partitionEpoch, REPLICAS, isr, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    partition
+        .transitions()
+        .apply(
+            new LeaderState(1, 1, partitionEpoch, REPLICAS, isr, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
   @Test
   void aSilentFollowerLagsInThatEpochOnly() {
     world.runFor(2 * ReplicationSettings.DEFAULTS.lagTimeMaxNanos());
-    partition.onTick();
+    partition.transitions().onTick();
     state(2, 1);
 
     assertThat(partition.foundLagSince(1)).isTrue();
@@ -41,7 +43,7 @@ class LaggingFollowerTest {
 
   @Test
   void aFollowerThatTheControllerTakesOutDoesNotLag() {
-    partition.onTick();
+    partition.transitions().onTick();
     state(2, 1);
 
     assertThat(partition.foundLagSince(1)).isFalse();
@@ -49,8 +51,8 @@ class LaggingFollowerTest {
 
   @Test
   void aLeaderNeedsTicksOnlyWhileAnInSyncFollowerIsBehind() {
-    assertThat(partition.onTick()).isTrue();
+    assertThat(partition.transitions().onTick()).isTrue();
     state(2, 1);
-    assertThat(partition.onTick()).isFalse();
+    assertThat(partition.transitions().onTick()).isFalse();
   }
 }

@@ -56,8 +56,10 @@ class LogSwapTest {
               long end = append(partition).awaitOffset();
               assertThat(end).isEqualTo(2);
               assertThat(partition.highWatermark()).isEqualTo(1);
-              assertThat(partition.awaitAck(0, end, true, PendingAck.of(told::add))).isNull();
-              assertThat(partition.awaitAck(0, end, false, PendingAck.of(told::add))).isNull();
+              assertThat(partition.appends().awaitAck(0, end, true, PendingAck.of(told::add)))
+                  .isNull();
+              assertThat(partition.appends().awaitAck(0, end, false, PendingAck.of(told::add)))
+                  .isNull();
             });
     assertThat(told).isEmpty();
 

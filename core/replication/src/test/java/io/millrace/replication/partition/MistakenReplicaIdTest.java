@@ -25,9 +25,11 @@ class MistakenReplicaIdTest {
   MistakenReplicaIdTest() throws IOException {
     VirtualWorld world = VirtualWorld.builder(1).build();
     leader = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST).partition();
-    leader.apply(
-        new LeaderState(1, 1, 1, REPLICAS, REPLICAS, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    leader
+        .transitions()
+        .apply(
+            new LeaderState(1, 1, 1, REPLICAS, REPLICAS, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
     Produced.by(
         leader,
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),

@@ -130,7 +130,7 @@ final class ModelBroker implements ReplicaHost {
       opened.start(machine.loops().getFirst());
       partition = made;
       // A broker serves when it has read the metadata up to the moment of its start.
-      made.apply(controller.now(), topic());
+      made.transitions().apply(controller.now(), topic());
       seen = controller.history().size();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -159,7 +159,7 @@ final class ModelBroker implements ReplicaHost {
   /// Lets some of the metadata arrive that is under way.
   void deliver(int most) {
     for (int i = 0; i < most && seen < controller.history().size(); i++) {
-      partition().apply(controller.history().get(seen++), topic());
+      partition().transitions().apply(controller.history().get(seen++), topic());
     }
   }
 

@@ -108,7 +108,7 @@ final class ModelController {
   }
 
   private void decide(ModelBroker broker, Partition from) {
-    IsrProposal proposal = from.proposal();
+    IsrProposal proposal = from.transitions().proposal();
     if (proposal == null || !broker.alive() || broker.partition() != from) {
       return;
     }
@@ -120,7 +120,7 @@ final class ModelController {
     }
     for (IsrProposal.Member member : proposal.isr()) {
       if (member.brokerId() != broker.id && !mayJoin(member.brokerId(), member.brokerEpoch())) {
-        from.onRejected(proposal);
+        from.transitions().onRejected(proposal);
         return;
       }
     }

@@ -65,7 +65,7 @@ class PartitionPolicyTest {
   void pendingAcknowledgementsFailOnceARuleForbidsThem() {
     elect(1, PLAIN, 1, 2);
     List<Errors> outcomes = new ArrayList<>();
-    partition.awaitAck(1, append().lastOffset() + 1, true, PendingAck.of(outcomes::add));
+    partition.appends().awaitAck(1, append().lastOffset() + 1, true, PendingAck.of(outcomes::add));
     assertThat(outcomes).isEmpty();
 
     apply(
@@ -101,12 +101,14 @@ class PartitionPolicyTest {
           }
         };
     int[] both = {1, 2};
-    partition.apply(new LeaderState(2, 1, 1, both, both, false));
+    partition.transitions().apply(new LeaderState(2, 1, 1, both, both, false));
     elect(2, PLAIN.withPolicy(PartitionPolicy.DEFAULT.withRemote(delaying)), 1, 2);
     assertThat(partition.<Integer>inspect(GuardedReplica::delayedEpoch)).isEqualTo(2);
     apply(PartitionPolicy.DEFAULT);
 
-    partition.rewrites().lead(2, _ -> new LogRewrites.Rewrite(0, _ -> partition.stopServing()));
+    partition
+        .rewrites()
+        .lead(2, _ -> new LogRewrites.Rewrite(0, _ -> partition.transitions().stopServing()));
 
     assertThat(partition.isLeader()).isFalse();
     assertThat(partition.<Boolean>inspect(GuardedReplica::isUsable)).isTrue();
@@ -153,8 +155,10 @@ class PartitionPolicyTest {
         };
     LogConfig tiered =
         LogConfig.DEFAULTS.with("remote.storage.enable", true).with("local.retention.bytes", 1);
-    partition.configure(
-        new TopicSettings(tiered, 1).withPolicy(PartitionPolicy.DEFAULT.withRemote(loading)));
+    partition
+        .transitions()
+        .configure(
+            new TopicSettings(tiered, 1).withPolicy(PartitionPolicy.DEFAULT.withRemote(loading)));
     var record = new SimpleRecord(new byte[1]);
     ByteBuffer open =
         MemoryRecords.withTransactionalRecords(0, Compression.NONE, 7, (short) 0, 0, 0, record)
@@ -228,11 +232,13 @@ class PartitionPolicyTest {
   }
 
   private void apply(PartitionPolicy policy) {
-    partition.configure(PLAIN.withPolicy(policy));
+    partition.transitions().configure(PLAIN.withPolicy(policy));
   }
 
   private void elect(int epoch, TopicSettings settings, int... replicas) {
-    partition.apply(new LeaderState(1, epoch, epoch, replicas, replicas, false), settings);
+    partition
+        .transitions()
+        .apply(new LeaderState(1, epoch, epoch, replicas, replicas, false), settings);
   }
 
   private AppendResult append() {

@@ -59,7 +59,7 @@ class PartitionStressTest {
   @Test
   void everyWaitEndsOnceAndNothingIsAcknowledgedThatTheFollowerLacks() throws Exception {
     Partition partition = new LocalPartitions(world, directory).make(ID, LEADER);
-    partition.apply(state(0), TOPIC);
+    partition.transitions().apply(state(0), TOPIC);
     List<Future<?>> others = new ArrayList<>();
     others.add(threads.submit(follower(partition)));
     others.add(threads.submit(consumer(partition)));
@@ -125,24 +125,28 @@ class PartitionStressTest {
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
         ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
         int ticket = i;
-        partition.append(
-            bytes,
-            0,
-            bytes.limit(),
-            (short) -1,
-            AppendOrigin.CLIENT,
-            ApiKeys.PRODUCE.latestVersion(),
-            -1,
-            answer);
+        partition
+            .appends()
+            .append(
+                bytes,
+                0,
+                bytes.limit(),
+                (short) -1,
+                AppendOrigin.CLIENT,
+                ApiKeys.PRODUCE.latestVersion(),
+                -1,
+                answer);
         assertThat(answer.error()).isEqualTo(Errors.NONE);
         acks.ends[i] = answer.lastOffset() + 1;
         acks.asked++;
         Errors now =
-            partition.awaitAck(
-                answer.leaderEpoch(),
-                acks.ends[i],
-                true,
-                PendingAck.of(error -> acks.onAck(ticket, error)));
+            partition
+                .appends()
+                .awaitAck(
+                    answer.leaderEpoch(),
+                    acks.ends[i],
+                    true,
+                    PendingAck.of(error -> acks.onAck(ticket, error)));
         if (now != null) {
           acks.onAck(i, now);
         }
@@ -192,8 +196,8 @@ class PartitionStressTest {
   private Callable<Void> metadata(Partition partition) {
     return () -> {
       for (int epoch = 1; !over.get(); epoch++) {
-        partition.apply(state(epoch), TOPIC);
-        partition.onTick();
+        partition.transitions().apply(state(epoch), TOPIC);
+        partition.transitions().onTick();
       }
       return null;
     };

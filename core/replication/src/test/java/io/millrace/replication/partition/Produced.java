@@ -16,15 +16,17 @@ public final class Produced {
 
   static AppendResult by(Partition leader, ByteBuffer batch, short acks) {
     AppendResult answer = new AppendResult();
-    leader.append(
-        batch,
-        0,
-        batch.limit(),
-        acks,
-        AppendOrigin.CLIENT,
-        ApiKeys.PRODUCE.latestVersion(),
-        -1,
-        answer);
+    leader
+        .appends()
+        .append(
+            batch,
+            0,
+            batch.limit(),
+            acks,
+            AppendOrigin.CLIENT,
+            ApiKeys.PRODUCE.latestVersion(),
+            -1,
+            answer);
     return answer;
   }
 }

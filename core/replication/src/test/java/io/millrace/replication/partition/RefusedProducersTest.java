@@ -128,7 +128,7 @@ class RefusedProducersTest {
   }
 
   private static void apply(TwoDirectories broker, LeaderState state) {
-    broker.partition().apply(state, new TopicSettings(LogConfig.DEFAULTS, 2));
+    broker.partition().transitions().apply(state, new TopicSettings(LogConfig.DEFAULTS, 2));
   }
 
   private static Errors append(TwoDirectories broker, int sequence) {

@@ -55,7 +55,7 @@ class RepeatedBatchTest {
     Partition partition = leader();
     AppendResult truncated = append(partition, 0);
     elect(partition, FOLLOWER, 2);
-    partition.cut(2, new CutPoint.LeaderEndsBelow(1, 0));
+    partition.rewrites().cut(2, new CutPoint.LeaderEndsBelow(1, 0));
     elect(partition, LEADER, 3);
     AppendResult stored = append(partition, 0);
     fetch(partition, 1);
@@ -67,13 +67,14 @@ class RepeatedBatchTest {
   }
 
   private static @Nullable Errors await(Partition partition, AppendResult append) {
-    return partition.awaitAck(
-        append.leaderEpoch(), append.awaitOffset(), true, PendingAck.of(_ -> {}));
+    return partition
+        .appends()
+        .awaitAck(append.leaderEpoch(), append.awaitOffset(), true, PendingAck.of(_ -> {}));
   }
 
   private static void elect(Partition partition, int leader, int epoch) {
     int[] replicas = {LEADER, FOLLOWER};
-    partition.apply(new LeaderState(leader, epoch, epoch, replicas, replicas, false));
+    partition.transitions().apply(new LeaderState(leader, epoch, epoch, replicas, replicas, false));
   }
 
   private Partition leader() throws IOException {
@@ -81,6 +82,7 @@ class RepeatedBatchTest {
     int[] replicas = {LEADER, FOLLOWER};
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(LEADER, 1, 1, replicas, replicas, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));
@@ -98,15 +100,17 @@ class RepeatedBatchTest {
                 new SimpleRecord(1_000L, null, new byte[] {(byte) sequence}))
             .buffer();
     AppendResult answer = new AppendResult();
-    partition.append(
-        batch,
-        0,
-        batch.limit(),
-        (short) -1,
-        AppendOrigin.CLIENT,
-        ApiKeys.PRODUCE.latestVersion(),
-        -1,
-        answer);
+    partition
+        .appends()
+        .append(
+            batch,
+            0,
+            batch.limit(),
+            (short) -1,
+            AppendOrigin.CLIENT,
+            ApiKeys.PRODUCE.latestVersion(),
+            -1,
+            answer);
     return answer;
   }
 

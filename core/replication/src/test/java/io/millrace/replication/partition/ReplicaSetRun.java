@@ -158,7 +158,7 @@ final class ReplicaSetRun {
       broker.deliver(1 + random.nextInt(3));
       note(broker + " hears of epoch " + broker.partition().leaderEpoch());
     } else if (die < 330) {
-      broker.partition().onTick();
+      broker.partition().transitions().onTick();
     } else if (die < 560) {
       produce(broker);
     } else if (die < 800) {
@@ -192,15 +192,17 @@ final class ReplicaSetRun {
     short acks = (short) (random.nextInt(4) == 0 ? 1 : -1);
     AppendResult answer = new AppendResult();
     Partition partition = broker.partition();
-    partition.append(
-        bytes,
-        0,
-        bytes.limit(),
-        acks,
-        AppendOrigin.CLIENT,
-        ApiKeys.PRODUCE.latestVersion(),
-        -1,
-        answer);
+    partition
+        .appends()
+        .append(
+            bytes,
+            0,
+            bytes.limit(),
+            acks,
+            AppendOrigin.CLIENT,
+            ApiKeys.PRODUCE.latestVersion(),
+            -1,
+            answer);
     if (answer.error() == Errors.NONE) {
       note(broker + " appends at " + answer.baseOffset() + " acks " + acks);
     }
@@ -214,15 +216,17 @@ final class ReplicaSetRun {
       return;
     }
     Errors now =
-        partition.awaitAck(
-            answer.leaderEpoch(),
-            answer.awaitOffset(),
-            true,
-            PendingAck.of(error -> {
-              if (error == Errors.NONE) {
-                acknowledge(batch);
-              }
-            }));
+        partition
+            .appends()
+            .awaitAck(
+                answer.leaderEpoch(),
+                answer.awaitOffset(),
+                true,
+                PendingAck.of(error -> {
+                  if (error == Errors.NONE) {
+                    acknowledge(batch);
+                  }
+                }));
     if (now == Errors.NONE) {
       acknowledge(batch);
     }
@@ -248,9 +252,9 @@ final class ReplicaSetRun {
     if (leader == null || leader == follower) {
       return;
     }
-    switch (to.position(known.leaderEpoch(), position)) {
+    switch (to.following().position(known.leaderEpoch(), position)) {
       case READY -> underWay.add(ask(follower, leader, known.leaderEpoch(), position));
-      case SYNCING -> to.requestSync();
+      case SYNCING -> to.following().requestSync();
       case LATER, GONE -> {}
     }
   }
@@ -343,18 +347,24 @@ final class ReplicaSetRun {
       if (leader != null) {
         long end = leader.partition().logEndOffset();
         if (end < response.offset && leader.partition().leaderEpoch() == response.epoch) {
-          response.to.cut(response.epoch, new CutPoint.LeaderEndsBelow(response.offset, end));
+          response
+              .to
+              .rewrites()
+              .cut(response.epoch, new CutPoint.LeaderEndsBelow(response.offset, end));
         }
       }
     } else if (fetched.divergingEpoch >= 0) {
-      response.to.cut(
-          response.epoch,
-          new CutPoint.Diverged(
-              response.offset,
-              response.lastEpoch,
-              new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset)));
+      response
+          .to
+          .rewrites()
+          .cut(
+              response.epoch,
+              new CutPoint.Diverged(
+                  response.offset,
+                  response.lastEpoch,
+                  new EpochEnd(fetched.divergingEpoch, fetched.divergingEndOffset)));
     } else if (fetched.error == Errors.NONE) {
-      response.to.onFetched(response.epoch, response.offset, fetched, response.bytes);
+      response.to.following().onFetched(response.epoch, response.offset, fetched, response.bytes);
     }
   }
 
@@ -427,7 +437,7 @@ final class ReplicaSetRun {
         while (!underWay.isEmpty()) {
           arrive(false);
         }
-        broker.partition().onTick();
+        broker.partition().transitions().onTick();
         world.runFor(5_000_000);
         check();
       }

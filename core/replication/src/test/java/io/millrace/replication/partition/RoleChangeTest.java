@@ -42,7 +42,7 @@ class RoleChangeTest {
     apply(OTHER, 4, 2);
     apply(1, 5, 3);
     apply(-1, 6, 4);
-    broker.partition().stopServing();
+    broker.partition().transitions().stopServing();
 
     assertThat(broker.roles)
         .containsExactly(
@@ -62,13 +62,13 @@ class RoleChangeTest {
           apply(1, 2, 2);
           throw new DiskFullException(TwoDirectories.FIRST, null);
         };
-    broker.partition().cut(1, new CutPoint.LeaderStartsAbove(1, 1));
+    broker.partition().rewrites().cut(1, new CutPoint.LeaderStartsAbove(1, 1));
     assertThat(broker.partition().isLeader()).isTrue();
   }
 
   @Test
   void aStoppedReplicaStaysStopped() {
-    broker.partition().stopServing();
+    broker.partition().transitions().stopServing();
     apply(1, 1, 1);
     assertThat(broker.partition().isLeader()).isFalse();
   }
@@ -86,6 +86,7 @@ class RoleChangeTest {
   private void apply(int leader, int leaderEpoch, int partitionEpoch) {
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(leader, leaderEpoch, partitionEpoch, BOTH, BOTH, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));

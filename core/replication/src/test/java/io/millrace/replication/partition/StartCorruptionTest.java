@@ -60,9 +60,11 @@ class StartCorruptionTest {
     Partition follower = start().partition();
     started = follower;
     int[] replicas = {LEADER, 1};
-    follower.apply(
-        new LeaderState(LEADER, EPOCH, EPOCH, replicas, new int[] {LEADER}, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    follower
+        .transitions()
+        .apply(
+            new LeaderState(LEADER, EPOCH, EPOCH, replicas, new int[] {LEADER}, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
   private Partition follower() {
@@ -98,9 +100,9 @@ class StartCorruptionTest {
   void writesWhatTheLeaderHasOverIt() {
     ByteBuffer sent = sent(ROTTEN, BATCHES);
     FetchedPartition fetched = fetched(sent);
-    assertThat(follower().onFetched(EPOCH, ROTTEN * 2, fetched, sent))
+    assertThat(follower().following().onFetched(EPOCH, ROTTEN * 2, fetched, sent))
         .isEqualTo(FetchedOutcome.REFILLS);
-    follower().cut(EPOCH, CutPoint.Refill.of(ROTTEN * 2, fetched, sent));
+    follower().rewrites().cut(EPOCH, CutPoint.Refill.of(ROTTEN * 2, fetched, sent));
 
     assertThat(position().fetchOffset).isEqualTo(BATCHES * 2);
     assertThat(stored()).isEqualTo(whole);
@@ -114,7 +116,7 @@ class StartCorruptionTest {
     PartitionCorruption corruption = follower().corruption();
     CorruptRange range = follower().hosted().log().corruption().getFirst();
     CutPoint cut = new CutPoint.LeaderEndsBelow(ROTTEN * 2, BATCHES * 2);
-    Thread cutter = new Thread(() -> follower().cut(EPOCH, cut));
+    Thread cutter = new Thread(() -> follower().rewrites().cut(EPOCH, cut));
     world
         .node("broker")
         .disk()
@@ -151,12 +153,12 @@ class StartCorruptionTest {
   void isCutWhereTheLeaderHasSomethingElse() {
     ByteBuffer sent = sent(ROTTEN, ROTTEN + 1);
     sent.putInt(12, EPOCH);
-    assertThat(follower().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
+    assertThat(follower().following().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
         .isEqualTo(FetchedOutcome.UNLIKE);
-    follower().cut(EPOCH, new CutPoint.Unlike(ROTTEN * 2));
+    follower().rewrites().cut(EPOCH, new CutPoint.Unlike(ROTTEN * 2));
 
     assertThat(position().fetchOffset).isEqualTo(ROTTEN * 2);
-    assertThat(follower().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
+    assertThat(follower().following().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
         .isEqualTo(FetchedOutcome.TAKEN);
     assertThat(follower().logEndOffset()).isEqualTo(ROTTEN * 2 + 2);
   }
@@ -165,24 +167,24 @@ class StartCorruptionTest {
   void doesNothingWithWhatIsCorruptItself() {
     ByteBuffer sent = sent(ROTTEN, BATCHES);
     sent.put(BODY_AT, (byte) ~sent.get(BODY_AT));
-    assertThat(follower().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
+    assertThat(follower().following().onFetched(EPOCH, ROTTEN * 2, fetched(sent), sent))
         .isEqualTo(FetchedOutcome.REFUSED);
     assertThat(follower().logEndOffset()).isEqualTo(BATCHES * 2);
   }
 
   @Test
   void forgetsWhatTheLeaderHasDeleted() {
-    follower().cut(EPOCH, new CutPoint.LeaderStartsAbove(ROTTEN * 2, ROTTEN * 2 + 2));
+    follower().rewrites().cut(EPOCH, new CutPoint.LeaderStartsAbove(ROTTEN * 2, ROTTEN * 2 + 2));
     assertThat(follower().logStartOffset()).isEqualTo(ROTTEN * 2 + 2);
     assertThat(position().fetchOffset).isEqualTo(BATCHES * 2);
   }
 
   private FollowerPosition position() {
     FollowerPosition position = new FollowerPosition();
-    FollowerPosition.Readiness readiness = follower().position(EPOCH, position);
+    FollowerPosition.Readiness readiness = follower().following().position(EPOCH, position);
     if (readiness == FollowerPosition.Readiness.SYNCING) {
-      follower().onLogStartStored(follower().logStartOffset());
-      readiness = follower().position(EPOCH, position);
+      follower().deletions().onLogStartStored(follower().logStartOffset());
+      readiness = follower().following().position(EPOCH, position);
     }
     assertThat(readiness).isEqualTo(FollowerPosition.Readiness.READY);
     return position;

@@ -52,6 +52,7 @@ class ThrottledReplicationTest {
     int[] isr = {LEADER, IN_SYNC};
     broker
         .partition()
+        .transitions()
         .apply(
             new LeaderState(LEADER, 1, 1, replicas, isr, false),
             new TopicSettings(LogConfig.DEFAULTS, 1, throttled, ThrottledReplicas.NONE, 1));

@@ -132,7 +132,8 @@ public final class TwoDirectories implements ReplicaHost {
           }
         });
     int[] alone = {BROKER};
-    made.apply(new LeaderState(BROKER, 0, 0, alone, alone, false), new TopicSettings(config, 1));
+    made.transitions()
+        .apply(new LeaderState(BROKER, 0, 0, alone, alone, false), new TopicSettings(config, 1));
     return made;
   }
 
@@ -226,7 +227,7 @@ public final class TwoDirectories implements ReplicaHost {
   @Override
   public void storeLogStart(Partition from) {
     if (storesLogStarts) {
-      from.onLogStartStored(from.logStartOffset());
+      from.deletions().onLogStartStored(from.logStartOffset());
     }
   }
 

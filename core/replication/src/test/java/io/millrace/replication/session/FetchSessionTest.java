@@ -302,6 +302,7 @@ class FetchSessionTest {
   private void assign(int index, int partitionEpoch, int... replicas) {
     partitions
         .get(index)
+        .transitions()
         .apply(
             new LeaderState(1, 0, partitionEpoch, replicas, replicas, false),
             new TopicSettings(LogConfig.DEFAULTS, 1));

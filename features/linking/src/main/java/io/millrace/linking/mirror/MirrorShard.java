@@ -109,9 +109,12 @@ final class MirrorShard {
         delay(partition, 0);
       } else if (partition.fetcher != null
           && partition.sourceStart > partition.partition.logStartOffset()) {
-        partition.partition.raiseLogStart(
-            Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()),
-            StartReason.REPLICATED);
+        partition
+            .partition
+            .deletions()
+            .raiseLogStart(
+                Math.min(partition.sourceStart, partition.link.firstOffsetBeyondCut()),
+                StartReason.REPLICATED);
       }
     }
     assigned = next;

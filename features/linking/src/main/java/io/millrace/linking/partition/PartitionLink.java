@@ -1,7 +1,6 @@
 package io.millrace.linking.partition;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchHeader;
@@ -116,7 +115,8 @@ public record PartitionLink(Partition partition) {
   public FetchedOutcome append(
       int leaderEpoch, long fetchOffset, ByteBuffer bytes, int position, int length) {
     return partition.update(replica -> {
-      if (!replica.isCopyingAt(leaderEpoch, fetchOffset) || LinkLimits.of(replica).cutIsFinal()) {
+      GuardedReplica.Mirror mirror = replica.mirrorAt(leaderEpoch, fetchOffset);
+      if (mirror == null || LinkLimits.of(replica).cutIsFinal()) {
         return FetchedOutcome.STALE;
       }
       if (length == 0) {
@@ -129,8 +129,7 @@ public record PartitionLink(Partition partition) {
       if (lowersEpoch(log, bytes, position, length)) {
         return FetchedOutcome.UNLIKE;
       }
-      if (replica.appendUnchanged(bytes, position, length) instanceof AppendOutcome.Appended) {
-        replica.countCopied(log.logEndOffset() - fetchOffset, length);
+      if (mirror.append(bytes, position, length)) {
         return FetchedOutcome.TAKEN;
       }
       return log.isSpannedBy(bytes, position, length)
@@ -185,7 +184,8 @@ public record PartitionLink(Partition partition) {
   /// Whether the mirror is unchanged, and no in-sync replica has a longer or shorter log.
   public boolean isReplicated(Position log) {
     return partition.inspect(replica ->
-        replica.isCopyingAt(log.leaderEpoch(), log.endOffset()) && replica.followersAreAtEnd());
+        replica.mirrorAt(log.leaderEpoch(), log.endOffset()) instanceof GuardedReplica.Mirror mirror
+            && mirror.followersAreAtEnd());
   }
 
   /// The offset from which the closed cut may still have to read the log.

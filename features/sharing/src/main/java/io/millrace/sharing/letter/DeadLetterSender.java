@@ -211,21 +211,25 @@ public final class DeadLetterSender {
 
   private CompletableFuture<Errors> append(Partition partition, MemoryRecords records) {
     AppendResult appended = new AppendResult();
-    partition.append(
-        records.buffer(),
-        0,
-        records.sizeInBytes(),
-        ACKS_ALL,
-        AppendOrigin.CLIENT,
-        ApiKeys.PRODUCE.latestVersion(),
-        -1,
-        appended);
+    partition
+        .appends()
+        .append(
+            records.buffer(),
+            0,
+            records.sizeInBytes(),
+            ACKS_ALL,
+            AppendOrigin.CLIENT,
+            ApiKeys.PRODUCE.latestVersion(),
+            -1,
+            appended);
     CompletableFuture<Errors> result = new CompletableFuture<>();
     PendingAck ack = PendingAck.of(result::complete);
     Errors immediate =
         appended.error() != Errors.NONE
             ? appended.error()
-            : partition.awaitAck(appended.leaderEpoch(), appended.lastOffset() + 1, true, ack);
+            : partition
+                .appends()
+                .awaitAck(appended.leaderEpoch(), appended.lastOffset() + 1, true, ack);
     if (immediate != null) {
       return CompletableFuture.completedFuture(immediate);
     }
@@ -233,7 +237,7 @@ public final class DeadLetterSender {
         loop.schedule(
             MILLISECONDS.toNanos(TIMEOUT_MS),
             () -> {
-              partition.cancelAck(ack);
+              partition.appends().cancelAck(ack);
               result.complete(Errors.REQUEST_TIMED_OUT);
             });
     return result.whenComplete((_, _) -> timeout.cancel());

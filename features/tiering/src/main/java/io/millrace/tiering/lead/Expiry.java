@@ -28,7 +28,7 @@ public final class Expiry {
       checkExpired(view.chain(), start, bytes, config, nowMs);
     }
     if (start > view.log().logStartOffset() || !view.isStartSettled()) {
-      view.partition().raiseLogStart(start, StartReason.RETENTION);
+      view.partition().deletions().raiseLogStart(start, StartReason.RETENTION);
     }
   }
 

@@ -264,7 +264,7 @@ final class Gaps implements Duty {
         view.partition().topicPartition(),
         offset,
         view.log().logStartOffset());
-    view.partition().raiseLogStart(offset, StartReason.NOT_STORED);
+    view.partition().deletions().raiseLogStart(offset, StartReason.NOT_STORED);
   }
 
   private static IOException unreadable(TierView view, String reason) {

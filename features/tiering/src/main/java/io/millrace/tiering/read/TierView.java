@@ -41,7 +41,7 @@ public record TierView(
 
   /// Whether no replica that may be elected has a lower log start, not even after a crash.
   public boolean isStartSettled() {
-    return partition.lowWatermark().logStartOffset() >= log.logStartOffset();
+    return partition.deletions().lowWatermark().logStartOffset() >= log.logStartOffset();
   }
 
   /// The trash keeps the segments that end above this offset.

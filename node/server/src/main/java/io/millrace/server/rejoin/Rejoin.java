@@ -158,7 +158,7 @@ public final class Rejoin implements FeatureInstance {
   }
 
   private boolean hasNoBacklog() {
-    catchingUp.removeIf(partition -> !partition.isCatchingUp());
+    catchingUp.removeIf(partition -> !partition.following().isCatchingUp());
     return catchingUp.isEmpty();
   }
 

@@ -41,7 +41,7 @@ public final class PartitionScenarios {
 
   private PartitionScenarios() {}
 
-  @Explores({Partition.class, Appends.class, Following.class, RoleTransitions.class})
+  @Explores({Guard.class, Appends.class, Following.class, RoleTransitions.class})
   public static void suspendedAppendsLoseNeitherRecordsNorAnElection() throws IOException {
     Threads threads = new Threads();
     var node = VirtualWorld.builder(1).build().node("broker");
@@ -90,8 +90,9 @@ public final class PartitionScenarios {
   private static void append(Partition partition, List<Long> offsets) {
     ByteBuffer batch = batch();
     AppendResult answer = AppendResult.onWorker();
-    partition.append(
-        batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, (short) 9, -1, answer);
+    partition
+        .appends()
+        .append(batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, (short) 9, -1, answer);
     partition.afterDiskCall();
     if (answer.error() == Errors.NONE) {
       offsets.add(answer.baseOffset());
@@ -104,9 +105,11 @@ public final class PartitionScenarios {
 
   private static void elect(Partition partition, int leader, int epoch) {
     int[] replicas = {1, 2};
-    partition.apply(
-        new LeaderState(leader, epoch, epoch, replicas, replicas, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    partition
+        .transitions()
+        .apply(
+            new LeaderState(leader, epoch, epoch, replicas, replicas, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
   private static Partition open(World node) throws IOException {

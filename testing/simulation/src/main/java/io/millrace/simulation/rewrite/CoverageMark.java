@@ -11,7 +11,7 @@ public enum CoverageMark {
   FOLLOWER_TRUNCATES("io.millrace.log.LogTruncation", "markCut"),
   /// The metadata name another leader while a follower's log is being cut.
   LEADER_CHANGES_DURING_TRUNCATION(
-      "io.millrace.replication.partition.LogRewrites", "rewrite", "apply"),
+      "io.millrace.replication.partition.LogRewrites", "endRewrite", "apply"),
   /// A follower acknowledges a row of a frame.
   FRAME_IS_ACKNOWLEDGED("io.millrace.replication.frame.SentFrames", "acknowledge", "acknowledge"),
   /// A follower in frames is so far behind that its next row is read from the log.

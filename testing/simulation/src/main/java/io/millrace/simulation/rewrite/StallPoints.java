@@ -19,7 +19,7 @@ public final class StallPoints {
   /// The method by class.
   private static final Map<String, String> POINTS =
       Map.of(
-          "io.millrace.replication.partition.Partition", "awaitAck",
+          "io.millrace.replication.partition.Appends", "awaitAck",
           "io.millrace.server.api.data.ConnectionProduces", "await");
 
   private static final List<Runnable> LISTENERS = new CopyOnWriteArrayList<>();

@@ -32,7 +32,7 @@ public final class FullDiskScenes {
     assertThat(forecast).as("a forecast in health").isTrue();
     assertThat(replica(first, DATA).isInSync()).isFalse();
 
-    replica(cluster.leader(DATA), DATA).deleteRecords(-1);
+    replica(cluster.leader(DATA), DATA).deletions().deleteRecords(-1);
     cluster.pass(30);
     assertThat(replica(first, DATA).isInSync()).isTrue();
   }

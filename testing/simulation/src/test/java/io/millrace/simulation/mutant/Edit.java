@@ -157,7 +157,8 @@ record Edit(String owner, String method, What what) {
 
   private boolean isIn(MethodModel candidate) {
     String name = candidate.methodName().stringValue();
-    return name.equals(method) || name.startsWith("lambda$" + method + "$");
+    return name.equals(method)
+        || (!(what instanceof What.Returns) && name.startsWith("lambda$" + method + "$"));
   }
 
   private CodeTransform in(MethodModel body, int number, int[] places) {

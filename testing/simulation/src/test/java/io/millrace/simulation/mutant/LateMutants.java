@@ -63,7 +63,8 @@ final class LateMutants {
         Mutant.of(
                 "a synced batch is acknowledged late",
                 "nodes=3 durability=fsync seconds=10 " + Mutant.PLAIN + " faults=none",
-                in("replication.partition.Partition", "makeDurable").doesNotCall("Effects.run"))
+                in("replication.partition.Partition", "makeDurable").doesNotCall("markProgress"),
+                in("replication.partition.Partition", "makeDurable").doesNotCall("advance"))
             .caught(1, LATE),
         Mutant.of(
                 "a new leader tells the end that it knows",

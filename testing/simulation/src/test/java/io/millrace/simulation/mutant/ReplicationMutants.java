@@ -124,8 +124,8 @@ final class ReplicationMutants {
         Mutant.of(
                 "a deletion is not written down",
                 DELETING,
-                in("replication.partition.Replica", "durableLogStart").takes("min", Long.MAX_VALUE),
-                in("replication.partition.Replica", "isLogStartDurable").returns(true))
+                in("replication.partition.LogStart", "durable").takes("min", Long.MAX_VALUE),
+                in("replication.partition.LogStart", "isDurable").returns(true))
             .caught(1, Mutant.DELETED),
         Mutant.of(
                 "an answered deletion goes on watching",

@@ -141,13 +141,15 @@ public final class FrameScenes {
     frames.append(1);
 
     frames.stage.pass(9 * SECOND);
-    frames.partition.onTick();
-    check(frames.partition.proposal() == null, "leaves the ISR 29 s after its last request");
+    frames.partition.transitions().onTick();
+    check(
+        frames.partition.transitions().proposal() == null,
+        "leaves the ISR 29 s after its last request");
 
     frames.exchange();
     frames.stage.pass(2 * SECOND);
-    frames.partition.onTick();
-    check(frames.partition.proposal() != null, "stays in the ISR without the record");
+    frames.partition.transitions().onTick();
+    check(frames.partition.transitions().proposal() != null, "stays in the ISR without the record");
   }
 
   /// F8: the slot keeps one range, and reads the rest from the log.

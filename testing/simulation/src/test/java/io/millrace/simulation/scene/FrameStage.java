@@ -61,9 +61,11 @@ final class FrameStage {
 
   void elect(int leader, int epoch, int... isr) {
     int[] replicas = {LEADER, FOLLOWER};
-    partition.apply(
-        new LeaderState(leader, epoch, ++partitionEpoch, replicas, isr, false),
-        new TopicSettings(LogConfig.DEFAULTS, 1));
+    partition
+        .transitions()
+        .apply(
+            new LeaderState(leader, epoch, ++partitionEpoch, replicas, isr, false),
+            new TopicSettings(LogConfig.DEFAULTS, 1));
   }
 
   /// An ordinary fetch.

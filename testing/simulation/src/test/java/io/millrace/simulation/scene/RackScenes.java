@@ -29,24 +29,28 @@ public final class RackScenes {
   }
 
   private void inSync(int... isr) {
-    partition.apply(new LeaderState(1, 2, ++partitionEpoch, ALL, isr, false), SETTINGS);
+    partition
+        .transitions()
+        .apply(new LeaderState(1, 2, ++partitionEpoch, ALL, isr, false), SETTINGS);
   }
 
   /// Broker 2 replaces broker 3.
   private void reassigning(int... isr) {
-    partition.apply(
-        new LeaderState(
-            1,
-            2,
-            ++partitionEpoch,
-            new int[] {1, 2, 4, 3},
-            isr,
-            false,
-            new int[] {2},
-            new int[] {3},
-            new int[0],
-            new int[0]),
-        SETTINGS);
+    partition
+        .transitions()
+        .apply(
+            new LeaderState(
+                1,
+                2,
+                ++partitionEpoch,
+                new int[] {1, 2, 4, 3},
+                isr,
+                false,
+                new int[] {2},
+                new int[] {3},
+                new int[0],
+                new int[0]),
+            SETTINGS);
   }
 
   private void catchUp(int... followers) {
@@ -92,13 +96,15 @@ public final class RackScenes {
     scene.inSync(1, 2, 3, 4);
     scene.catchUp(2);
     scene.stage.pass(31 * Stage.SECOND);
-    scene.partition.onTick();
-    check(scene.partition.proposal() == null, "leaves no electable replica outside its region");
+    scene.partition.transitions().onTick();
+    check(
+        scene.partition.transitions().proposal() == null,
+        "leaves no electable replica outside its region");
 
     scene.catchUp(4);
-    scene.partition.onTick();
+    scene.partition.transitions().onTick();
     check(
-        scene.partition.proposal() instanceof IsrProposal next && !next.contains(3),
+        scene.partition.transitions().proposal() instanceof IsrProposal next && !next.contains(3),
         "keeps a lagging replica that it does not need");
   }
 
@@ -106,12 +112,14 @@ public final class RackScenes {
     RackScenes scene = new RackScenes();
     scene.reassigning(1, 3);
     scene.catchUp(2, 3);
-    check(scene.partition.proposal() == null, "deletes the only copy outside its region");
+    check(
+        scene.partition.transitions().proposal() == null,
+        "deletes the only copy outside its region");
 
     scene.reassigning(1, 3, 4);
     scene.catchUp(4, 2);
     check(
-        scene.partition.proposal() instanceof IsrProposal next && next.contains(2),
+        scene.partition.transitions().proposal() instanceof IsrProposal next && next.contains(2),
         "does not complete the reassignment");
   }
 }

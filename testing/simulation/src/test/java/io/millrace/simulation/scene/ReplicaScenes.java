@@ -69,11 +69,11 @@ public final class ReplicaScenes {
     Stage stage = new Stage(LogConfig.DEFAULTS);
     stage.fill(10, 1);
     Partition partition = stage.partition(5);
-    partition.apply(led(HERE, 2, 1, HERE, THIRD), settings(1));
+    partition.transitions().apply(led(HERE, 2, 1, HERE, THIRD), settings(1));
     fetches(partition, OTHER, 7);
-    check(partition.proposal() == null, "joins at 7, where the epoch began at 10");
+    check(partition.transitions().proposal() == null, "joins at 7, where the epoch began at 10");
     fetches(partition, OTHER, 10);
-    check(partition.proposal() != null, "does not join at the log's end");
+    check(partition.transitions().proposal() != null, "does not join at the log's end");
   }
 
   /// A replica that is still catching up after a crash marks its log as it stops. A hanging disk
@@ -84,7 +84,7 @@ public final class ReplicaScenes {
     stage.killAndStart();
     Partition partition = stage.partition(0);
     partition.comparison().require(false, false);
-    partition.apply(led(OTHER, 2, 1, OTHER, THIRD), settings(1));
+    partition.transitions().apply(led(OTHER, 2, 1, OTHER, THIRD), settings(1));
     Set<Errors> responses = EnumSet.noneOf(Errors.class);
     stage.duringFileCalls(() -> {
       if (partition.heldGuard() instanceof DiskMonitor.Guard guard) {
@@ -94,7 +94,7 @@ public final class ReplicaScenes {
       }
     });
 
-    stage.step(partition::stopServing);
+    stage.step(partition.transitions()::stopServing);
 
     check(responses.equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER)), "responds with " + responses);
   }
@@ -105,11 +105,11 @@ public final class ReplicaScenes {
     Stage stage = new Stage(LogConfig.DEFAULTS);
     stage.fill(10, 1);
     Partition partition = stage.partition(0);
-    partition.apply(led(HERE, 2, 1, HERE), settings(2));
+    partition.transitions().apply(led(HERE, 2, 1, HERE), settings(2));
     fetches(partition, OTHER, 10);
-    check(partition.proposal() != null, "does not join at the log's end");
+    check(partition.transitions().proposal() != null, "does not join at the log's end");
     check(partition.highWatermark() == 0, "commits with one replica in sync of two");
-    partition.apply(led(HERE, 2, 2, HERE, OTHER), settings(2));
+    partition.transitions().apply(led(HERE, 2, 2, HERE, OTHER), settings(2));
     check(partition.highWatermark() == 10, "does not commit with two replicas in sync");
   }
 
@@ -131,7 +131,7 @@ public final class ReplicaScenes {
             },
             stage.loop());
     Partition partition = stage.partition(0);
-    partition.apply(led(HERE, 2, 1, HERE), settings(1));
+    partition.transitions().apply(led(HERE, 2, 1, HERE), settings(1));
     fetches(partition, OTHER, 10);
     stage.pass(Stage.SECOND);
     fetches(partition, OTHER, 10);
@@ -157,14 +157,14 @@ public final class ReplicaScenes {
   public static void anAnswerOfAFormerEpochIsNotTaken() {
     Stage stage = new Stage(LogConfig.DEFAULTS);
     Partition partition = stage.partition(0);
-    partition.apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
-    partition.apply(led(THIRD, 3, 2, HERE, THIRD), settings(1));
+    partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
+    partition.transitions().apply(led(THIRD, 3, 2, HERE, THIRD), settings(1));
     ByteBuffer records = Stage.direct(LogScenes.batch(Stage.START_MS, "k", "v"));
     FetchedPartition fetched = new FetchedPartition();
     fetched.highWatermark = 0;
     fetched.logStartOffset = 0;
     fetched.recordsLength = records.limit();
-    partition.onFetched(2, 0, fetched, records);
+    partition.following().onFetched(2, 0, fetched, records);
     check(partition.logEndOffset() == 0, "takes what the leader of epoch 2 sent in epoch 3");
   }
 
@@ -175,8 +175,9 @@ public final class ReplicaScenes {
     stage.fill(10, 1);
     stage.fill(2, 3);
     Partition partition = stage.partition(0);
-    partition.apply(led(OTHER, 5, 1, OTHER), settings(1));
-    stage.step(() -> partition.cut(5, new CutPoint.Diverged(12, 3, new EpochEnd(2, 20))));
+    partition.transitions().apply(led(OTHER, 5, 1, OTHER), settings(1));
+    stage.step(
+        () -> partition.rewrites().cut(5, new CutPoint.Diverged(12, 3, new EpochEnd(2, 20))));
     check(partition.logEndOffset() == 10, "is cut at " + partition.logEndOffset());
   }
 
@@ -185,7 +186,7 @@ public final class ReplicaScenes {
     Stage stage = new Stage(LogConfig.DEFAULTS);
     stage.fill(10, 1);
     Partition partition = stage.partition(0);
-    partition.apply(led(HERE, 2, 1, HERE, OTHER), settings(2));
+    partition.transitions().apply(led(HERE, 2, 1, HERE, OTHER), settings(2));
 
     fetches(partition, OTHER, -1, 4, 10);
 
@@ -195,7 +196,7 @@ public final class ReplicaScenes {
   /// Pipelining, P2. The log itself accepts a gap, because compaction leaves gaps.
   public static void aResponseAfterADiscardedOneIsNotAppended() {
     Partition partition = new Stage(LogConfig.DEFAULTS).partition(0);
-    partition.apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
+    partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
 
     receives(partition, 0);
     receives(partition, 2);
@@ -208,14 +209,14 @@ public final class ReplicaScenes {
     LogConfig synced = LogConfig.of(Map.of("flush.messages", "1"));
     Stage stage = new Stage(synced);
     Partition partition = stage.partition(0);
-    partition.apply(led(OTHER, 2, 1, HERE, OTHER), new TopicSettings(synced, 1));
+    partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), new TopicSettings(synced, 1));
     FollowerPosition position = new FollowerPosition();
 
     stage.step(() -> receives(partition, 0));
     stage.flush();
     stage.step(() -> {
       receives(partition, 1);
-      partition.position(2, position);
+      partition.following().position(2, position);
     });
 
     check(partition.logEndOffset() == 2, "the log ends at " + partition.logEndOffset());
@@ -230,7 +231,7 @@ public final class ReplicaScenes {
                 offset, Compression.NONE, 2, new SimpleRecord(Stage.START_MS, new byte[1])));
     FetchedPartition fetched = new FetchedPartition();
     fetched.recordsLength = records.limit();
-    partition.onFetched(2, offset, fetched, records);
+    partition.following().onFetched(2, offset, fetched, records);
   }
 
   static final Uuid TOPIC = new Uuid(3, 4);

@@ -237,7 +237,9 @@ final class Stage {
   static void produce(Partition leader, ByteBuffer batch) {
     short version = ApiKeys.PRODUCE.latestVersion();
     var result = new AppendResult();
-    leader.append(batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, version, -1, result);
+    leader
+        .appends()
+        .append(batch, 0, batch.limit(), (short) 1, AppendOrigin.CLIENT, version, -1, result);
     check(result.error() == Errors.NONE, "is not appended: " + result.error());
   }
 

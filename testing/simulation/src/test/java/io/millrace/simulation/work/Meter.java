@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// a client runs. Libraries and the JDK leave it unchanged, so their work belongs to their caller.
 public final class Meter {
 
-  private static final String GUARD = "io.millrace.replication.partition.Replica";
+  private static final String GUARD = "io.millrace.replication.partition.Guard";
   private static final String SOCKETS = "(sockets)";
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Map<String, long[]> SITES = new HashMap<>();

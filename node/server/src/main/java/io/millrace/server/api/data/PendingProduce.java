@@ -170,8 +170,9 @@ final class PendingProduce extends Answer {
       Errors now =
           appended == result
               ? null
-              : partition.awaitAck(
-                  appended.leaderEpoch(), appended.awaitOffset(), acks == -1, next);
+              : partition
+                  .appends()
+                  .awaitAck(appended.leaderEpoch(), appended.awaitOffset(), acks == -1, next);
       if (now == null) {
         next.queuedAt(partition);
         queued++;

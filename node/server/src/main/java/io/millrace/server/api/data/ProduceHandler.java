@@ -320,7 +320,7 @@ public final class ProduceHandler implements WireHandler {
       PendingProduce response,
       BatchOpening opened) {
     if (opened.error() != Errors.NONE) {
-      partition.refuse(opened, response.nextResult());
+      partition.appends().refuse(opened, response.nextResult());
       return true;
     }
     return store(
@@ -350,7 +350,7 @@ public final class ProduceHandler implements WireHandler {
     long maxTimestamp = bytes.getLong(at + MAX_TIMESTAMP_OFFSET);
     if (!SlowAppend.isNeeded(partition, topics)) {
       AppendResult result = response.nextResult();
-      partition.append(bytes, at, length, acks, origin, version, -1, result);
+      partition.appends().append(bytes, at, length, acks, origin, version, -1, result);
       if (result.error() != Errors.KAFKA_STORAGE_ERROR || !SlowAppend.isNeeded(partition, topics)) {
         return true;
       }
@@ -361,7 +361,8 @@ public final class ProduceHandler implements WireHandler {
         .putLong(MAGIC_OFFSET, crcAndAttributes)
         .putLong(MAX_TIMESTAMP_OFFSET, maxTimestamp);
     new SlowAppend(connection, topics, response, partition)
-        .begin(result -> partition.append(batch, 0, length, acks, origin, version, -1, result));
+        .begin(result ->
+            partition.appends().append(batch, 0, length, acks, origin, version, -1, result));
     return false;
   }
 

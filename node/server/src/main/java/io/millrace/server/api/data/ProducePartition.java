@@ -49,7 +49,7 @@ final class ProducePartition extends PendingAck {
 
   /// Gives up on the acknowledgement, unless it has completed.
   void cancel() {
-    if (queuedAt != null && queuedAt.cancelAck(this)) {
+    if (queuedAt != null && queuedAt.appends().cancelAck(this)) {
       complete(Errors.REQUEST_TIMED_OUT);
     }
   }

@@ -72,7 +72,8 @@ public final class ProduceVerification {
       return false;
     }
     if (!adds && !verifies.getAsBoolean()) {
-      found.tokens.forEach((partition, token) -> partition.confirm(found.producerId, token));
+      found.tokens.forEach(
+          (partition, token) -> partition.appends().confirm(found.producerId, token));
       progress.verified(refusals);
       return false;
     }
@@ -106,7 +107,7 @@ public final class ProduceVerification {
     found.tokens.forEach((partition, token) -> {
       Errors error = errors.getOrDefault(partition.topicPartition(), Errors.NONE);
       if (error == Errors.NONE) {
-        partition.confirm(found.producerId, token);
+        partition.appends().confirm(found.producerId, token);
       } else {
         refusals.add(partition, error);
       }
@@ -173,8 +174,10 @@ public final class ProduceVerification {
     found.producerId = producerId;
     found.epoch = epoch;
     Verification verification =
-        partition.beginVerification(
-            producerId, epoch, BatchHeader.baseSequence(bytes, at), adds, new Object());
+        partition
+            .appends()
+            .beginVerification(
+                producerId, epoch, BatchHeader.baseSequence(bytes, at), adds, new Object());
     Object token = verification.token();
     if (token != null) {
       found.tokens.put(partition, token);

@@ -97,7 +97,7 @@ final class RecordDeletion extends ProgressWatcher {
     if (partition == null) {
       return answer.setErrorCode(topics.absent(topic, asked.partitionIndex()).code());
     }
-    PartitionQuery result = partition.deleteRecords(asked.offset());
+    PartitionQuery result = partition.deletions().deleteRecords(asked.offset());
     if (result.error() != Errors.NONE) {
       return answer.setErrorCode(result.error().code());
     }
@@ -108,7 +108,7 @@ final class RecordDeletion extends ProgressWatcher {
 
   /// Whether there is nothing to wait for; the result says what came of it then.
   private boolean isDone(Waiting one) {
-    PartitionQuery now = one.partition().lowWatermark();
+    PartitionQuery now = one.partition().deletions().lowWatermark();
     if (now.error() != Errors.NONE) {
       one.result().setErrorCode(now.error().code());
       return true;
@@ -138,7 +138,7 @@ final class RecordDeletion extends ProgressWatcher {
   /// The followers' time is over.
   private void onTimeout() {
     onProgress();
-    giveUp(one -> one.partition().lowWatermark().followersLogStart() < one.target());
+    giveUp(one -> one.partition().deletions().lowWatermark().followersLogStart() < one.target());
     if (!waiting.isEmpty()) {
       timeout = loop.schedule(DISK_NANOS, () -> giveUp(_ -> true));
     }
