@@ -41,7 +41,7 @@ public interface Network {
     return listen(host, port, DEFAULT_BACKLOG, handlers);
   }
 
-  /// Connects on `loop`, one of [World#loops]. The handler gets `onOpen`, or only `onClose` with
+  /// Connects on `loop`, a connection or service loop. The handler gets `onOpen`, or `onClose` with
   /// the reason: a refused connection arrives as [java.net.ConnectException] and nothing else does,
   /// silence for `timeoutMs` as [java.net.SocketTimeoutException]. Each address of a host name is
   /// tried, with its own timeout.

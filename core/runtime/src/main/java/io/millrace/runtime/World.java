@@ -3,6 +3,7 @@ package io.millrace.runtime;
 import io.millrace.runtime.budget.Budgets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Everything the core may ask of the outside. One instance a node; safe to share between loops.
 public interface World {
@@ -15,9 +16,28 @@ public interface World {
 
   Network network();
 
-  /// The loops that connections and coordinator shards live on, at least one; their number is
-  /// fixed.
+  /// The connection loops, which serve accepted connections and replication. Their steps must be
+  /// short. There is at least one, and their number is fixed.
   List<EventLoop> loops();
+
+  /// The service loop of this name, created on first use. Like a connection loop, it can open
+  /// connections and never waits for a hanging disk. But no client is connected to it, so a long
+  /// step delays only its own service.
+  default EventLoop serviceLoop(String name) {
+    return loops().getLast();
+  }
+
+  /// One service loop per connection loop, up to the four threads of Kafka's group coordinator.
+  default List<EventLoop> serviceLoops(String name) {
+    return IntStream.range(0, Math.min(loops().size(), 4))
+        .mapToObj(i -> serviceLoop(name + "-" + i))
+        .toList();
+  }
+
+  /// The service loop for the node's own requests to other nodes, and for periodic scans.
+  default EventLoop internalLoop() {
+    return serviceLoop("internal");
+  }
 
   /// A loop for outgoing connections that never calls a disk and takes no partition's guard.
   default EventLoop controlLoop() {

@@ -12,7 +12,6 @@ import io.millrace.spi.management.BrokerFanOut;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +26,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
 /// Refuses to set up dead letters for a group that has consumed a topic which the caller may not
 /// read. This only reports the error early: partition leaders authorize every batch of letters. So
@@ -38,10 +36,6 @@ public record DeadLetterSourceCheck(
     BrokerFanOut brokers,
     Supplier<MetadataImage> image)
     implements ApiHandler<ApiMessage> {
-  @Override
-  public @Nullable Executor largeRequests() {
-    return configs.largeRequests();
-  }
 
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {

@@ -9,7 +9,6 @@ import io.millrace.server.api.ApiVersionsHandler;
 import io.millrace.server.api.ClusterView;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.ForwardingHandler;
-import io.millrace.server.api.LongRequests;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.api.config.AlterConfigsHandler;
 import io.millrace.server.api.config.BrokerLoggers;
@@ -25,7 +24,6 @@ import io.millrace.server.api.security.DescribeScramHandler;
 import io.millrace.server.api.security.SaslHandlers;
 import io.millrace.server.api.security.TokenHandlers;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -64,22 +62,18 @@ public final class AdminApis {
   private final Authorization authorization;
   private final ConfigView configs;
   private final BrokerLoggers loggers;
-  private final Executor slow;
   private final SaslHandlers sasl;
 
-  /// @param slow runs what takes long, on any thread
   public AdminApis(
       ClusterView cluster,
       Authorization authorization,
       ConfigView configs,
       BrokerLoggers loggers,
-      Executor slow,
       Clock clock) {
     this.cluster = cluster;
     this.authorization = authorization;
     this.configs = configs;
     this.loggers = loggers;
-    this.slow = slow;
     this.sasl = new SaslHandlers(clock);
   }
 
@@ -104,7 +98,7 @@ public final class AdminApis {
     MetadataHandler metadata = new MetadataHandler(cluster, authorization, configs, creation);
     apis.serve(
             ApiKeys.API_VERSIONS, apiVersions(ListenerType.BROKER, configs.node().nodeId(), table))
-        .serve(ApiKeys.METADATA, new LongRequests<>(metadata, metadata::takesLong, slow))
+        .serve(ApiKeys.METADATA, metadata)
         .serve(
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
             new DescribeTopicPartitionsHandler(cluster, authorization, maxPartitions))
@@ -115,18 +109,10 @@ public final class AdminApis {
             new DescribeScramHandler(cluster, authorization))
         .serve(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeQuotasHandler(cluster, authorization))
         .serve(ApiKeys.DESCRIBE_CONFIGS, describeConfigs())
-        .serve(
-            ApiKeys.ALTER_CONFIGS,
-            new LongRequests<>(
-                new AlterConfigsHandler(configs, forwarder, authorization),
-                AlterConfigsHandler::takesLong,
-                slow))
+        .serve(ApiKeys.ALTER_CONFIGS, new AlterConfigsHandler(configs, forwarder, authorization))
         .serve(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            new LongRequests<>(
-                new IncrementalAlterConfigsHandler(configs, forwarder, authorization, loggers),
-                IncrementalAlterConfigsHandler::takesLong,
-                slow))
+            new IncrementalAlterConfigsHandler(configs, forwarder, authorization, loggers))
         .serve(
             ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster, authorization))
         .serve(ApiKeys.SASL_HANDSHAKE, sasl.handshake())
@@ -157,9 +143,6 @@ public final class AdminApis {
   }
 
   private ApiHandler<DescribeConfigsRequestData> describeConfigs() {
-    return new LongRequests<>(
-        new DescribeConfigsHandler(cluster, authorization, configs, loggers.loggers()),
-        DescribeConfigsHandler::takesLong,
-        slow);
+    return new DescribeConfigsHandler(cluster, authorization, configs, loggers.loggers());
   }
 }

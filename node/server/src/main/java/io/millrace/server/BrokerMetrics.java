@@ -38,7 +38,7 @@ final class BrokerMetrics {
       LogDirectories logs,
       BrokerAssembly broker,
       Peers brokers) {
-    EventLoop loop = world.loops().getLast();
+    EventLoop loop = world.internalLoop();
     PartitionEnds ends =
         new PartitionEnds(
             broker::hosted,

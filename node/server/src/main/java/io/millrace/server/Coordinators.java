@@ -70,7 +70,7 @@ record Coordinators(
     var logs = new PartitionLogs(partitions, SkippedBatches.parse(key, skipped));
     // Either needs the other one; nobody asks before both are there.
     AtomicReference<@Nullable CoordinatorVerifier> known = new AtomicReference<>();
-    EventLoop loop = world.loops().getFirst();
+    EventLoop loop = world.internalLoop();
     ShareCoordinatorHost shares =
         new ShareCoordinatorHost(world, nodeId, () -> configs.current().values(), logs);
     var latestOffsets =
@@ -89,7 +89,7 @@ record Coordinators(
             world,
             nodeId,
             () -> configs.current().values(),
-            world.loops(),
+            groupLoops(world),
             logs,
             authorization.plugin(),
             (id, producerId, epoch, asked, adds, then) ->
@@ -106,11 +106,11 @@ record Coordinators(
             configs.node().values(),
             brokers,
             routes,
-            world.loops(),
+            transactionLoops(world),
             logs,
             producerIds,
             markers);
-    // Markers take the loops from the first, verification from the last.
+    // Verification is part of Produce, so its connections are on the connection loops.
     CoordinatorVerifier verifier =
         new CoordinatorVerifier(
             brokers, routes, nodeId, world.loops().reversed(), image, transactions);
@@ -121,6 +121,15 @@ record Coordinators(
             nodeId, new RoutedConnections(relayed, loop, routes), loop, authorization);
     return new Coordinators(
         groups, transactions, markers, verifier, shares, shareState, relay, logs);
+  }
+
+  static List<EventLoop> groupLoops(World world) {
+    return world.serviceLoops("groups");
+  }
+
+  /// Transactional Produce waits for these, so they run no assignor.
+  static List<EventLoop> transactionLoops(World world) {
+    return world.serviceLoops("transactions");
   }
 
   List<UnreadableShard> unreadableShards() {

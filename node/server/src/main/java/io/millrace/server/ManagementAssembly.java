@@ -126,8 +126,7 @@ final class ManagementAssembly {
     // Its own connections: a slow report must not make a broker appear unresponsive.
     var disks = new DirectoryProbe(apis, fanOut(DirectoryProbe.TIMEOUT_MS));
     var voters =
-        new VoterRackProbe(
-            peers.controllers(), quorum.controllers(), image, world.loops().getLast());
+        new VoterRackProbe(peers.controllers(), quorum.controllers(), image, world.internalLoop());
     var observers =
         new ObserverProbe(
             image,

@@ -17,7 +17,6 @@ import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.Forwarder;
-import io.millrace.server.api.LongRequests;
 import io.millrace.server.api.ReplicaAdmission;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.api.config.BrokerLoggers;
@@ -40,10 +39,12 @@ import io.millrace.server.api.data.ProduceHandler;
 import io.millrace.server.api.data.ProduceVerification;
 import io.millrace.server.api.data.ReplicaChoice;
 import io.millrace.server.api.group.GroupApis;
+import io.millrace.server.api.offload.RequestOffload;
 import io.millrace.server.api.transaction.TransactionApis;
 import io.millrace.server.api.transaction.Transactions;
 import io.millrace.spi.FeatureInstance;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -68,6 +69,7 @@ final class NodeApis {
   private final AdminApis admin;
   private final WorkerShare slowLane;
   private final FetchSessions sessions;
+  private final RequestOffload offload;
 
   NodeApis(
       World world,
@@ -86,7 +88,7 @@ final class NodeApis {
     this.authorization = authorization;
     loggers = new BrokerLoggers(config.nodeId(), Loggers.ofThisProcess());
     calls = config.roles().controller() ? controllerCalls(quotas) : null;
-    forwardLoop = world.loops().getLast();
+    forwardLoop = world.internalLoop();
     forwardConnection =
         new LeaderConnection(
             controllers, forwardLoop, quorum.controllers(), "forwarding-" + config.nodeId());
@@ -102,7 +104,13 @@ final class NodeApis {
                 ModuleSettings.replication(config.values(), world.loops().size())
                     .sessionRefreshNanos()),
             world.entropy().stream("fetch-sessions"));
-    admin = new AdminApis(cluster, authorization, configs, loggers, slowLane, world.clock());
+    offload =
+        new RequestOffload(
+            world,
+            cluster::image,
+            Coordinators.groupLoops(world),
+            Coordinators.transactionLoops(world));
+    admin = new AdminApis(cluster, authorization, configs, loggers, world.clock());
   }
 
   private ControllerCalls controllerCalls(ClientQuotas quotas) {
@@ -118,6 +126,11 @@ final class NodeApis {
         quorum::image,
         loggers,
         config);
+  }
+
+  /// Goes outside all other handlers of a table.
+  ApiTable offloaded(ApiTable table) {
+    return table.around(Set.copyOf(table.apis()), offload::around);
   }
 
   /// Those of the broker's readers.
@@ -248,22 +261,17 @@ final class NodeApis {
             ApiKeys.FETCH,
             new FetchHandler(
                 topics, authorization, sessions, () -> configs.current().fetchMaxBytes()))
-        .serve(
-            ApiKeys.LIST_OFFSETS,
-            new LongRequests<>(
-                new ListOffsetsHandler(topics, authorization, slowLane),
-                (_, body) -> ListOffsetsHandler.takesLong(body),
-                slowLane))
+        .serve(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(topics, authorization, slowLane))
         .serve(
             ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(topics, authorization))
         .serve(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(topics, authorization))
         .serve(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
-            new AlterReplicaLogDirsHandler(partitions, authorization, world.workers()))
+            new AlterReplicaLogDirsHandler(partitions, authorization))
         .serve(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(topics, authorization))
         .serve(
             ApiKeys.DESCRIBE_LOG_DIRS,
             new DescribeLogDirsHandler(
-                partitions, authorization, this::cordonedLogDirs, world.disk(), world.workers()));
+                partitions, authorization, this::cordonedLogDirs, world.disk()));
   }
 }

@@ -247,14 +247,15 @@ public final class NodeAssembly {
             observed::changed,
             userRequests::ask);
     management = assembled;
+    NodeApis nodeApis = Invariant.present(apis, "APIs");
     observe(observed);
     if (brokerSide == null) {
       assembled.registerForConsole();
     } else {
-      assembled.registerBuiltIn(
-          brokerSide, path, Invariant.present(apis, "APIs").fetchSessions(), observed, format);
-      brokerApis = assembled.around(table(ListenerRole.BROKER));
+      assembled.registerBuiltIn(brokerSide, path, nodeApis.fetchSessions(), observed, format);
+      brokerApis = nodeApis.offloaded(assembled.around(table(ListenerRole.BROKER)));
     }
+    controllerApis = controllerApis == null ? null : nodeApis.offloaded(controllerApis);
   }
 
   /// After [#open].

@@ -44,7 +44,7 @@ final class UserRequests {
           new IllegalStateException(caller.api() + " is not served here"));
     }
     CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    EventLoop loop = world.loops().getLast();
+    EventLoop loop = world.internalLoop();
     Request request =
         Request.of(
             caller,

@@ -73,7 +73,7 @@ final class NodeNetwork implements Network {
   @Override
   public void connect(
       EventLoop loop, String host, int port, int timeoutMs, ConnectionHandler handler) {
-    if (!(loop instanceof VirtualLoop on) || !node.loops().contains(loop)) {
+    if (!(loop instanceof VirtualLoop on) || !node.isConnectionOrServiceLoop(loop)) {
       throw new IllegalArgumentException("not a connection loop: " + loop.name());
     }
     Machine target = cables.resolve(node.machine(), host);

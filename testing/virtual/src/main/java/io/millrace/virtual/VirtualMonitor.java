@@ -102,6 +102,7 @@ final class VirtualMonitor implements DiskMonitor {
 
   @Override
   public boolean mayWait() {
-    return !(scheduler.current() instanceof VirtualLoop loop && loop.node().loops().contains(loop));
+    return !(scheduler.current() instanceof VirtualLoop loop
+        && loop.node().isConnectionOrServiceLoop(loop));
   }
 }

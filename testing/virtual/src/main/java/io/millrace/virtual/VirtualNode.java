@@ -10,7 +10,9 @@ import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import io.millrace.runtime.budget.Budgets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class VirtualNode implements World {
   private final Scheduler scheduler;
   private final VirtualEntropy entropy;
   private final List<EventLoop> loops;
+  private final Map<String, EventLoop> serviceLoops = new HashMap<>();
   private final Workers workers;
   private final NodeNetwork network;
   private @Nullable Function<VirtualNode, ObjectStore> stores;
@@ -94,6 +97,15 @@ public final class VirtualNode implements World {
   @Override
   public List<EventLoop> loops() {
     return loops;
+  }
+
+  @Override
+  public EventLoop serviceLoop(String name) {
+    return serviceLoops.computeIfAbsent(name, this::loop);
+  }
+
+  boolean isConnectionOrServiceLoop(EventLoop loop) {
+    return loops.contains(loop) || loop.equals(serviceLoops.get(loop.name()));
   }
 
   @Override

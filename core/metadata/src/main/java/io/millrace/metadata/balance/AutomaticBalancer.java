@@ -94,7 +94,7 @@ public final class AutomaticBalancer implements ImageListener {
     this.settings = settings;
     this.elects = elects;
     this.departures = new Departures(deleteDelayMs + DELETION_MS);
-    this.survey = new DirectorySurvey(brokers, world.loops().getFirst());
+    this.survey = new DirectorySurvey(brokers, world.internalLoop());
     this.orders = orders;
   }
 

@@ -53,7 +53,7 @@ public final class BrokerClient implements AutoCloseable {
     this.clock = peers.world().clock();
     this.image = image;
     this.loop = loop;
-    this.connectionLoop = connectionLoops.contains(loop) ? loop : connectionLoops.getLast();
+    this.connectionLoop = connectionLoops.contains(loop) ? loop : peers.world().internalLoop();
     this.connections = new BrokerConnections(peers, connectionLoop, clientId, image);
     this.timeoutMs = timeoutMs;
   }

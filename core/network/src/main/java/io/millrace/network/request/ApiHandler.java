@@ -31,7 +31,7 @@ public interface ApiHandler<Q extends ApiMessage> {
 
   /// Decodes and handles large requests, so that the loop goes on with its other connections. Null
   /// where this API is handled on the loop, whatever its size.
-  default @Nullable Executor largeRequests() {
+  default @Nullable Executor largeRequests(Request request) {
     return null;
   }
 }

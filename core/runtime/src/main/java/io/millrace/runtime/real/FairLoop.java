@@ -12,6 +12,7 @@ import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Netty's loop, made to look at its sockets often: between the turns of bulk readers, and after a
@@ -27,40 +28,62 @@ final class FairLoop extends SingleThreadIoEventLoop {
   private final BulkTurns turns = new BulkTurns();
   private final Runnable serve = turns::serve;
   private final SendBurst burst = new SendBurst(System::nanoTime);
-  private final TimeSlice slice = TimeSlice.prompt();
+  private final TimeSlice slice;
   private volatile @Nullable LoopStalls stalls;
   private long turnStartNanos;
   private long socketNanos;
 
-  private FairLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers) {
+  private FairLoop(
+      IoEventLoopGroup group, Executor threads, IoHandlerFactory handlers, TimeSlice slice) {
     super(
         group, threads, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
+    this.slice = slice;
   }
 
   /// Connection loops, which call disks.
   static MultiThreadIoEventLoopGroup group(int loops, Transport transport, Watchdog watchdog) {
     var started = new AtomicInteger();
+    return supervised(
+        loops, () -> "loop-1-" + started.incrementAndGet(), TimeSlice::prompt, transport, watchdog);
+  }
+
+  /// Its longer time slice lets a connection loop preempt it.
+  static FairLoop service(String name, Transport transport, Watchdog watchdog) {
+    return (FairLoop) supervised(1, () -> name, TimeSlice::usual, transport, watchdog).next();
+  }
+
+  private static MultiThreadIoEventLoopGroup supervised(
+      int loops,
+      Supplier<String> names,
+      Supplier<TimeSlice> slices,
+      Transport transport,
+      Watchdog watchdog) {
     return group(
         loops,
         transport,
+        slices,
         work ->
             watchdog.startLoop(
-                "loop-1-" + started.incrementAndGet(),
+                names.get(),
                 transport == Transport.EPOLL,
+                slices,
                 () -> FastThreadLocalThread.runWithFastThreadLocal(work)));
   }
 
   static MultiThreadIoEventLoopGroup controlGroup(Transport transport) {
     return group(
-        1, transport, work -> new DefaultThreadFactory("control", true).newThread(work).start());
+        1,
+        transport,
+        TimeSlice::prompt,
+        work -> new DefaultThreadFactory("control", true).newThread(work).start());
   }
 
   private static MultiThreadIoEventLoopGroup group(
-      int loops, Transport transport, Executor starter) {
+      int loops, Transport transport, Supplier<TimeSlice> slices, Executor starter) {
     return new MultiThreadIoEventLoopGroup(loops, starter, transport.handlers()) {
       @Override
       protected FairLoop newChild(Executor threads, IoHandlerFactory handlers, Object... unused) {
-        return new FairLoop(this, threads, handlers);
+        return new FairLoop(this, threads, handlers, slices.get());
       }
     };
   }

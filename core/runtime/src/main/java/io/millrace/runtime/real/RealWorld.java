@@ -21,6 +21,8 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -55,6 +57,9 @@ public final class RealWorld implements World, AutoCloseable {
   private final List<NettyLoop> loops;
   private final CopyOnWriteArrayList<ThreadLoop> dedicated = new CopyOnWriteArrayList<>();
   private final CopyOnWriteArrayList<ThreadWorkers> pools = new CopyOnWriteArrayList<>();
+  private final Map<String, NettyLoop> serviceLoops = new ConcurrentHashMap<>();
+  private final Transport transport;
+  private final OverflowMemory overflow;
   private final ThreadWorkers workers;
   private final ThreadWorkers coldReaders;
   private final NettyNetwork network;
@@ -64,11 +69,11 @@ public final class RealWorld implements World, AutoCloseable {
 
   private RealWorld(Builder options) {
     faults = options.faults;
-    Transport transport = options.nativeTransport ? Transport.best() : Transport.NIO;
+    transport = options.nativeTransport ? Transport.best() : Transport.NIO;
     group = FairLoop.group(options.loops, transport, watchdog);
     memory =
         new MemoryLimits(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
-    var overflow = new OverflowMemory(memory);
+    overflow = new OverflowMemory(memory);
     List<NettyLoop> made = new ArrayList<>();
     for (EventExecutor executor : group) {
       String name = "loop-" + made.size();
@@ -157,6 +162,18 @@ public final class RealWorld implements World, AutoCloseable {
   }
 
   @Override
+  public EventLoop serviceLoop(String name) {
+    return serviceLoops.computeIfAbsent(name, this::newServiceLoop);
+  }
+
+  /// It has few connections, so it gets the smallest pool of receive buffers.
+  private NettyLoop newServiceLoop(String name) {
+    FairLoop netty = FairLoop.service(name, transport, watchdog);
+    netty.terminationFuture().addListener(_ -> onLoopEnded(name));
+    return new NettyLoop(netty, name, faults, new LoopMemory(0, 1, overflow));
+  }
+
+  @Override
   public EventLoop dedicatedLoop(String name) {
     return threadLoop(name, TimeSlice.prompt());
   }
@@ -216,12 +233,16 @@ public final class RealWorld implements World, AutoCloseable {
     closing = true;
     network.close();
     group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    for (NettyLoop loop : serviceLoops.values()) {
+      loop.netty().shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
     controlLoop.netty().shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     dedicated.forEach(ThreadLoop::stop);
     coldReaders.stop();
     pools.forEach(ThreadWorkers::stop);
     workers.stop();
     loops.forEach(NettyLoop::freeMemory);
+    serviceLoops.values().forEach(NettyLoop::freeMemory);
     controlLoop.freeMemory();
     watchdog.close();
   }

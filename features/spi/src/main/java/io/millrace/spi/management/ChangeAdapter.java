@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -19,17 +18,11 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 
 /// Serves changes through IncrementalAlterConfigs, as [KafkaTransport] specifies. Other requests go
 /// to the regular handler.
 public record ChangeAdapter(ApiHandler<ApiMessage> configs, OperationDispatcher dispatcher)
     implements ApiHandler<ApiMessage> {
-
-  @Override
-  public @Nullable Executor largeRequests() {
-    return configs.largeRequests();
-  }
 
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {

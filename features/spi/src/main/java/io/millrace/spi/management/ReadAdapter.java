@@ -20,7 +20,6 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -54,11 +53,6 @@ public record ReadAdapter(
   @Override
   public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
     return configs.decode(api, version, body);
-  }
-
-  @Override
-  public @Nullable Executor largeRequests() {
-    return configs.largeRequests();
   }
 
   @Override

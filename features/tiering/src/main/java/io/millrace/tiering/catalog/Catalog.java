@@ -58,8 +58,7 @@ public final class Catalog {
 
   public Catalog(TierHost host, Peers brokers, Listener listener) {
     this.host = host;
-    this.wire =
-        new CatalogWire(brokers, host.world().loops().getLast(), host.brokerId(), this::image);
+    this.wire = new CatalogWire(brokers, host.world().internalLoop(), host.brokerId(), this::image);
     this.reader = new CatalogReader(host, wire, listener);
   }
 

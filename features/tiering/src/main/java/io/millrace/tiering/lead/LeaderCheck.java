@@ -35,7 +35,7 @@ public record LeaderCheck(ControllerChannel controller, LongSupplier brokerEpoch
             .setBrokerEpoch(brokerEpoch.getAsLong())
             .setTopics(List.of(topic)),
         ApiKeys.ALTER_PARTITION.latestVersion(),
-        reign.host().world().loops().getLast(),
+        reign.host().world().internalLoop(),
         reply -> {
           Errors error = errorOf(reply);
           if (error == Errors.INVALID_UPDATE_VERSION) {

@@ -62,7 +62,7 @@ public final class AuditTopic {
   public AuditTopic(
       World world, Peers peers, Supplier<MetadataImage> image, String name, int nodeId) {
     this.world = world;
-    this.loop = world.loops().getLast();
+    this.loop = world.internalLoop();
     this.brokers = new BrokerClient(peers, "audit-" + nodeId, image, loop, TIMEOUT_MS);
     this.image = image;
     this.name = name;

@@ -4,19 +4,12 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /// A handler whose answers are in the audit log: what was to be changed, and what came of it.
 record AuditedHandler(ApiHandler<ApiMessage> handler, AuditLog audit)
     implements ApiHandler<ApiMessage> {
-
-  @Override
-  public @Nullable Executor largeRequests() {
-    return handler.largeRequests();
-  }
 
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {

@@ -88,7 +88,7 @@ public final class HotPartitions implements ImageListener {
     this.hosted = hosted;
     this.image = image;
     this.lane = lane;
-    this.loop = world.loops().getLast();
+    this.loop = world.internalLoop();
     this.survey = new LeaderSurvey(peers, loop, lane);
     var sampler = new KeySampler(world.dedicatedWorkers("key-sampler", SAMPLER_THREADS));
     this.windows = new TrafficWindows(sampler, world.clock().nanos(), world.clock().wallMs());

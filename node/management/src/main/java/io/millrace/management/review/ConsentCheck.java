@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -27,7 +26,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,11 +61,6 @@ public record ConsentCheck(
   @Override
   public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
     return regular.decode(api, version, body);
-  }
-
-  @Override
-  public @Nullable Executor largeRequests() {
-    return regular.largeRequests();
   }
 
   @Override

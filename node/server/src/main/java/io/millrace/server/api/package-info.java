@@ -15,7 +15,7 @@
 /// [Forwarder]. It never waits: a response that takes time is given to the
 /// [io.millrace.network.request.Responder] later.
 ///
-/// Called on connection loops. Keeps no state but what the class names.
+/// `offload` chooses the thread of each request. Keeps no state but what the class names.
 @NullMarked
 package io.millrace.server.api;
 

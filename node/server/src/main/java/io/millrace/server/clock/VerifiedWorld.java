@@ -41,6 +41,11 @@ public record VerifiedWorld(World machine, VerifiedClock clock) implements World
   }
 
   @Override
+  public EventLoop serviceLoop(String name) {
+    return machine.serviceLoop(name);
+  }
+
+  @Override
   public EventLoop dedicatedLoop(String name) {
     return machine.dedicatedLoop(name);
   }

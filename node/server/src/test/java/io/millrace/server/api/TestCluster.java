@@ -58,9 +58,6 @@ public final class TestCluster {
   public final ApiTable broker;
   public final ApiTable controllers;
 
-  /// What workers have yet to run.
-  public final List<Runnable> slow = new ArrayList<>();
-
   private MetadataImage image = MetadataImage.EMPTY;
 
   public TestCluster() {
@@ -96,7 +93,7 @@ public final class TestCluster {
     Forwarder forwarder =
         new ControllerForwarder(
             () -> new LocalRoute(calls, () -> 0), clock, 30_000, (_, then) -> then.run());
-    AdminApis apis = new AdminApis(view, authorization, configs, brokerLoggers, slow::add, clock);
+    AdminApis apis = new AdminApis(view, authorization, configs, brokerLoggers, clock);
     ApiTable[] tables = new ApiTable[2];
     ApiTable.Builder forBroker = ApiTable.builder();
     apis.addToBroker(

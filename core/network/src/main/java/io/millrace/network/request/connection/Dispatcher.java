@@ -276,12 +276,13 @@ final class Dispatcher {
     byte[] frame = new byte[size];
     bytes.get(start, frame);
 
-    Executor elsewhere = size > DECODED_ON_LOOP ? handler.largeRequests() : null;
+    Executor elsewhere;
     ByteBuffer buffer = ByteBuffer.wrap(frame);
     MessageAnswer answer;
     try {
       Request request = identify(RequestHeader.parse(buffer));
       connection.throttle().onRequest(request.caller(), size);
+      elsewhere = size > DECODED_ON_LOOP ? handler.largeRequests(request) : null;
       answer =
           new MessageAnswer(
               connection, request, () -> parse(row, request, handler, buffer), handler);

@@ -10,6 +10,16 @@ public final class ReadOnlyApis {
   private static final Set<ApiKeys> APIS =
       EnumSet.of(
           ApiKeys.METADATA,
+          ApiKeys.DESCRIBE_CLUSTER,
+          ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+          ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+          ApiKeys.DESCRIBE_DELEGATION_TOKEN,
+          ApiKeys.DESCRIBE_QUORUM,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.STREAMS_GROUP_DESCRIBE,
+          ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+          ApiKeys.FIND_COORDINATOR,
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH,
           ApiKeys.DESCRIBE_ACLS,
           ApiKeys.DESCRIBE_CONFIGS,
           ApiKeys.DESCRIBE_TOPIC_PARTITIONS,

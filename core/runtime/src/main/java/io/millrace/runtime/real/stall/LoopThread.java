@@ -5,6 +5,7 @@ import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The thread of a connection loop, which can abandon a disk call.
@@ -22,6 +23,7 @@ final class LoopThread {
       Math.clamp(Runtime.getRuntime().maxMemory() / 512, 64 << 10, (1 << 20) - 64);
 
   private final String name;
+  private final Supplier<TimeSlice> slices;
   private final Watchdog watchdog;
   private final Semaphore finished = new Semaphore(0);
   private volatile LoopCall call = new LoopCall();
@@ -40,7 +42,8 @@ final class LoopThread {
 
   private @Nullable WriteRing ring;
 
-  LoopThread(String name, Watchdog watchdog) {
+  LoopThread(String name, Supplier<TimeSlice> slices, Watchdog watchdog) {
+    this.slices = slices;
     this.name = name;
     this.watchdog = watchdog;
   }
@@ -69,7 +72,7 @@ final class LoopThread {
   }
 
   private void carry() {
-    TimeSlice slice = TimeSlice.prompt();
+    TimeSlice slice = slices.get();
     do {
       Runnable loop = Objects.requireNonNull(continuation);
       continuation = null;

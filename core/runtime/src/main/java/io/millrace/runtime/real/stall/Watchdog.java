@@ -1,6 +1,7 @@
 package io.millrace.runtime.real.stall;
 
 import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -10,6 +11,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// Starts the threads of connection loops, and frees them from disk calls that hang. It counts its
 /// own ticks instead of elapsed time, so a pause of the process is not taken for a hang. Ticks at
@@ -43,8 +45,9 @@ public final class Watchdog implements AutoCloseable {
 
   /// @param mayBeVirtual false for a loop that waits in an NIO selector, which would need the JDK's
   ///   poller threads
-  public void startLoop(String name, boolean mayBeVirtual, Runnable work) {
-    var loop = new LoopThread(name, this);
+  public void startLoop(
+      String name, boolean mayBeVirtual, Supplier<TimeSlice> slices, Runnable work) {
+    var loop = new LoopThread(name, slices, this);
     loops.add(loop);
     loop.start(work, mayBeVirtual && Continuations.areAvailable());
   }

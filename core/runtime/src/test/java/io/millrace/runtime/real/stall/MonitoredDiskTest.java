@@ -8,6 +8,7 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.DiskStalledException;
 import io.millrace.runtime.real.file.NioDisk;
+import io.millrace.runtime.real.kernel.TimeSlice;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -152,7 +153,7 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
     DiskAction.Command write = () -> file.write(ByteBuffer.allocate(1), 1);
     var onLoop = new FutureTask<>(write::run);
     var onWorker = new FutureTask<>(write::run);
-    watchdog.startLoop("loop", true, onLoop);
+    watchdog.startLoop("loop", true, TimeSlice::prompt, onLoop);
     watchdog.helpers().execute(onWorker);
 
     for (int tick = 0; tick < 2 * Watchdog.TIMEOUT_TICKS; tick++) {
@@ -302,7 +303,7 @@ class MonitoredDiskTest implements DiskMonitor.Owner, DiskMonitor.Guard {
 
   private void onLoop(boolean virtual, DiskAction.Command work) throws Exception {
     var task = new FutureTask<>(work::run);
-    watchdog.startLoop("loop", virtual, task);
+    watchdog.startLoop("loop", virtual, TimeSlice::prompt, task);
     task.get();
   }
 

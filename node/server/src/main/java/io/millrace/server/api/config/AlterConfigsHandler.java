@@ -33,7 +33,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
   }
 
   /// Certificates are read to judge them.
-  public static boolean takesLong(Request request, AlterConfigsRequestData body) {
+  public static boolean readsFiles(AlterConfigsRequestData body) {
     return body.resources().stream()
         .filter(resource -> resource.resourceType() == ConfigResource.Type.BROKER.id())
         .flatMap(resource -> resource.configs().stream())

@@ -48,9 +48,6 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
 
   private static final Logger LOG = LoggerFactory.getLogger(DescribeConfigsHandler.class);
 
-  /// What a loop can answer in half a millisecond.
-  private static final int SOME_RESOURCES = 10;
-
   private final ClusterView cluster;
   private final Authorization authorization;
   private final ConfigView configs;
@@ -62,11 +59,6 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     this.authorization = authorization;
     this.configs = configs;
     this.loggers = loggers;
-  }
-
-  /// Whether a request is about so much that other connections would notice.
-  public static boolean takesLong(Request request, DescribeConfigsRequestData body) {
-    return body.resources().size() > SOME_RESOURCES;
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class IncrementalAlterConfigsHandler
   }
 
   /// Certificates are read to judge them.
-  public static boolean takesLong(Request request, IncrementalAlterConfigsRequestData body) {
+  public static boolean readsFiles(IncrementalAlterConfigsRequestData body) {
     return body.resources().stream()
         .filter(resource -> resource.resourceType() == ConfigResource.Type.BROKER.id())
         .flatMap(resource -> resource.configs().stream())

@@ -4,7 +4,6 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.replication.Partitions;
-import io.millrace.runtime.Workers;
 import io.millrace.security.Authorization;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,25 +25,16 @@ public final class AlterReplicaLogDirsHandler
 
   private final Partitions partitions;
   private final Authorization authorization;
-  private final Workers workers;
 
-  public AlterReplicaLogDirsHandler(
-      Partitions partitions, Authorization authorization, Workers workers) {
+  public AlterReplicaLogDirsHandler(Partitions partitions, Authorization authorization) {
     this.partitions = partitions;
     this.authorization = authorization;
-    this.workers = workers;
   }
 
   @Override
   public void handle(Request request, AlterReplicaLogDirsRequestData body, Responder out) {
     authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
-    workers.execute(() -> {
-      try {
-        out.respond(answer(body));
-      } catch (RuntimeException e) {
-        out.fail(e);
-      }
-    });
+    out.respond(answer(body));
   }
 
   private AlterReplicaLogDirsResponseData answer(AlterReplicaLogDirsRequestData body) {

@@ -8,7 +8,6 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Disk;
-import io.millrace.runtime.Workers;
 import io.millrace.security.Authorization;
 import java.io.IOException;
 import java.util.HashSet;
@@ -37,32 +36,23 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
   private final Authorization authorization;
   private final Supplier<List<String>> cordoned;
   private final Disk disk;
-  private final Workers workers;
 
   /// @param cordoned `cordoned.log.dirs` as the controller knows it
   public DescribeLogDirsHandler(
       Partitions partitions,
       Authorization authorization,
       Supplier<List<String>> cordoned,
-      Disk disk,
-      Workers workers) {
+      Disk disk) {
     this.partitions = partitions;
     this.authorization = authorization;
     this.cordoned = cordoned;
     this.disk = disk;
-    this.workers = workers;
   }
 
   @Override
   public void handle(Request request, DescribeLogDirsRequestData body, Responder out) {
     authorization.requireOnCluster(request.caller(), AclOperation.DESCRIBE);
-    workers.execute(() -> {
-      try {
-        out.respond(answer(body));
-      } catch (RuntimeException | Error e) {
-        out.fail(e);
-      }
-    });
+    out.respond(answer(body));
   }
 
   private DescribeLogDirsResponseData answer(DescribeLogDirsRequestData body) {

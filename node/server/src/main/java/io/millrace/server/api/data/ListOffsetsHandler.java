@@ -25,11 +25,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// ListOffsets, versions 1 to 11. The first and the last offset are in memory. A search by time may
-/// read the log, and belongs on a worker ([#takesLong]).
+/// read the log, and belongs on a worker ([#searchesByTime]).
 public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
-
-  /// A loop answers for so many partitions without keeping its other connections waiting.
-  private static final int SOME_PARTITIONS = 500;
 
   private final ClusterTopics topics;
   private final Authorization authorization;
@@ -42,19 +39,15 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     this.authorization = authorization;
   }
 
-  /// Whether a request searches by time, or is about so many partitions that other connections
-  /// would notice.
-  public static boolean takesLong(ListOffsetsRequestData body) {
-    int partitions = 0;
+  public static boolean searchesByTime(ListOffsetsRequestData body) {
     for (ListOffsetsTopic topic : body.topics()) {
-      partitions += topic.partitions().size();
       for (ListOffsetsPartition asked : topic.partitions()) {
         if (asked.timestamp() >= 0 || asked.timestamp() == ListOffsetsRequest.MAX_TIMESTAMP) {
           return true;
         }
       }
     }
-    return partitions > SOME_PARTITIONS;
+    return false;
   }
 
   @Override

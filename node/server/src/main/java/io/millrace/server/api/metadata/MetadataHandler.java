@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// to 10; topic ids in answers from 10 and in requests from 12.
 public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
 
-  /// What a loop can answer in half a millisecond.
+  /// With more names than this, a [MissingNames] filter saves work.
   private static final int SOME_TOPICS = 500;
 
   private static final String JAVA_CLIENT = "apache-kafka-java";
@@ -66,13 +66,6 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
   @Override
   public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
     return new MetadataRequest(MetadataQuestion.read(body, version), version);
-  }
-
-  /// Whether a request is about so many topics that other connections would notice.
-  public boolean takesLong(Request request, MetadataQuestion question) {
-    AskedTopics asked = asked(request, question);
-    int topics = asked == null ? cluster.image().topics().topicsById().size() : asked.size();
-    return topics > SOME_TOPICS;
   }
 
   /// Null for all topics.

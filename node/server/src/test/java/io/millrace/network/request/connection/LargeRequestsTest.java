@@ -43,7 +43,12 @@ class LargeRequestsTest {
               .build());
 
   /// Answers with the names that it is asked for.
-  private record Echo(Executor largeRequests) implements ApiHandler<MetadataRequestData> {
+  private record Echo(Executor workers) implements ApiHandler<MetadataRequestData> {
+
+    @Override
+    public Executor largeRequests(Request request) {
+      return workers;
+    }
 
     @Override
     public void handle(Request request, MetadataRequestData body, Responder out) {

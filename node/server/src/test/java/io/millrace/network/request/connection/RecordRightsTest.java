@@ -108,11 +108,10 @@ class RecordRightsTest {
         .serve(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(topics, authorization))
         .serve(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
-            new AlterReplicaLogDirsHandler(partitions, authorization, node.workers()))
+            new AlterReplicaLogDirsHandler(partitions, authorization))
         .serve(
             ApiKeys.DESCRIBE_LOG_DIRS,
-            new DescribeLogDirsHandler(
-                partitions, authorization, List::of, node.disk(), node.workers()))
+            new DescribeLogDirsHandler(partitions, authorization, List::of, node.disk()))
         .build();
   }
 

@@ -10,7 +10,6 @@ import io.millrace.server.api.TestCluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -184,19 +183,13 @@ class MetadataHandlerTest {
   }
 
   @Test
-  void workersAnswerForManyTopics() {
+  void answersForManyTopics() {
     String[] names =
         Stream.concat(Stream.of("events"), IntStream.range(0, 4_000).mapToObj(i -> "no-" + i))
             .toArray(String[]::new);
-    AtomicInteger answeredByWorkers = new AtomicInteger();
 
     MetadataResponseData answer =
         ApiCaller.ofBroker()
-            .alongside(() -> {
-              answeredByWorkers.addAndGet(cluster.slow.size());
-              cluster.slow.forEach(Runnable::run);
-              cluster.slow.clear();
-            })
             .ask(
                 cluster.broker,
                 ApiKeys.METADATA,
@@ -204,7 +197,6 @@ class MetadataHandlerTest {
                 topics(names).setAllowAutoTopicCreation(false),
                 MetadataResponseData.class);
 
-    assertThat(answeredByWorkers).hasValue(1);
     assertThat(answer.topics()).hasSize(4_001);
     assertThat(answer.topics().find("events").partitions()).hasSize(3);
   }
@@ -240,10 +232,6 @@ class MetadataHandlerTest {
 
   private MetadataResponseData named(int version, List<String> names) {
     return ApiCaller.ofBroker()
-        .alongside(() -> {
-          cluster.slow.forEach(Runnable::run);
-          cluster.slow.clear();
-        })
         .ask(
             cluster.broker,
             ApiKeys.METADATA,

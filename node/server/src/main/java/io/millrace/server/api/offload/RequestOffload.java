@@ -1,0 +1,163 @@
+package io.millrace.server.api.offload;
+
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.World;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// Runs each request where its [Placement] says. Thread-safe.
+public final class RequestOffload {
+  /// One long request does not block the others. A loop's thread starts when it is first needed.
+  private static final int MIN_SLOTS = 2;
+
+  /// Leaves slots for other disks while a few requests wait for one that hangs.
+  private static final int BLOCKING_SLOTS = 4;
+
+  private final Supplier<MetadataImage> image;
+  private final List<EventLoop> loops;
+  private final List<EventLoop> transactionLoops;
+  private final RequestQueue queued;
+  private final RequestQueue scans;
+  private final RequestQueue blocking;
+
+  public RequestOffload(
+      World world,
+      Supplier<MetadataImage> image,
+      List<EventLoop> groupLoops,
+      List<EventLoop> transactionLoops) {
+    this.image = image;
+    this.transactionLoops = transactionLoops;
+    loops =
+        IntStream.range(0, Math.max(MIN_SLOTS, world.loops().size() / 2))
+            .mapToObj(i -> world.serviceLoop("requests-" + i))
+            .toList();
+    var coordinators = Stream.concat(groupLoops.stream(), transactionLoops.stream()).toList();
+    Executor workers = world.dedicatedWorkers("request-io", BLOCKING_SLOTS);
+    queued =
+        new RequestQueue(world.clock(), loops.stream().map(it -> slot(it, List.of())).toList());
+    scans =
+        new RequestQueue(
+            world.clock(),
+            loops.stream().limit(MIN_SLOTS).map(it -> slot(it, coordinators)).toList());
+    blocking =
+        new RequestQueue(
+            world.clock(), Collections.nCopies(BLOCKING_SLOTS, slot(workers, List.of())));
+  }
+
+  /// The slot stays occupied until each downstream loop has run the steps that the request has
+  /// posted. So a backlog forms in the fair queue, and not ahead of heartbeats and commits.
+  private static RequestQueue.Slot slot(Executor executor, List<EventLoop> downstream) {
+    return (work, release) ->
+        executor.execute(() -> {
+          try {
+            work.run();
+          } finally {
+            afterEach(downstream.iterator(), release);
+          }
+        });
+  }
+
+  private static void afterEach(Iterator<EventLoop> remaining, Runnable then) {
+    if (remaining.hasNext()) {
+      remaining.next().execute(() -> afterEach(remaining, then));
+    } else {
+      then.run();
+    }
+  }
+
+  public ApiHandler<ApiMessage> around(ApiHandler<ApiMessage> handler) {
+    return new Offloading(handler);
+  }
+
+  /// On the connection's loop.
+  private void submit(Placement placement, Request request, Runnable work) {
+    switch (placement) {
+      case INLINE -> work.run();
+      case QUEUED -> enqueue(queued, request, work);
+      case COORDINATOR_SCAN -> enqueue(scans, request, work);
+      case BLOCKING -> enqueue(blocking, request, work);
+      case PIPELINED ->
+          transactionLoops
+              .get(Math.floorMod(request.connection().id().hashCode(), transactionLoops.size()))
+              .execute(work);
+    }
+  }
+
+  private void enqueue(RequestQueue queue, Request request, Runnable work) {
+    RequestQueue.Ticket ticket = queue.add(request.application(), work);
+    boolean isWrite = !ReadOnlyApis.contains(request.api());
+    request.connection().whenClosed(this, () -> queue.abandon(ticket, isWrite));
+  }
+
+  /// The first request loop for a caller on another thread.
+  private EventLoop currentLoop() {
+    return loops.stream().filter(EventLoop::inLoop).findFirst().orElse(loops.getFirst());
+  }
+
+  private final class Offloading implements ApiHandler<ApiMessage> {
+    private final ApiHandler<ApiMessage> handler;
+
+    Offloading(ApiHandler<ApiMessage> handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
+      return handler.decode(api, version, body);
+    }
+
+    @Override
+    public @Nullable Executor largeRequests(Request request) {
+      Placement placement =
+          Objects.requireNonNullElse(Placement.fixed(request.api()), Placement.QUEUED);
+      return placement == Placement.INLINE ? null : work -> submit(placement, request, work);
+    }
+
+    @Override
+    public void handle(Request request, ApiMessage body, Responder out) {
+      Placement placement = Placement.of(body, image.get().topics());
+      EventLoop origin = request.connection().loop();
+      if (origin.inLoop()) {
+        if (placement == Placement.INLINE) {
+          handler.handle(request, body, out);
+        } else {
+          offload(placement, request, body, out);
+        }
+      } else if (placement == Placement.BLOCKING || placement == Placement.COORDINATOR_SCAN) {
+        // A large request has been decoded on a request loop, and belongs in another queue.
+        origin.execute(() -> offload(placement, request, body, out));
+      } else {
+        handleHere(request, body, out);
+      }
+    }
+
+    private void offload(Placement placement, Request request, ApiMessage body, Responder out) {
+      submit(
+          placement, request, request.connection().counted(() -> handleHere(request, body, out)));
+    }
+
+    private void handleHere(Request request, ApiMessage body, Responder out) {
+      try {
+        handler.handle(OffloadedConnection.move(request, currentLoop()), body, out);
+      } catch (RuntimeException | Error e) {
+        out.fail(e);
+      }
+    }
+  }
+}
