@@ -164,13 +164,13 @@ final class BackgroundFlush {
     /// Under the log's guard.
     void add(LogEntry entry, PartitionLog log) {
       boolean full =
-          log.fullFlushDue()
-              || (log.needsFullFlush()
-                  && (!log.canDeferFullFlush()
-                      || log.bytesSinceFullFlush() > maxDeferredBytes
+          log.flusher().fullFlushDue()
+              || (log.flusher().needsFullFlush()
+                  && (!log.flusher().canDeferFullFlush()
+                      || log.flusher().bytesSinceFullFlush() > maxDeferredBytes
                       || isFullRound(entry)));
       if (full || log.recoveryPoint() < log.logEndOffset()) {
-        logs.put(entry, new Flush(full, full ? log.bytesSinceFullFlush() : 0));
+        logs.put(entry, new Flush(full, full ? log.flusher().bytesSinceFullFlush() : 0));
         written.add(entry);
       }
     }

@@ -201,11 +201,11 @@ final class DirectoryDuties {
     Step check =
         entry ->
             entry.guarded(log -> {
-              if (log.unflushedMessages() > 0
-                  && now - log.lastFlushedMs() >= log.config().flushMs()) {
+              if (log.flusher().unflushedMessages() > 0
+                  && now - log.flusher().lastFlushedMs() >= log.config().flushMs()) {
                 flushes.request(entry.hosted.partition());
               }
-              if (log.fullFlushDue()) {
+              if (log.flusher().fullFlushDue()) {
                 full.add(entry);
               }
             });
@@ -274,11 +274,11 @@ final class DirectoryDuties {
         log.rollIfTrimmed();
       }
       long limit = guardian.retentionLimit();
-      long verified = log.verifiedRetentionLimit(now, limit);
+      long verified = log.retention(now, limit).verifiedLimit();
       if (verified < limit) {
         unverified.add(entry);
       }
-      postponedEnd[0] = log.beginRetention(now, verified);
+      postponedEnd[0] = log.retention(now, verified).begin();
       if (postponedEnd[0] < 0) {
         applyRetention(entry, log, now, verified);
       }
@@ -288,14 +288,14 @@ final class DirectoryDuties {
       guardian.guarded(log -> {
         // The log may have been truncated or reconfigured meanwhile.
         long limit = Math.min(postponedEnd[0], guardian.retentionLimit());
-        applyRetention(entry, log, now, log.verifiedRetentionLimit(now, limit));
+        applyRetention(entry, log, now, log.retention(now, limit).verifiedLimit());
       });
     }
   }
 
   private void applyRetention(LogEntry entry, PartitionLog log, long now, long limit)
       throws IOException {
-    RetentionResult result = log.applyRetention(now, limit);
+    RetentionResult result = log.retention(now, limit).apply();
     if (!result.files().isEmpty()) {
       removal.removeFiles(
           entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());
@@ -324,7 +324,8 @@ final class DirectoryDuties {
     LogOwner guardian = entry.owner;
     @Nullable RecordTimeCheck[] begun = new RecordTimeCheck[1];
     if (guardian != null) {
-      guardian.guarded(log -> begun[0] = log.beginRecordTimeCheck(now, guardian.retentionLimit()));
+      guardian.guarded(
+          log -> begun[0] = log.retention(now, guardian.retentionLimit()).beginRecordTimeCheck());
     }
     if (begun[0] instanceof RecordTimeCheck check) {
       check.run();

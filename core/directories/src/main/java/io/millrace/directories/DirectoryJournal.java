@@ -297,7 +297,7 @@ final class DirectoryJournal {
     guardian.guarded(log -> {
       durable[0] = log.durableEnd() == log.logEndOffset();
       if (!durable[0] && !entry.moving) {
-        lacking[0] = log.unjournaled();
+        lacking[0] = log.flusher().unjournaled();
       }
     });
     Extent extent = lacking[0];
@@ -334,7 +334,7 @@ final class DirectoryJournal {
 
   private void acknowledge() throws IOException {
     for (Member member : group) {
-      member.owner().makeDurable(log -> log.onJournaled(member.extent()));
+      member.owner().makeDurable(log -> log.flusher().onJournaled(member.extent()));
     }
     group.clear();
     if (usedBytes >= journal().ringBytes() / 2) {

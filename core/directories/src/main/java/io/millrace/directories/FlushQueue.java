@@ -119,7 +119,7 @@ final class FlushQueue {
     owner.guarded(log -> {
       synced[0] = log.recoveryPoint() == log.logEndOffset();
       if (full || !synced[0]) {
-        ticket[0] = log.prepareFlush(full, entry.journal.claimIds());
+        ticket[0] = log.flusher().prepareFlush(full, entry.journal.claimIds());
       }
     });
     FlushTicket taken = ticket[0];
@@ -127,7 +127,7 @@ final class FlushQueue {
       return synced[0];
     }
     taken.run();
-    owner.makeDurable(log -> log.completeFlush(taken));
+    owner.makeDurable(log -> log.flusher().completeFlush(taken));
     return true;
   }
 }

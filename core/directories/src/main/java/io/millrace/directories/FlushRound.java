@@ -1,6 +1,5 @@
 package io.millrace.directories;
 
-import io.millrace.log.PartitionLog;
 import io.millrace.log.VolumeFlush;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Volume;
@@ -104,7 +103,8 @@ final class FlushRound {
 
   private void prepare(LogEntry entry, Volume volume) throws IOException {
     if (entry.owner != null && volume.holds(entry.hosted.log().dir())) {
-      entry.owner.guarded(log -> shared.put(entry, log.prepareVolumeFlush(full.test(entry))));
+      entry.owner.guarded(
+          log -> shared.put(entry, log.flusher().prepareVolumeFlush(full.test(entry))));
       VolumeFlush flush = shared.get(entry);
       if (flush != null) {
         flush.write();
@@ -151,13 +151,13 @@ final class FlushRound {
         left,
         entry -> {
           boolean[] isNew = new boolean[1];
-          entry.guarded(log -> isNew[0] = log.hasUnsyncedFolderEntry());
+          entry.guarded(log -> isNew[0] = log.flusher().hasUnsyncedFolderEntry());
           if (isNew[0]) {
             if (!synced[0]) {
               world.disk().syncDirectory(directory.path());
               synced[0] = true;
             }
-            entry.guarded(PartitionLog::onFolderEntrySynced);
+            entry.guarded(log -> log.flusher().onFolderEntrySynced());
           }
         },
         then);

@@ -21,7 +21,7 @@ final class LogClose {
   void begin() throws IOException {
     entry.maintain(() -> {
       entry.guarded(log -> {
-        last = log.beginClose(false);
+        last = log.flusher().beginClose(false);
         entry.closing = true;
       });
       if (last != null) {

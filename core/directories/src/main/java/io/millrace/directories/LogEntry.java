@@ -53,7 +53,7 @@ final class LogEntry {
     LogOwner guardian = owner;
     @Nullable WriteBack[] prepared = new WriteBack[1];
     if (guardian != null) {
-      guardian.guarded(log -> prepared[0] = log.prepareWriteBack());
+      guardian.guarded(log -> prepared[0] = log.flusher().prepareWriteBack());
     }
     return prepared[0] == null ? 0 : prepared[0].run();
   }
@@ -62,7 +62,7 @@ final class LogEntry {
   void writeSnapshots() throws IOException {
     maintain(() -> {
       List<DeferredWrite> writes = new ArrayList<>();
-      guarded(log -> writes.addAll(log.prepareSnapshots()));
+      guarded(log -> writes.addAll(log.flusher().prepareSnapshots()));
       for (DeferredWrite write : writes) {
         write.run();
       }

@@ -46,6 +46,7 @@ final class SegmentAudit {
   /// Reads the sizes without the guard, so that no request waits for those calls.
   private void checkFiles(Disk disk) throws IOException {
     target.guarded(log -> {
+      log.head().removeObsoleteMarker();
       expected = log.inventory().beginAudit();
       check(log);
     });

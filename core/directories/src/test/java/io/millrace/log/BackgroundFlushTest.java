@@ -139,7 +139,7 @@ class BackgroundFlushTest {
       }
       write(all, ROUND_SECONDS, 1);
       for (TopicPartition partition : large) {
-        assertThat(on.log(partition).bytesSinceFullFlush()).isLessThan(10_000);
+        assertThat(on.log(partition).flusher().bytesSinceFullFlush()).isLessThan(10_000);
       }
     }
   }

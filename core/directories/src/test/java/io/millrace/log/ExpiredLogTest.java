@@ -18,7 +18,7 @@ class ExpiredLogTest {
     hosted.start();
     hosted.create(ORDERS, HostedWorld.DATA);
     hosted.append(ORDERS, 5);
-    hosted.run(() -> hosted.log(ORDERS).applyRetention(Long.MAX_VALUE / 2, 5));
+    hosted.run(() -> hosted.log(ORDERS).retention(Long.MAX_VALUE / 2, 5).apply());
     hosted.append(ORDERS, 2);
     hosted.run(() ->
         assertThat(hosted.disk().list(HostedWorld.DATA.resolve("orders-0")))

@@ -95,7 +95,7 @@ class FlushWithoutGuardTest {
     assertThat(partitions)
         .map(hosted::log)
         .allMatch(log -> log.firstSegmentOffset() == 1, "expired")
-        .noneMatch(PartitionLog::fullFlushDue);
+        .noneMatch(log -> log.flusher().fullFlushDue());
   }
 
   @Test

@@ -327,9 +327,9 @@ class JournalTest {
     startWithThreeGroups();
     PartitionLog log = hosted.log(ORDERS);
     hosted.run(() -> {
-      FlushTicket all = log.prepareFlush(true);
+      FlushTicket all = log.flusher().prepareFlush(true);
       all.run();
-      log.completeFlush(all);
+      log.flusher().completeFlush(all);
       log.roll();
     });
     hosted.append(ORDERS, 1);

@@ -75,7 +75,7 @@ final class JournaledLife {
       case 3 -> log.roll();
       case 4 -> {
         model.retained = true;
-        log.applyRetention(StagedWorld.START_MS, log.durableEnd());
+        log.retention(StagedWorld.START_MS, log.durableEnd()).apply();
       }
       case 5 -> {
         model.acknowledged = 0;

@@ -42,7 +42,7 @@ class VolumeFlushTest {
     hosted.runFor(2);
 
     assertThat(synced).noneMatch(path -> path.toString().contains("orders"));
-    assertThat(ALL).noneMatch(partition -> hosted.log(partition).needsFullFlush());
+    assertThat(ALL).noneMatch(partition -> hosted.log(partition).flusher().needsFullFlush());
   }
 
   @Test
@@ -127,13 +127,13 @@ class VolumeFlushTest {
   @Test
   void aTruncationOrAnotherFullFlushOvertakesIt() throws IOException {
     PartitionLog log = written(1).log(ALL.getFirst());
-    VolumeFlush first = log.prepareVolumeFlush(true);
+    VolumeFlush first = log.flusher().prepareVolumeFlush(true);
     log.truncateTo(50);
     assertThat(first.isCurrent()).isFalse();
 
-    VolumeFlush second = log.prepareVolumeFlush(true);
+    VolumeFlush second = log.flusher().prepareVolumeFlush(true);
     assertThat(second.isCurrent()).isTrue();
-    log.prepareFlush(true).run();
+    log.flusher().prepareFlush(true).run();
     assertThat(second.isCurrent()).isFalse();
   }
 }

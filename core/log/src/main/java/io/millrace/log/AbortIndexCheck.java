@@ -13,30 +13,31 @@ import org.jspecify.annotations.Nullable;
 /// Compares a sealed segment's transaction index, which has no checksum, with a replay of its
 /// batches. Their checksums must have been verified. [#isWrong] runs without the log's guard.
 public final class AbortIndexCheck {
-  private final LogState log;
+  private final StoredLog log;
   private final Segment segment;
   private final int revision;
   private final int entries;
   private final List<AbortedTransaction> stored = new ArrayList<>();
   private final ProducerRepair replay;
 
-  private AbortIndexCheck(LogState log, Segment segment, ProducerRepair replay) throws IOException {
+  private AbortIndexCheck(StoredLog log, Segment segment, ProducerRepair replay)
+      throws IOException {
     this.log = log;
     this.segment = segment;
-    this.revision = log.revision();
+    this.revision = log.offsets.revision();
     this.entries = segment.abortedCount();
     this.replay = replay;
     segment.collectAborted(0, Long.MAX_VALUE, stored);
   }
 
   /// Null unless a replay gives the original entries. After a compaction it does not.
-  static @Nullable AbortIndexCheck begin(LogState log, Segment segment, long endOffset)
-      throws IOException {
+  static @Nullable AbortIndexCheck begin(
+      StoredLog log, Segment segment, long endOffset, long compactedBelow) throws IOException {
     long base = segment.baseOffset();
     boolean replayable =
         segment.abortedCount() > 0
-            && !log.config.compact()
-            && base >= Math.max(log.compactedBelow, log.logStartOffset)
+            && !log.config().compact()
+            && base >= Math.max(compactedBelow, log.offsets.start())
             && segment.corruption().isEmpty()
             && log.damage.isEmpty()
             && log.inventory.isComplete()
@@ -62,15 +63,13 @@ public final class AbortIndexCheck {
   /// Begins to replace the index with the replayed entries; null if the log has changed.
   public @Nullable IndexRepair beginRepair() throws IOException {
     IndexRepair repair =
-        !log.closed
-                && log.revision() == revision
+        !log.isClosed()
+                && log.offsets.revision() == revision
                 && log.segments.at(segment.baseOffset()) == segment
             ? IndexRepair.begin(log, segment, Workshop.INDEXES)
             : null;
     if (repair != null) {
-      log.environment
-          .reports()
-          .rebuilt(segment.path(LogFiles.TRANSACTION_INDEX), "does not match the markers");
+      log.reports().rebuilt(segment.path(LogFiles.TRANSACTION_INDEX), "does not match the markers");
       for (AbortedTransaction aborted : replay.aborted()) {
         repair.addAborted(aborted);
       }

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.Compactable.Workshop;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.log.producer.ProducerState;
@@ -53,31 +54,40 @@ public final class Compactable {
   private static final List<String> INDEXES =
       List.of(LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX, LogFiles.TRANSACTION_INDEX);
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds;
+  private final RecordRemoval removal;
+  private long compactionLimit = Long.MAX_VALUE;
 
-  Compactable(LogState log) {
+  Compactable(StoredLog log, FlushProgress progress, CleanupBounds bounds, RecordRemoval removal) {
     this.log = log;
+    this.progress = progress;
+    this.bounds = bounds;
+    this.removal = removal;
   }
 
   /// What can be compacted now.
   public CompactionRange range(long nowMs, long highWatermark) throws IOException {
     long unstable = log.producers.firstUnstableOffset();
-    long limit = Math.min(highWatermark, log.compactionLimit);
-    return CompactionRange.of(log, nowMs, unstable < 0 ? limit : Math.min(unstable, limit));
+    long limit = Math.min(highWatermark, compactionLimit);
+    limit = Math.min(limit, progress.settledPoint());
+    return CompactionRange.of(
+        log, nowMs, compactedBelow(), unstable < 0 ? limit : Math.min(unstable, limit));
   }
 
   /// Excludes the records from this offset on. The limit is not stored.
   public void limitTo(long offset) {
-    log.compactionLimit = offset;
+    compactionLimit = offset;
   }
 
   /// What lies below was compacted before, as `cleaner-offset-checkpoint` tells the next start.
   public long compactedBelow() {
-    return log.compactedBelow;
+    return bounds.compactedBelow();
   }
 
   public void compactedBelow(long offset) {
-    log.compactedBelow = offset;
+    bounds.onCompacted(offset);
     log.usage.markActive();
   }
 
@@ -96,7 +106,7 @@ public final class Compactable {
 
   /// The segment at this base offset; null where there is none, or it takes appends.
   public @Nullable CompactionSource source(long baseOffset) {
-    int index = log.closed ? -1 : log.segments.floor(baseOffset);
+    int index = log.isClosed() ? -1 : log.segments.floor(baseOffset);
     if (index < 0 || index + 1 == log.segments.count()) {
       return null;
     }
@@ -106,16 +116,13 @@ public final class Compactable {
 
   private CompactionSource source(Segment segment, int index) {
     return new CompactionSource(
-        segment.baseOffset(),
-        log.segments.endOffset(index, log.nextOffset),
-        segment.size(),
-        segment.indexBytes());
+        segment.baseOffset(), log.endOffset(index), segment.size(), segment.indexBytes());
   }
 
   /// The batches of a segment, opened for the caller, who releases the file; null where there is no
   /// such segment any more.
   public @Nullable DiskFile open(CompactionSource source) throws IOException {
-    Segment segment = log.closed ? null : log.segments.at(source.baseOffset());
+    Segment segment = log.isClosed() ? null : log.segments.at(source.baseOffset());
     return segment == null || segment.size() != source.size() || !log.inventory.verify(segment)
         ? null
         : log.disk.openForRead(segment.path(LogFiles.LOG));
@@ -162,12 +169,17 @@ public final class Compactable {
 
   /// Begins an empty segment beside the log; null where the log is closed.
   public @Nullable Segment begin(Workshop workshop, long baseOffset) throws IOException {
-    if (log.closed) {
+    return begin(log, workshop, baseOffset);
+  }
+
+  static @Nullable Segment begin(StoredLog log, Workshop workshop, long baseOffset)
+      throws IOException {
+    if (log.isClosed()) {
       return null;
     }
-    Path folder = log.dir.resolve(workshop.folder);
+    Path folder = log.dir().resolve(workshop.folder);
     return log.disk.runTogether(
-        log.dir,
+        log.dir(),
         () -> {
           log.disk.deleteTree(folder);
           log.disk.createDirectories(folder);
@@ -178,9 +190,13 @@ public final class Compactable {
 
   /// Lets go of a segment that is not going to be exchanged.
   public void discard(Segment segment) throws IOException {
+    discard(log, segment);
+  }
+
+  static void discard(StoredLog log, Segment segment) throws IOException {
     Path folder = segment.path(LogFiles.LOG).getParent();
     segment.closeFiles();
-    if (!log.closed && folder != null) {
+    if (!log.isClosed() && folder != null) {
       log.disk.deleteTree(folder);
     }
   }
@@ -198,13 +214,13 @@ public final class Compactable {
     if (index < 0) {
       return null;
     }
-    log.removals.beforeRewrite(old.getLast().limitOffset());
+    removal.listener().beforeRewrite(old.getLast().limitOffset());
     Path last = log.segments.get(index + old.size() - 1).path(LogFiles.LOG);
     log.inventory.invalidate();
-    List<String> suffixes = log.disk.runTogether(log.dir, () -> publish(shorter, last));
+    List<String> suffixes = log.disk.runTogether(log.dir(), () -> publish(shorter, last));
     List<Path> files = new ArrayList<>();
     for (Segment segment : log.segments.replace(index, old.size(), shorter)) {
-      log.journaled.onReplacing(log.disk, segment.baseOffset());
+      progress.journaled().onReplacing(log.disk, segment.baseOffset());
       files.addAll(segment.markDeleted());
       if (segment.baseOffset() != shorter.baseOffset()
           && segment.baseOffset() != log.snapshots.latest()) {
@@ -215,18 +231,17 @@ public final class Compactable {
     for (String suffix : suffixes) {
       rename(shorter.baseOffset(), suffix + LogFiles.SWAP, suffix);
     }
-    shorter.moved(log.dir);
+    shorter.moved(log.dir());
     shorter.releaseIndexFiles();
-    log.exchanges++;
+    log.offsets.onSegmentsReplaced();
     log.inventory.update();
-    log.folderDirty = true;
-    log.asLeft = false;
+    log.folder.onEntriesChanged();
     return files;
   }
 
   /// Where these segments are, as they were; -1 where one has gone or is corrupt.
   private int indexOf(List<CompactionSource> old, List<CorruptRange> corruption) {
-    int index = log.closed ? -1 : log.segments.floor(old.getFirst().baseOffset());
+    int index = log.isClosed() ? -1 : log.segments.floor(old.getFirst().baseOffset());
     for (int i = 0; i < old.size(); i++) {
       Segment segment =
           index < 0 || index + i + 1 >= log.segments.count() ? null : log.segments.get(index + i);
@@ -257,7 +272,7 @@ public final class Compactable {
     }
     for (String suffix : suffixes) {
       log.disk.rename(
-          segment.path(suffix), LogFiles.file(log.dir, base, suffix + LogFiles.CLEANED));
+          segment.path(suffix), LogFiles.file(log.dir(), base, suffix + LogFiles.CLEANED));
     }
     for (String suffix : suffixes.reversed()) {
       rename(base, suffix + LogFiles.CLEANED, suffix + LogFiles.SWAP);
@@ -267,6 +282,6 @@ public final class Compactable {
 
   private void rename(long base, String from, String to) throws IOException {
     Disk disk = log.disk;
-    disk.rename(LogFiles.file(log.dir, base, from), LogFiles.file(log.dir, base, to));
+    disk.rename(LogFiles.file(log.dir(), base, from), LogFiles.file(log.dir(), base, to));
   }
 }

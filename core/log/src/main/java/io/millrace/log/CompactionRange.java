@@ -32,24 +32,24 @@ public record CompactionRange(
   /// - no remote records remain from when it was: they may need its tombstones and markers;
   /// - it is not the last one with batches, which tells where the log ends.
   ///
-  /// @param stableOffset high watermark, or where the earliest undecided transaction begins
-  static CompactionRange of(LogState log, long nowMs, long stableOffset) throws IOException {
+  /// @param stableOffset all records below are committed, decided and durable
+  static CompactionRange of(StoredLog log, long nowMs, long compactedBelow, long stableOffset)
+      throws IOException {
     long from = log.segments.first().baseOffset();
-    long dirtyFrom = Math.max(from, Math.min(log.compactedBelow, log.nextOffset));
-    long durable = Math.min(log.indexedPoint, log.decidedPoint);
-    long bound = Math.min(Math.min(stableOffset, durable), lastWithBatches(log));
-    CompactionConfig config = log.config.compaction();
+    long dirtyFrom = Math.max(from, Math.min(compactedBelow, log.offsets.end()));
+    long bound = Math.min(stableOffset, lastWithBatches(log));
+    CompactionConfig config = log.config().compaction();
     long end = from;
     long clean = 0;
     long dirty = 0;
     boolean overdue = false;
     for (int i = 0; i + 1 < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
-      long limit = log.segments.endOffset(i, log.nextOffset);
+      long limit = log.endOffset(i);
       boolean isDirty = limit > dirtyFrom;
       if (limit > bound
-          || log.config.tier().enabled()
-          || (log.logStartOffset < from && log.snapshots.latestSpare() == from)
+          || log.config().tier().enabled()
+          || (log.offsets.start() < from && log.snapshots.latestSpare() == from)
           || !segment.corruption().isEmpty()
           || !log.inventory.isComplete()
           || (isDirty && isTooYoung(log, segment, config.minLagMs(), nowMs))) {
@@ -66,12 +66,12 @@ public record CompactionRange(
     return new CompactionRange(from, Math.min(dirtyFrom, end), end, clean, dirty, overdue);
   }
 
-  private static boolean isTooYoung(LogState log, Segment segment, long minLagMs, long nowMs)
+  private static boolean isTooYoung(StoredLog log, Segment segment, long minLagMs, long nowMs)
       throws IOException {
     return minLagMs > 0 && segment.size() > 0 && nowMs - log.retentionTimestamp(segment) < minLagMs;
   }
 
-  private static long lastWithBatches(LogState log) {
+  private static long lastWithBatches(StoredLog log) {
     int last = log.segments.count() - 1;
     while (last > 0 && log.segments.get(last).size() == 0) {
       last--;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class DamageEnd {
 
-  private final LogState log;
+  private final StoredLog log;
   private final Path batches;
   private final int revision;
   private final @Nullable IndexRepair indexes;
@@ -27,10 +27,10 @@ public final class DamageEnd {
   private @Nullable IOException failure;
 
   /// @param isLast whether no other damage is left
-  DamageEnd(LogState log, Segment segment, boolean isLast) throws IOException {
+  DamageEnd(StoredLog log, Segment segment, boolean isLast) throws IOException {
     this.log = log;
     this.batches = segment.path(LogFiles.LOG);
-    this.revision = log.revision();
+    this.revision = log.offsets.revision();
     this.indexes = IndexRepair.begin(log, segment, Workshop.DAMAGE);
     this.producers = isLast ? new ProducerRepair(log) : null;
   }
@@ -59,7 +59,7 @@ public final class DamageEnd {
   ///
   /// @return false where the log has changed meanwhile: then it is to be built again
   boolean finish() throws IOException {
-    boolean changed = log.revision() != revision;
+    boolean changed = log.offsets.revision() != revision;
     if (failure != null && !changed) {
       throw failure;
     }

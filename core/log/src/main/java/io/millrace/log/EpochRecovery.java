@@ -8,28 +8,28 @@ import java.io.IOException;
 /// where the file was lost they are read again from the headers of all batches.
 final class EpochRecovery {
 
-  private final LogState log;
+  private final StoredLog log;
 
-  EpochRecovery(LogState log) {
+  EpochRecovery(StoredLog log) {
     this.log = log;
   }
 
   void run(boolean lost) throws IOException {
-    if (lost && log.nextOffset > log.segments.first().baseOffset()) {
-      log.epochs.clear();
+    if (lost && log.offsets.end() > log.segments.first().baseOffset()) {
+      log.epochs().clear();
       for (Segment segment : log.segments.all()) {
         readFrom(segment);
       }
     }
-    log.epochs.truncateFromEnd(log.nextOffset);
-    log.epochs.truncateFromStart(log.logStartOffset);
+    log.epochs().truncateFromEnd(log.offsets.end());
+    log.epochs().truncateFromStart(log.offsets.start());
   }
 
   private void readFrom(Segment segment) throws IOException {
     BatchScanner scanner = segment.scan(0, 1 << 16, false);
     while (segment.corruption().next(scanner)) {
-      if (scanner.leaderEpoch() > log.epochs.latestEpoch()) {
-        log.epochs.assign(scanner.leaderEpoch(), scanner.baseOffset());
+      if (scanner.leaderEpoch() > log.epochs().latestEpoch()) {
+        log.epochs().assign(scanner.leaderEpoch(), scanner.baseOffset());
       }
     }
   }

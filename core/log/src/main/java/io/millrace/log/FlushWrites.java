@@ -19,11 +19,11 @@ final class FlushWrites {
   private boolean hasIndexes;
   private boolean hasSnapshots;
 
-  FlushWrites(LogState log) {
-    for (int i = log.firstUnindexed(); i < log.segments.count(); i++) {
+  FlushWrites(StoredLog log, FlushProgress progress) {
+    for (int i = progress.firstUnindexed(log.segments); i < log.segments.count(); i++) {
       log.segments.get(i).prepareIndexFlush(indexes);
     }
-    boolean takesSnapshot = log.closed || log.isSnapshotDue();
+    boolean takesSnapshot = log.isClosed() || log.isSnapshotDue();
     if (takesSnapshot) {
       log.stageSnapshot();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class IndexRepair {
 
-  private final LogState log;
+  private final StoredLog log;
   private final Segment segment;
   private final Segment fresh;
   private final List<CorruptRange> corruption;
@@ -27,20 +27,20 @@ public final class IndexRepair {
   private final int revision;
   private final int intervalBytes;
 
-  private IndexRepair(LogState log, Segment segment, Segment fresh) {
+  private IndexRepair(StoredLog log, Segment segment, Segment fresh) {
     this.log = log;
     this.segment = segment;
     this.fresh = fresh;
     this.corruption = segment.corruption().ranges();
     this.size = segment.size();
-    this.revision = log.revision();
-    this.intervalBytes = log.config.indexIntervalBytes();
+    this.revision = log.offsets.revision();
+    this.intervalBytes = log.config().indexIntervalBytes();
   }
 
   /// @param workshop that nobody else uses at the time
-  static @Nullable IndexRepair begin(LogState log, Segment segment, Workshop workshop)
+  static @Nullable IndexRepair begin(StoredLog log, Segment segment, Workshop workshop)
       throws IOException {
-    Segment fresh = new Compactable(log).begin(workshop, segment.baseOffset());
+    Segment fresh = Compactable.begin(log, workshop, segment.baseOffset());
     return fresh == null ? null : new IndexRepair(log, segment, fresh);
   }
 
@@ -64,17 +64,16 @@ public final class IndexRepair {
   /// @return false where the log has changed meanwhile, and its indexes are as they were
   public boolean finish() throws IOException {
     boolean fits =
-        !log.closed
-            && log.revision() == revision
+        !log.isClosed()
+            && log.offsets.revision() == revision
             && log.segments.at(segment.baseOffset()) == segment
             && segment.size() == size
             && segment.corruption().ranges().equals(corruption);
     if (fits) {
-      log.asLeft = false;
-      log.folderDirty = true;
+      log.folder.onEntriesChanged();
       segment.takeIndexes(fresh);
     }
-    new Compactable(log).discard(fresh);
+    Compactable.discard(log, fresh);
     return fits;
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.log.append.FollowerValidator;
 import io.millrace.log.append.LeaderValidator;
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.budget.DirectorySpace.Priority;
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.producer.RetryCheck;
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// producers and indexes after. Nothing but the write can fail once the checks have passed.
 final class LogAppender {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final RecordRemoval removal;
   private final LeaderValidator leader = new LeaderValidator();
   private final FollowerValidator follower = new FollowerValidator();
   private final AppendOutcome.Appended appended = new AppendOutcome.Appended();
@@ -32,8 +35,16 @@ final class LogAppender {
   /// Set by the first failed write: what lies behind the last good batch is unknown from then on.
   private @Nullable IOException failure;
 
-  LogAppender(LogState log) {
+  private @Nullable ShortageException shortage;
+
+  LogAppender(StoredLog log, FlushProgress progress, RecordRemoval removal) {
     this.log = log;
+    this.progress = progress;
+    this.removal = removal;
+  }
+
+  @Nullable ShortageException shortage() {
+    return shortage;
   }
 
   AppendOutcome asLeader(
@@ -47,32 +58,33 @@ final class LogAppender {
     if (closed != null) {
       return closed;
     }
-    long nowMs = log.nowMs();
+    LogConfig config = log.config();
+    long endOffset = log.offsets.end();
+    long nowMs = log.clock.wallMs();
     boolean fits =
         origin == AppendOrigin.RAFT_LEADER
-            ? leader.validateAssigned(
-                bytes, position, length, log.config, leaderEpoch, log.nextOffset)
+            ? leader.validateAssigned(bytes, position, length, config, leaderEpoch, endOffset)
             : leader.validate(
                 bytes,
                 position,
                 length,
-                log.config,
+                config,
                 origin,
                 produceVersion,
                 leaderEpoch,
-                log.nextOffset,
+                endOffset,
                 nowMs);
     if (!fits) {
       return new AppendOutcome.Refused(
           leader.error(), leader.message(), leader.recordErrors(), leader.opening());
     }
-    if (leader.length() > log.config.segmentBytes()) {
+    if (leader.length() > config.segmentBytes()) {
       return new AppendOutcome.Refused(
           Errors.RECORD_LIST_TOO_LARGE,
           "Message batch size is "
               + leader.length()
               + " bytes, which exceeds the maximum configured segment size of "
-              + log.config.segmentBytes());
+              + config.segmentBytes());
     }
     long firstOffset = BatchHeader.baseOffset(leader.bytes(), leader.position());
     switch (log.producers.check(leader.bytes(), leader.position(), leader.length(), origin)) {
@@ -93,7 +105,7 @@ final class LogAppender {
                 log.producers.duplicateFirstOffset(),
                 log.producers.duplicateLastOffset(),
                 appendTime(log.producers.duplicateTimestamp()),
-                log.logStartOffset));
+                log.offsets.start()));
       }
       case REFUSE -> {
         return new AppendOutcome.Refused(log.producers.refusal(), log.producers.refusalText());
@@ -134,7 +146,7 @@ final class LogAppender {
   }
 
   private long appendTime(long timestampMs) {
-    return log.config.timestampType() == TimestampType.LOG_APPEND_TIME ? timestampMs : -1;
+    return log.config().timestampType() == TimestampType.LOG_APPEND_TIME ? timestampMs : -1;
   }
 
   AppendOutcome asFollower(ByteBuffer bytes, int position, int length, int leaderEpoch) {
@@ -142,11 +154,11 @@ final class LogAppender {
     if (closed != null) {
       return closed;
     }
-    if (!follower.validate(bytes, position, length, leaderEpoch, log.nextOffset)) {
+    if (!follower.validate(bytes, position, length, leaderEpoch, log.offsets.end())) {
       return new AppendOutcome.Refused(follower.error(), follower.message());
     }
     if (follower.length() == 0) {
-      return appended.set(log.nextOffset, log.nextOffset - 1, -1, log.logStartOffset, false);
+      return appended.set(log.offsets.end(), log.offsets.end() - 1, -1, log.offsets.start(), false);
     }
     return write(
         bytes,
@@ -156,12 +168,12 @@ final class LogAppender {
         follower.lastOffset(),
         follower.maxTimestamp(),
         -1,
-        log.nowMs(),
+        log.clock.wallMs(),
         Priority.FOLLOWER);
   }
 
   private @Nullable AppendOutcome refuseWhenUnfit() {
-    if (log.closed) {
+    if (log.isClosed()) {
       return new AppendOutcome.Refused(Errors.KAFKA_STORAGE_ERROR, "The log is closed");
     }
     if (failure != null) {
@@ -170,7 +182,7 @@ final class LogAppender {
     if (!log.damage.isEmpty()) {
       return new AppendOutcome.Refused(
           Errors.KAFKA_STORAGE_ERROR,
-          "The log is damaged from offset " + log.damage.getFirst().firstOffset() + " on");
+          "The log is damaged from offset " + log.damage.firstOffset() + " on");
     }
     return null;
   }
@@ -185,10 +197,11 @@ final class LogAppender {
       long logAppendTimeMs,
       long nowMs,
       Priority priority) {
+    LogConfig config = log.config();
     try {
       log.usage.requireSpace(priority);
       if (priority == Priority.FOLLOWER && follower.skippedOffsets() > 0) {
-        log.removals.beforeOffsetsSkipped(follower.skippedOffsets(), lastOffset + 1);
+        removal.listener().beforeOffsetsSkipped(follower.skippedOffsets(), lastOffset + 1);
       }
       Segment segment = log.segments.active();
       if (segment.mustRoll(
@@ -196,12 +209,13 @@ final class LogAppender {
           lastOffset,
           maxTimestamp,
           nowMs,
-          log.usage.segmentBytes(log.config.segmentBytes()),
-          log.config.rollMs(),
-          log.config.segmentIndexBytes())) {
+          log.usage.segmentBytes(config.segmentBytes()),
+          config.rollMs(),
+          config.segmentIndexBytes())) {
         // A copy of a compacted log has gaps, and yet goes on where the last segment ended: a gap
         // between two segments is a loss (LogRecovery).
-        roll(lastOffset - log.nextOffset <= Integer.MAX_VALUE ? log.nextOffset : firstOffset);
+        log.roll(
+            lastOffset - log.offsets.end() <= Integer.MAX_VALUE ? log.offsets.end() : firstOffset);
         segment = log.segments.active();
       }
       if (segment.size() == 0) {
@@ -212,51 +226,46 @@ final class LogAppender {
         segment.onTimesVerified(segment.size(), -1);
       }
       noteBatches(segment, bytes, position, length);
-      log.pace.onAppend(segment.file(), segment.size(), length);
+      progress.pace().onAppend(segment.file(), segment.size(), length);
     } catch (ShortageException e) {
       return paused(e, priority);
     } catch (IOException e) {
       failure = e;
       return new AppendOutcome.Failed(e);
     }
-    if (log.shortage != null) {
-      log.shortage = null;
-      log.environment.reports().appendsResumed(log.dir);
+    if (shortage != null) {
+      shortage = null;
+      log.reports().appendsResumed(log.dir());
     }
-    log.asLeft = false;
-    log.unflushedMessages += lastOffset + 1 - log.nextOffset;
-    log.nextOffset = lastOffset + 1;
-    log.bytesSinceSnapshot += length;
-    log.bytesSinceFullFlush += length;
-    log.usage.onAppend(length);
-    log.accountProducers();
+    log.onAppend(lastOffset + 1, length);
+    progress.onAppend(length);
     return appended.set(
         firstOffset,
         lastOffset,
         logAppendTimeMs,
-        log.logStartOffset,
-        log.unflushedMessages >= log.config.flushMessages());
+        log.offsets.start(),
+        progress.unflushedMessages() >= config.flushMessages());
   }
 
   private void append(Segment segment, ByteBuffer bytes, int position, int length)
       throws IOException {
     try {
-      segment.append(bytes, position, length, log.config.indexIntervalBytes());
+      segment.append(bytes, position, length, log.config().indexIntervalBytes());
     } catch (DiskFullException e) {
-      if (!log.removals.releaseSpace()) {
+      if (!removal.listener().releaseSpace()) {
         throw e;
       }
-      segment.append(bytes, position, length, log.config.indexIntervalBytes());
+      segment.append(bytes, position, length, log.config().indexIntervalBytes());
     }
   }
 
   /// Nothing of the append is in the log, and nothing else has changed: once others have given back
   /// what is short, the next one succeeds.
   private AppendOutcome paused(ShortageException cause, Priority priority) {
-    if (log.shortage == null) {
-      log.environment.reports().appendsPaused(log.dir, cause);
+    if (shortage == null) {
+      log.reports().appendsPaused(log.dir(), cause);
     }
-    log.shortage = cause;
+    shortage = cause;
     if (cause instanceof DiskFullException) {
       log.usage.onDiskFull(priority);
     }
@@ -270,7 +279,7 @@ final class LogAppender {
       int size = BatchHeader.sizeInBytes(bytes, at);
       int epoch = BatchHeader.leaderEpoch(bytes, at);
       if (epoch >= 0) {
-        log.epochs.assign(epoch, BatchHeader.baseOffset(bytes, at));
+        log.epochs().assign(epoch, BatchHeader.baseOffset(bytes, at));
       }
       AbortedTransaction aborted = log.producers.replay(bytes, at, size);
       bytes.clear();
@@ -281,51 +290,12 @@ final class LogAppender {
     }
   }
 
-  /// Closes the active segment and begins the next at `baseOffset`. A producer snapshot marks the
-  /// border, so that either side can be recovered without the other. The next full flush writes it.
-  void roll(long baseOffset) throws IOException {
-    Segment full = log.segments.active();
-    if (full.size() == 0 && full.baseOffset() == baseOffset) {
-      return;
-    }
-    full.seal();
-    startSegment(baseOffset);
-  }
-
-  /// Rolls a segment that is about to be deleted. Its indexes need not be complete, so this takes
-  /// no space.
-  void rollForDeletion() throws IOException {
-    if (log.segments.active().size() > 0) {
-      startSegment(log.nextOffset);
-    }
-  }
-
-  private void startSegment(long baseOffset) throws IOException {
-    log.usage.markActive();
-    log.segments.add(
-        Segment.create(
-            log.disk,
-            log.dir,
-            baseOffset,
-            log.nowMs(),
-            log.rollJitterMs(),
-            log.environment.lookups()));
-    log.folderDirty = true;
-    log.asLeft = false;
-    log.stageSnapshot();
-    // Recovery trusts the transaction indexes below a snapshot.
-    log.inventory.update();
-    if (log.snapshots.pending().isOverfull()) {
-      log.snapshots.pending().writeNow();
-    }
-  }
-
   /// A cleanup of empty files may have unlinked the segment. Its file is then created again, by
   /// this append or by an earlier read, and the next flush must make the name durable.
   private void prepareFirstAppend(Segment segment) {
     if (!log.disk.exists(segment.path(LogFiles.LOG))) {
       segment.closeFiles();
     }
-    log.folderDirty = true;
+    log.folder.onEntriesChanged();
   }
 }

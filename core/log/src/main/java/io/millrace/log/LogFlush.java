@@ -48,28 +48,33 @@ final class LogFlush implements FlushTicket {
   private final @Nullable Claim formerClaim;
   private @Nullable Claim claim;
 
-  private LogFlush(LogState log, @Nullable FlushWrites writes, @Nullable Claim claim) {
+  private LogFlush(
+      StoredLog log, FlushProgress progress, @Nullable FlushWrites writes, @Nullable Claim claim) {
     this.disk = log.disk;
-    this.dir = log.dir;
+    this.dir = log.dir();
     this.writes = writes;
-    this.inBackground = writes != null && !log.closed;
-    this.upToOffset = log.nextOffset;
+    this.inBackground = writes != null && !log.isClosed();
+    this.upToOffset = log.offsets.end();
     this.firstUndecided = log.firstUndecided();
-    this.truncations = log.truncations;
+    this.truncations = log.offsets.truncations();
     this.activeSize = log.segments.active().size();
-    this.formerClaim = log.journaled.claim();
+    this.formerClaim = progress.journaled().claim();
     this.claim = claim;
-    this.syncFolder = log.folderDirty || log.flushUnfinished || changesClaim();
-    this.syncParent = log.folderMayVanish();
+    this.syncFolder = log.folder.needsSync() || changesClaim();
+    this.syncParent = log.folder.needsParentSync();
   }
 
   /// Takes down what has to be written and synced. Makes no disk call.
   ///
   /// @param claimIds null where there is no journal
-  static LogFlush prepare(LogState log, boolean full, @Nullable LongSupplier claimIds) {
-    FlushWrites writes = full ? new FlushWrites(log) : null;
-    LogFlush flush = new LogFlush(log, writes, decideClaim(log, claimIds));
-    int first = full ? log.firstUnindexed() : Math.max(0, log.segments.floor(log.recoveryPoint));
+  static LogFlush prepare(
+      StoredLog log, FlushProgress progress, boolean full, @Nullable LongSupplier claimIds) {
+    FlushWrites writes = full ? new FlushWrites(log, progress) : null;
+    LogFlush flush = new LogFlush(log, progress, writes, decideClaim(log, progress, claimIds));
+    int first =
+        full
+            ? progress.firstUnindexed(log.segments)
+            : log.segments.floorOrFirst(progress.recoveryPoint());
     for (int i = first; i < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
       if (segment.retainOpenFile() instanceof DiskFile open) {
@@ -78,40 +83,35 @@ final class LogFlush implements FlushTicket {
         flush.closedFiles.add(segment.path(LogFiles.LOG));
       }
     }
-    log.folderDirty = false;
-    log.parentDirty = false;
-    if (log.metadataUnsynced) {
-      flush.smallFiles.add(log.dir.resolve(LogFiles.PARTITION_METADATA));
-      log.metadataUnsynced = false;
-    }
+    log.folder.beginFlush(flush.smallFiles);
     if (full) {
-      log.fullFlushes++;
+      progress.beginFullFlush();
       if (log.inventory.takeUnsynced()) {
-        flush.smallFiles.add(log.dir.resolve(SegmentManifest.NAME));
+        flush.smallFiles.add(log.dir().resolve(SegmentManifest.NAME));
       }
       flush.smallFiles.addAll(log.snapshots.takeUnsynced());
-      if (log.epochs.isDirty(log.nextOffset)) {
-        flush.epochs = EpochFile.content(log.epochs, log.nextOffset);
-        log.epochs.markClean(log.nextOffset);
+      if (log.epochs().isDirty(log.offsets.end())) {
+        flush.epochs = EpochFile.content(log.epochs(), log.offsets.end());
+        log.epochs().markClean(log.offsets.end());
       }
     }
-    log.flushUnfinished = true;
     return flush;
   }
 
   /// A claim on the active segment stays: the journal may add entries while this flush runs.
-  private static @Nullable Claim decideClaim(LogState log, @Nullable LongSupplier claimIds) {
+  private static @Nullable Claim decideClaim(
+      StoredLog log, FlushProgress progress, @Nullable LongSupplier claimIds) {
     long active = log.segments.active().baseOffset();
-    if (log.closed) {
+    if (log.isClosed()) {
       return null;
     }
-    if (log.journaled.claims(active)) {
-      return log.journaled.claim();
+    if (progress.journaled().claims(active)) {
+      return progress.journaled().claim();
     }
     // A segment that a power failure leaves empty could be removed by a cleanup before the replay.
     boolean hasRecords = log.segments.active().size() > 0;
-    return claimIds != null && hasRecords && log.config.syncsBeforeAck() && log.damage.isEmpty()
-        ? new Claim(log.dir, active, claimIds.getAsLong())
+    return claimIds != null && hasRecords && log.config().syncsBeforeAck() && log.damage.isEmpty()
+        ? new Claim(log.dir(), active, claimIds.getAsLong())
         : null;
   }
 

@@ -3,7 +3,6 @@ package io.millrace.log;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.Segment;
-import io.millrace.log.shutdown.Freshness;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,7 @@ public final class LogHead {
 
   private static final String MARKER = LogFiles.noteName("head");
 
-  private final LogState log;
+  private final StoredLog log;
 
   /// Records below this offset are known to be deleted on purpose.
   private long deletedBelow;
@@ -29,7 +28,7 @@ public final class LogHead {
 
   private boolean marked;
 
-  LogHead(LogState log) {
+  LogHead(StoredLog log) {
     this.log = log;
   }
 
@@ -38,7 +37,7 @@ public final class LogHead {
   void load(Set<String> names, long checkpointedStart, FolderCleanup cleanup) throws IOException {
     marked = names.contains(MARKER);
     deletedBelow = Math.max(checkpointedStart, log.snapshots.latestSpare());
-    if (log.config.tier().enabled() && !log.segments.isEmpty()) {
+    if (log.config().tier().enabled() && !log.segments.isEmpty()) {
       findOrphanedIndexes(names, cleanup);
     }
     if (marked && log.segments.count() > 1) {
@@ -50,10 +49,10 @@ public final class LogHead {
     long first = log.segments.first().baseOffset();
     if (log.inventory.listedStart() >= 0) {
       onDeletedBelow(log.inventory.listedStart());
-    } else if (log.config.delete() && cleanup.lastDeletedSegmentBelow(first) >= 0) {
+    } else if (log.config().delete() && cleanup.lastDeletedSegmentBelow(first) >= 0) {
       onDeletedBelow(first);
     } else {
-      onDeletedBelow(log.epochs.earliestStartOffset());
+      onDeletedBelow(log.epochs().earliestStartOffset());
     }
   }
 
@@ -98,18 +97,16 @@ public final class LogHead {
 
   /// Recovery has set the start offset of an untiered log. Blocks.
   void onStartFound() throws IOException {
-    if (log.logStartOffset <= deletedBelow || !log.inventory.isReplica()) {
+    if (log.offsets.start() <= deletedBelow || !log.inventory.isReplica()) {
       return;
     }
-    inferredStart = log.logStartOffset;
-    if (log.freshness == Freshness.CURRENT) {
-      log.freshness = Freshness.UNCONFIRMED;
-    }
+    inferredStart = log.offsets.start();
+    log.folder.requireConfirmation();
     marked = true;
-    log.folderDirty = true;
+    log.folder.onEntriesChanged();
     try {
-      log.disk.overwrite(log.dir.resolve(MARKER), "INFERRED".getBytes(StandardCharsets.UTF_8));
-      log.disk.syncDirectory(log.dir);
+      log.disk.overwrite(log.dir().resolve(MARKER), "INFERRED".getBytes(StandardCharsets.UTF_8));
+      log.disk.syncDirectory(log.dir());
     } catch (ShortageException _) {
       // The log must open on a full disk too.
     }
@@ -120,21 +117,21 @@ public final class LogHead {
   }
 
   public boolean isStartInferred() {
-    return inferredStart == log.logStartOffset && deletedBelow < inferredStart;
+    return inferredStart == log.offsets.start() && deletedBelow < inferredStart;
   }
 
   /// A tiered log may begin before its first segment, so it needs no inferred offset. Its leader
   /// searches the store and the other replicas for the earlier records, as it does after a restart.
   void onConfigChanged() {
-    if (log.config.tier().enabled() && isStartInferred()) {
-      log.logStartOffset = deletedBelow;
+    if (log.config().tier().enabled() && isStartInferred()) {
+      log.offsets.moveStart(deletedBelow);
       inferredStart = -1;
     }
   }
 
   /// The log start offset to checkpoint.
   public long confirmedStart() {
-    return isStartInferred() ? deletedBelow : log.logStartOffset;
+    return isStartInferred() ? deletedBelow : log.offsets.start();
   }
 
   /// Accepts the current log start offset.
@@ -145,10 +142,10 @@ public final class LogHead {
   /// Lowers an inferred start offset to that of another replica. The missing offsets become an
   /// incomplete segment, which is then repaired. Blocks.
   public void extendTo(long replicaStart) throws IOException {
-    long end = log.logStartOffset;
+    long end = log.offsets.start();
     long base = placeholderBase(end);
     log.inventory.addLostHead(base, end);
-    log.logStartOffset = Math.max(base, Math.max(deletedBelow, replicaStart));
+    log.offsets.moveStart(Math.max(base, Math.max(deletedBelow, replicaStart)));
     confirm();
     onHeadAdded(base, end);
   }
@@ -156,14 +153,13 @@ public final class LogHead {
   /// The same for the local start of a tiered log. Blocks.
   ///
   /// @param offset the log start offset, or the first offset of a batch
-  public void extendLocalTo(long offset) throws IOException {
+  void extendLocalTo(long offset, CleanupBounds bounds) throws IOException {
     long end = log.localStartOffset();
-    long base = offset == log.logStartOffset ? placeholderBase(end) : offset;
+    long base = offset == log.offsets.start() ? placeholderBase(end) : offset;
     // The next start would take the spare for a sign of local retention, and delete the segment.
     log.snapshots.deleteSpare(end);
-    log.disk.syncDirectory(log.dir);
-    log.copiedBelow = Math.min(log.copiedBelow, base);
-    log.supersededBelow = Math.min(log.supersededBelow, base);
+    log.disk.syncDirectory(log.dir());
+    bounds.onRemoteLoss(base);
     log.inventory.addLostHead(base, end);
     onHeadAdded(base, end);
   }
@@ -173,15 +169,15 @@ public final class LogHead {
     if (!log.snapshots.has(end)) {
       // Producer state may have been rebuilt without the lost batches. The repair replays the log.
       Segment lost = log.segments.first();
-      log.addDamage(lost, List.copyOf(lost.corruption().ranges()));
+      log.damage.add(lost, List.copyOf(lost.corruption().ranges()));
       log.snapshots.deleteAbove(base);
     }
     log.inventory.update();
   }
 
-  void removeObsoleteMarker() throws IOException {
-    if (marked && !isStartInferred() && log.inventory.isComplete() && !log.closed) {
-      log.disk.delete(log.dir.resolve(MARKER));
+  public void removeObsoleteMarker() throws IOException {
+    if (marked && !isStartInferred() && log.inventory.isComplete() && !log.isClosed()) {
+      log.disk.delete(log.dir().resolve(MARKER));
       marked = false;
     }
   }

@@ -1,8 +1,10 @@
 package io.millrace.log;
 
 import io.millrace.log.format.DamagedBatchException;
+import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.RecentBatches;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
@@ -10,6 +12,8 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,31 +23,31 @@ final class LogReader {
   private static final LogRead REMOTE =
       new LogRead.Refused(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, "The offset is in remote storage");
 
-  private final LogState log;
+  private final StoredLog log;
   private final TailRead tail = new TailRead();
 
-  LogReader(LogState log) {
+  LogReader(StoredLog log) {
     this.log = log;
   }
 
   LogRead read(long startOffset, int maxBytes, long maxOffsetExclusive, boolean minOneBatch) {
-    if (log.closed) {
+    if (log.isClosed()) {
       return new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, "The log is closed");
     }
-    if (startOffset < log.logStartOffset || startOffset > log.nextOffset) {
+    if (startOffset < log.offsets.start() || startOffset > log.offsets.end()) {
       return new LogRead.Refused(
           Errors.OFFSET_OUT_OF_RANGE,
           "Received request for offset "
               + startOffset
               + ", but the log has "
-              + log.logStartOffset
+              + log.offsets.start()
               + " to "
-              + log.nextOffset);
+              + log.offsets.end());
     }
     if (startOffset < log.segments.first().baseOffset()) {
       return REMOTE;
     }
-    long end = Math.min(maxOffsetExclusive, log.nextOffset);
+    long end = Math.min(maxOffsetExclusive, log.offsets.end());
     if (startOffset >= end) {
       return LogRead.EMPTY;
     }
@@ -59,7 +63,7 @@ final class LogReader {
       return new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage() + ". Try again later");
     } catch (DamagedBatchException e) {
       // The disk is sound, and so are the other logs on it.
-      log.environment.reports().suspected(log.dir, startOffset);
+      log.reports().suspected(log.dir(), startOffset);
       return new LogRead.Refused(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
     } catch (ShortageException e) {
       return new LogRead.Failed(e);
@@ -75,13 +79,13 @@ final class LogReader {
     RecentBatches recent = active.recent();
     int first = recent.indexOf(startOffset);
     if (first < 0
-        || log.closed
-        || startOffset < log.logStartOffset
+        || log.isClosed()
+        || startOffset < log.offsets.start()
         || !active.corruption().isEmpty()) {
       return false;
     }
     int end = active.size();
-    long nextOffset = log.nextOffset;
+    long nextOffset = log.offsets.end();
     if (maxOffsetExclusive < nextOffset) {
       int excluded = recent.indexOf(maxOffsetExclusive);
       if (excluded <= first) {
@@ -129,7 +133,7 @@ final class LogReader {
       DiskFile file = segment.file();
       file.retain();
       boolean recent = segment.isRecent(first.position()) && !file.isIdle();
-      boolean more = length < readable || endOffset > log.segments.endOffset(i, log.nextOffset);
+      boolean more = length < readable || endOffset > log.endOffset(i);
       return new LogRead.Data(new FileSlice(file, first.position(), length, recent), more);
     }
     return null;
@@ -152,7 +156,7 @@ final class LogReader {
   long upperBound(long startOffset, FileSlice slice) throws IOException {
     long hint = offsetAfter(startOffset, slice);
     if (hint <= startOffset) {
-      return log.nextOffset;
+      return log.offsets.end();
     }
     // The reader's next fetch makes the same lookup, and finds it cached.
     Segment segment = log.segments.get(log.segments.floor(hint - 1));
@@ -162,9 +166,9 @@ final class LogReader {
           segment.file() == slice.file()
               && (next == null
                   || (long) next.position() + next.size() > slice.position() + slice.length());
-      return confirmed ? hint : log.nextOffset;
+      return confirmed ? hint : log.offsets.end();
     } catch (CorruptIndexException | DamagedBatchException _) {
-      return log.nextOffset;
+      return log.offsets.end();
     }
   }
 
@@ -178,12 +182,35 @@ final class LogReader {
 
   /// Position in the segment behind the last batch that ends below `endOffset`.
   private long endPosition(Segment segment, int index, long endOffset) throws IOException {
-    if (endOffset >= log.segments.endOffset(index, log.nextOffset)) {
+    if (endOffset >= log.endOffset(index)) {
       return segment.size();
     }
     CorruptRange corrupt = segment.corruption().atOrBehind(endOffset);
     SegmentSearch.Found end = segment.search().find(endOffset);
     int position = end == null ? segment.size() : end.position();
     return corrupt == null ? position : Math.min(position, corrupt.position());
+  }
+
+  List<AbortedTransaction> abortedTransactions(long startOffset, long endOffset)
+      throws IOException {
+    List<AbortedTransaction> found = null;
+    for (int i = log.segments.floorOrFirst(startOffset); i < log.segments.count(); i++) {
+      Segment segment = log.segments.get(i);
+      log.inventory.requireTransactionIndex(segment);
+      if (!segment.hasAborted()) {
+        continue;
+      }
+      found = found != null ? found : new ArrayList<>();
+      try {
+        if (segment.collectAborted(startOffset, endOffset, found)) {
+          break;
+        }
+      } catch (IOException e) {
+        throw log.inventory.explainsFailure(startOffset)
+            ? new IncompleteSegmentException(segment)
+            : e;
+      }
+    }
+    return found != null ? found : List.of();
   }
 }

@@ -1,26 +1,23 @@
 package io.millrace.log;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.epoch.LeaderEpochs;
-import io.millrace.log.format.InconsistentTopicIdException;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
-import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentRecovery;
-import io.millrace.log.shutdown.Freshness;
-import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
 
 /// Opens a log's folder and makes of it, whatever state a crash left it in, a log that can be read
 /// and appended to.
@@ -32,9 +29,15 @@ import org.apache.kafka.common.Uuid;
 /// up to the end from what was stored of them ([EpochRecovery], [ProducerRecovery]).
 final class LogRecovery {
 
-  private final LogState log;
+  /// @param recoveryPoint all batches below are durable with their indexes
+  /// @param decidedPoint every transaction that began below has a durable marker
+  record Result(StoredLog log, LogHead head, long recoveryPoint, long decidedPoint) {}
+
+  private final StoredLog log;
+  private final LogHead head;
   private final LogOpenState stored;
   private final LogReports reports;
+  private long endOffset;
 
   /// Where checking begins; the log's end when nothing needs it.
   private long trustedBelow;
@@ -55,40 +58,36 @@ final class LogRecovery {
   /// What the journal had of this log may be lost: any hole may have been acknowledged.
   private boolean lacksJournal;
 
-  LogRecovery(LogState log, LogOpenState stored) {
-    this.log = log;
+  LogRecovery(LogEnvironment environment, Path dir, LogConfig config, LogOpenState stored) {
+    this.log = new StoredLog(environment, dir, config, stored.lastStop());
+    this.head = new LogHead(log);
     this.stored = stored;
-    this.reports = log.environment.reports();
+    this.reports = log.reports();
   }
 
-  void run() throws IOException {
-    boolean isNew = !log.disk.exists(log.dir);
+  Result run() throws IOException {
+    boolean isNew = !log.disk.exists(log.dir());
     if (isNew) {
-      log.disk.createDirectories(log.dir);
-    }
-    if (stored.lastStop() != LastStop.CLEAN) {
-      log.parentDirty = true;
-      log.folderDirty = true;
+      log.disk.createDirectories(log.dir());
     }
     FolderCleanup cleanup =
-        new FolderCleanup(log.disk, log.dir, stored.journal() == JournalReplay.State.WHOLE);
+        new FolderCleanup(log.disk, log.dir(), stored.journal() == JournalReplay.State.WHOLE);
     Set<String> names = new LinkedHashSet<>(isNew ? List.of() : cleanup.run());
     interrupted = cleanup.foundAny();
-    log.markedFreshness = Freshness.markedBy(names);
-    log.freshness =
-        log.markedFreshness == Freshness.CURRENT && stored.lastStop() != LastStop.CLEAN
-            ? Freshness.UNCONFIRMED
-            : log.markedFreshness;
+    log.folder.readFreshness(names);
+    if (stored.lastStop() != LastStop.CLEAN) {
+      log.folder.requireConfirmation();
+    }
     lacksJournal = cleanup.lacksJournal() && stored.lastStop() == LastStop.UNKNOWN;
-    readTopicId(names.contains(LogFiles.PARTITION_METADATA));
+    log.folder.readTopicId(stored, names.contains(LogFiles.PARTITION_METADATA), reports);
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
-    log.head.load(names, stored.logStartOffset(), cleanup);
+    head.load(names, stored.logStartOffset(), cleanup);
     if (log.segments.isEmpty()) {
       long deletedBelow =
-          log.config.tier().enabled() ? 0 : Math.max(0, log.snapshots.latestSpare());
+          log.config().tier().enabled() ? 0 : Math.max(0, log.snapshots.latestSpare());
       addSegment(Math.max(deletedBelow, stored.logStartOffset()));
-      trustedBelow = log.nextOffset;
+      trustedBelow = endOffset;
     } else if (!openCleanly()) {
       recoverTail();
     }
@@ -97,28 +96,26 @@ final class LogRecovery {
     findStart();
     new EpochRecovery(log).run(epochsLost);
     // Snapshots are as good as the batches: those of a killed process are all believed.
-    new ProducerRecovery(log)
-        .run(stored.lastStop() == LastStop.KILLED ? log.nextOffset : trustedBelow);
+    new ProducerRecovery(log).run(stored.lastStop() == LastStop.KILLED ? endOffset : trustedBelow);
     restoreIncompleteSegments();
-    log.dropDamageBelow(log.logStartOffset);
-    log.recoveryPoint = Math.min(trustedBelow, log.nextOffset);
-    log.indexedPoint = log.recoveryPoint;
-    log.decidedPoint = log.recoveryPoint < log.nextOffset ? 0 : log.firstUndecided();
-    log.asLeft = openedCleanly && !log.folderDirty && !interrupted;
+    log.damage.dropBelow(log.offsets.start());
+    log.folder.onRecovered(openedCleanly && !interrupted);
     log.segments.all().forEach(Segment::releaseIndexFiles);
-    for (CorruptRange range : log.damage) {
-      reports.damaged(log.dir, range);
+    for (CorruptRange range : log.damage.ranges()) {
+      reports.damaged(log.dir(), range);
     }
-    if (!log.damage.isEmpty()) {
-      log.integrity = Integrity.DAMAGED;
+    boolean lacking =
+        lacksPromised
+            || lacksJournal
+            || log.inventory.hasLostLastSegment()
+            || (endOffset < listedEnd && log.damage.atLogEnd() == null);
+    log.damage.onRecovered(lacking);
+    if (lacking) {
+      reports.lacking(log.dir(), endOffset);
     }
-    if (lacksPromised
-        || lacksJournal
-        || log.inventory.hasLostLastSegment()
-        || (log.nextOffset < listedEnd && log.damagedEnd() == null)) {
-      log.integrity = Integrity.LACKING;
-      reports.lacking(log.dir, log.nextOffset);
-    }
+    return trustedBelow < endOffset
+        ? new Result(log, head, trustedBelow, 0)
+        : new Result(log, head, endOffset, log.firstUndecided());
   }
 
   /// A gap blocks appends only if producer state or leader epochs depend on its batches.
@@ -126,10 +123,10 @@ final class LogRecovery {
     long knownBelow = epochsLost ? 0 : Math.min(trustedBelow, log.snapshots.latest());
     for (Segment segment : log.segments.all()) {
       if (hasGap(segment)) {
-        log.addDamage(
+        log.damage.add(
             segment,
             segment.corruption().ranges().stream()
-                .filter(gap -> gap.nextOffset() > knownBelow && !log.damage.contains(gap))
+                .filter(gap -> gap.nextOffset() > knownBelow && !log.damage.ranges().contains(gap))
                 .toList());
       }
     }
@@ -151,15 +148,15 @@ final class LogRecovery {
   private void findStart() throws IOException {
     finishLocalRetention();
     long first = log.segments.first().baseOffset();
-    if (log.config.tier().enabled()) {
-      log.logStartOffset = stored.logStartOffset();
+    if (log.config().tier().enabled()) {
+      log.offsets.onRecovered(stored.logStartOffset(), endOffset);
       trustedBelow = Math.max(trustedBelow, first);
-      if (first > log.logStartOffset) {
+      if (first > log.offsets.start()) {
         log.snapshots.renewSpare(first);
       }
     } else {
-      log.logStartOffset = Math.max(stored.logStartOffset(), first);
-      log.head.onStartFound();
+      log.offsets.onRecovered(Math.max(stored.logStartOffset(), first), endOffset);
+      head.onStartFound();
     }
   }
 
@@ -167,45 +164,19 @@ final class LogRecovery {
   /// the segments before it, and no snapshot of the producers before those.
   private void finishLocalRetention() throws IOException {
     long start = log.snapshots.latestSpare();
-    if (log.config.tier().enabled() && log.segments.at(start) != null) {
+    if (log.config().tier().enabled() && log.segments.at(start) != null) {
       log.deleteNow(log.segments.removeFirst(log.segments.floor(start)));
       log.snapshots.deleteBelow(start);
-      log.dropDamageBelow(start);
+      log.damage.dropBelow(start);
     }
-  }
-
-  private void readTopicId(boolean there) throws IOException {
-    if (stored.topicIdRead()) {
-      log.topicId = stored.topicId();
-      log.metadataUnsynced = stored.lastStop() != LastStop.CLEAN;
-      return;
-    }
-    Uuid found;
-    try {
-      found = there ? PartitionMetadata.read(log.disk, log.dir) : Uuid.ZERO_UUID;
-    } catch (MalformedFileException e) {
-      reports.rebuilt(log.dir.resolve(LogFiles.PARTITION_METADATA), String.valueOf(e.getMessage()));
-      found = Uuid.ZERO_UUID;
-    }
-    Uuid expected = stored.topicId();
-    if (found.equals(Uuid.ZERO_UUID) && !expected.equals(Uuid.ZERO_UUID)) {
-      PartitionMetadata.write(log.disk, log.dir, expected);
-      log.metadataUnsynced = true;
-      log.folderDirty = true;
-      found = expected;
-    } else if (!expected.equals(Uuid.ZERO_UUID) && !expected.equals(found)) {
-      throw new InconsistentTopicIdException(log.dir, expected, found);
-    }
-    log.topicId = found;
-    log.metadataUnsynced |= stored.lastStop() != LastStop.CLEAN && !found.equals(Uuid.ZERO_UUID);
   }
 
   private void readEpochs(boolean there) throws IOException {
     epochsLost = !there;
     try {
-      log.epochs = there ? EpochFile.read(log.disk, log.dir) : new LeaderEpochs();
+      log.replaceEpochs(there ? EpochFile.read(log.disk, log.dir()) : new LeaderEpochs());
     } catch (MalformedFileException e) {
-      reports.rebuilt(log.dir.resolve(LogFiles.LEADER_EPOCHS), String.valueOf(e.getMessage()));
+      reports.rebuilt(log.dir().resolve(LogFiles.LEADER_EPOCHS), String.valueOf(e.getMessage()));
       epochsLost = true;
     }
   }
@@ -217,20 +188,11 @@ final class LogRecovery {
       long offset = LogFiles.offsetOf(name);
       String suffix = LogFiles.suffixOf(name);
       switch (suffix) {
-        case LogFiles.LOG ->
-            log.segments.add(
-                Segment.open(
-                    log.disk,
-                    log.dir,
-                    names,
-                    offset,
-                    log.nowMs(),
-                    log.rollJitterMs(),
-                    log.environment.lookups()));
+        case LogFiles.LOG -> log.segments.add(log.openSegment(names, offset, log.rollJitterMs()));
         case LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX, LogFiles.TRANSACTION_INDEX -> {
           if (!names.contains(LogFiles.name(offset, LogFiles.LOG))) {
-            reports.rebuilt(log.dir.resolve(name), "has no segment");
-            log.disk.delete(log.dir.resolve(name));
+            reports.rebuilt(log.dir().resolve(name), "has no segment");
+            log.disk.delete(log.dir().resolve(name));
           }
         }
         case LogFiles.SPARE_SNAPSHOT -> log.snapshots.foundSpare(offset, killed);
@@ -254,7 +216,7 @@ final class LogRecovery {
   private void rebuildIndexes(Segment segment, String reason) throws IOException {
     indexesWereSound = false;
     reports.rebuilt(segment.path(LogFiles.OFFSET_INDEX), reason);
-    segment.rebuildIndexes(log.config.indexIntervalBytes());
+    segment.rebuildIndexes(log.config().indexIntervalBytes());
   }
 
   /// Takes the log as it is, when the node left cleanly and everything was durable up to the end.
@@ -275,7 +237,7 @@ final class LogRecovery {
       // Or with less than was there.
       return false;
     }
-    log.nextOffset = end;
+    endOffset = end;
     trustedBelow = end;
     openedCleanly = indexesWereSound;
     return true;
@@ -284,15 +246,15 @@ final class LogRecovery {
   private void recoverTail() throws IOException {
     if (stored.lastStop() == LastStop.UNKNOWN || interrupted) {
       // Whoever deleted files here may have ended before that was durable.
-      log.disk.syncDirectory(log.dir);
+      log.disk.syncDirectory(log.dir());
     }
     trustedBelow = Math.max(0, stored.recoveryPoint());
     if (stored.recoveryPoint() >= 0) {
       // The file may name epochs that were truncated since the last flush. The batches decide.
-      log.epochs.truncateFromEnd(Math.max(trustedBelow, log.segments.first().baseOffset()));
+      log.epochs().truncateFromEnd(Math.max(trustedBelow, log.segments.first().baseOffset()));
     }
     // Also the segment that ends there: its indexes got their last entries behind that point.
-    int index = Math.max(0, log.segments.floor(trustedBelow - 1));
+    int index = log.segments.floorOrFirst(trustedBelow - 1);
     long next = -1;
     for (; index < log.segments.count(); index++) {
       Segment segment = log.segments.get(index);
@@ -312,11 +274,11 @@ final class LogRecovery {
       recovery
           .epochs()
           .forEach((epoch, start) -> {
-            if (epoch > log.epochs.latestEpoch()) {
-              log.epochs.assign(epoch, start);
+            if (epoch > log.epochs().latestEpoch()) {
+              log.epochs().assign(epoch, start);
             }
           });
-      log.addDamage(segment, recovery.damage());
+      log.damage.add(segment, recovery.damage());
       if (recovery.wasCut()) {
         dropFrom(index + 1);
       }
@@ -324,9 +286,9 @@ final class LogRecovery {
         segment.seal();
       }
     }
-    log.nextOffset = Math.max(next, log.segments.active().baseOffset());
-    lacksPromised |= log.nextOffset < trustedBelow;
-    if (stored.lastStop() == LastStop.UNKNOWN || interrupted || log.nextOffset < trustedBelow) {
+    endOffset = Math.max(next, log.segments.active().baseOffset());
+    lacksPromised |= endOffset < trustedBelow;
+    if (stored.lastStop() == LastStop.UNKNOWN || interrupted || endOffset < trustedBelow) {
       // A cut may not be durable, and what was cut must not come back behind new batches. After a
       // kill there is none, unless something in the folder says so: thousands of logs wait for the
       // device here.
@@ -357,11 +319,11 @@ final class LogRecovery {
   }
 
   private boolean isKafkas(Segment segment) throws IOException {
-    return segment.hasPaddedIndexes(log.config.segmentIndexBytes());
+    return segment.hasPaddedIndexes(log.config().segmentIndexBytes());
   }
 
   private SegmentRecovery recovery(Segment segment, ByteBuffer buffer) {
-    return new SegmentRecovery(segment, buffer, log.config.indexIntervalBytes());
+    return new SegmentRecovery(segment, buffer, log.config().indexIntervalBytes());
   }
 
   /// After a power failure, where pages reach the device in any order, a batch that is not whole
@@ -372,7 +334,7 @@ final class LogRecovery {
     if (stored.lastStop() != LastStop.UNKNOWN || lacksJournal) {
       return SegmentRecovery.Writes.RETURNED;
     }
-    return stored.recoveryPoint() >= 0 && !log.config.syncsBeforeAck()
+    return stored.recoveryPoint() >= 0 && !log.config().syncsBeforeAck()
         ? SegmentRecovery.Writes.UNPROMISED
         : SegmentRecovery.Writes.LOST_UNLESS_SYNCED;
   }
@@ -386,7 +348,7 @@ final class LogRecovery {
     boolean unflushed =
         stored.recoveryPoint() >= 0
             || (stored.lastStop() == LastStop.UNKNOWN && from >= stored.compactedBelow());
-    return unflushed && !(log.config.compact() && isKafkas(log.segments.active()));
+    return unflushed && !(log.config().compact() && isKafkas(log.segments.active()));
   }
 
   private boolean beginsWithBatch(Segment segment) throws IOException {
@@ -401,26 +363,19 @@ final class LogRecovery {
 
   /// Segments were lost from the folder while the log start offset survived: start again there.
   private void dropWhatStartPassed() throws IOException {
-    if (stored.logStartOffset() > log.nextOffset) {
+    if (stored.logStartOffset() > endOffset) {
       dropFrom(0);
-      log.epochs.clear();
-      log.damage.clear();
+      log.epochs().clear();
+      log.damage.dropBelow(Long.MAX_VALUE);
       log.snapshots.deleteAbove(-1);
       addSegment(stored.logStartOffset());
-      trustedBelow = log.nextOffset;
+      trustedBelow = endOffset;
     }
   }
 
   private void addSegment(long baseOffset) throws IOException {
-    log.segments.add(
-        Segment.create(
-            log.disk,
-            log.dir,
-            baseOffset,
-            log.nowMs(),
-            log.rollJitterMs(),
-            log.environment.lookups()));
-    log.nextOffset = baseOffset;
-    log.folderDirty = true;
+    log.addSegment(baseOffset);
+    endOffset = baseOffset;
+    log.folder.onEntriesChanged();
   }
 }

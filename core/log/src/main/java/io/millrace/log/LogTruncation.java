@@ -10,7 +10,6 @@ import io.millrace.log.segment.CorruptRange;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentSearch;
-import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.ShortageException;
@@ -22,18 +21,22 @@ import java.nio.file.Path;
 /// is found behind new ones.
 ///
 /// For that the cut has to be durable before anything is appended to the same file. A sync takes
-/// all that is kept along, up to [LogState#FULL_FLUSH_BYTES] of it under load, for hundreds of
+/// all that is kept along, up to [LogFlusher#FULL_FLUSH_BYTES] of it under load, for hundreds of
 /// milliseconds in which clients of the partition wait for this replica. So where more than the cut
 /// waits for the device, appends go on in a segment of their own: should the old batches come back
 /// with the power, the next segment's name tells that they count no more
 /// ([io.millrace.log.segment.SegmentRecovery]). The next flush makes both durable.
 final class LogTruncation {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds;
   private final PartitionLog owner;
 
-  LogTruncation(LogState log, PartitionLog owner) {
+  LogTruncation(StoredLog log, FlushProgress progress, CleanupBounds bounds, PartitionLog owner) {
     this.log = log;
+    this.progress = progress;
+    this.bounds = bounds;
     this.owner = owner;
   }
 
@@ -45,20 +48,21 @@ final class LogTruncation {
   }
 
   private void cut(long offset) throws IOException {
-    if (offset >= log.nextOffset) {
+    if (offset >= log.offsets.end()) {
       // An epoch may have been assigned that no batch followed.
-      log.epochs.truncateFromEnd(log.nextOffset);
+      log.epochs().truncateFromEnd(log.offsets.end());
       return;
     }
     if (offset < log.segments.first().baseOffset()) {
       // A tiered log learns anew from its leader what lies between its start and the offset.
-      fullyTo(Math.min(offset, log.logStartOffset));
+      fullyTo(Math.min(offset, log.offsets.start()));
       return;
     }
     int keep = log.segments.floor(offset);
     Place place = place(log.segments.get(keep), offset);
-    log.removals.beforeTruncation(place.end());
+    owner.removal().listener().beforeTruncation(place.end());
     unshare(log.segments.get(keep));
+    log.offsets.beginTruncation();
     lowerPoints(place.end());
     Path mark = markCut(offset);
     log.deleteNow(log.segments.removeFrom(keep + 1));
@@ -66,24 +70,20 @@ final class LogTruncation {
     if (place.position() < active.size()) {
       active.truncateToPosition(place.position(), place.end());
     }
-    log.nextOffset = Math.max(active.prepareAppends(), active.baseOffset());
-    boolean keepsUnflushed = active.size() > 0 && log.recoveryPoint < log.nextOffset;
+    log.offsets.truncateTo(Math.max(active.prepareAppends(), active.baseOffset()));
+    boolean keepsUnflushed = active.size() > 0 && progress.recoveryPoint() < log.offsets.end();
     if (!keepsUnflushed) {
       active.sync();
     }
-    log.logStartOffset = Math.min(log.logStartOffset, log.nextOffset);
-    if (log.damage.removeIf(range -> range.firstOffset() >= log.nextOffset)) {
-      log.integrity = Integrity.LACKING;
-    }
-    log.epochs.truncateFromEnd(log.nextOffset);
-    lowerPoints(log.nextOffset);
+    log.damage.truncateTo(log.offsets.end());
+    log.epochs().truncateFromEnd(log.offsets.end());
+    lowerPoints(log.offsets.end());
     new ProducerRecovery(log).afterTruncation();
-    if (keepsUnflushed) {
-      goOnInNextSegment(active);
+    if (keepsUnflushed && !log.tryRoll()) {
+      active.sync();
     }
     log.disk.delete(mark);
     log.inventory.update();
-    log.unflushedMessages = log.nextOffset - log.recoveryPoint;
   }
 
   /// The trash or a restored topic may have the same files.
@@ -92,7 +92,7 @@ final class LogTruncation {
     try {
       copyShared(segment);
     } catch (DiskFullException e) {
-      if (!log.removals.releaseTails()) {
+      if (!owner.removal().listener().releaseTails()) {
         throw e;
       }
       copyShared(segment);
@@ -103,16 +103,8 @@ final class LogTruncation {
     for (String suffix : LogFiles.SEGMENT) {
       if (SegmentFiles.unshare(log.disk, segment.path(suffix))) {
         segment.closeFiles();
-        log.disk.syncDirectory(log.dir);
+        log.disk.syncDirectory(log.dir());
       }
-    }
-  }
-
-  private void goOnInNextSegment(Segment cut) throws IOException {
-    try {
-      owner.roll();
-    } catch (ShortageException e) {
-      cut.sync();
     }
   }
 
@@ -146,42 +138,39 @@ final class LogTruncation {
   /// A file that is there as long as appends could follow a cut that is not durable, so that a
   /// start after a kill knows. By its name every start removes it, Kafka's too.
   private Path markCut(long offset) throws IOException {
-    Path mark = LogFiles.file(log.dir, offset, ".cut" + LogFiles.DELETED);
+    Path mark = LogFiles.file(log.dir(), offset, ".cut" + LogFiles.DELETED);
     log.disk.open(mark).release();
     return mark;
   }
 
   void fullyTo(long offset) throws IOException {
-    log.removals.beforeTruncation(0);
-    lowerPoints(Math.min(offset, log.logStartOffset));
+    owner.removal().listener().beforeTruncation(0);
+    log.offsets.beginTruncation();
+    lowerPoints(Math.min(offset, log.offsets.start()));
     // A durable start without the id could be taken over by a later topic of the same name.
-    SegmentFiles.syncIfPresent(log.disk, log.dir.resolve(LogFiles.PARTITION_METADATA));
+    SegmentFiles.syncIfPresent(log.disk, log.dir().resolve(LogFiles.PARTITION_METADATA));
     log.deleteNow(log.segments.removeFrom(0));
-    log.segments.add(
-        Segment.create(
-            log.disk, log.dir, offset, log.nowMs(), log.rollJitterMs(), log.environment.lookups()));
-    log.disk.syncDirectory(log.dir);
+    log.addSegment(offset);
+    log.disk.syncDirectory(log.dir());
     syncNewFolder();
-    log.nextOffset = offset;
-    log.logStartOffset = offset;
-    log.head.confirm();
-    log.recoveryPoint = offset;
-    log.indexedPoint = offset;
-    log.dropDamage();
-    log.epochs.clear();
+    log.offsets.truncateTo(offset);
+    log.offsets.moveStart(offset);
+    owner.head().confirm();
+    progress.onEmptied();
+    log.damage.truncateTo(Long.MIN_VALUE);
+    log.epochs().clear();
     log.producers.reset(offset);
     log.snapshots.deleteAbove(-1);
-    log.unflushedMessages = 0;
     log.inventory.update();
   }
 
   /// An empty log gets no flush, yet its end counts as durable. Without its folder it would begin
   /// at 0 again.
   private void syncNewFolder() throws IOException {
-    Path parent = log.dir.getParent();
-    if (log.folderMayVanish() && parent != null) {
+    Path parent = log.dir().getParent();
+    if (log.folder.needsParentSync() && parent != null) {
       log.disk.syncDirectory(parent);
-      log.parentDirty = false;
+      log.folder.onParentSynced();
     }
   }
 
@@ -191,19 +180,19 @@ final class LogTruncation {
     LeaderEpochs epochs = EpochFile.parse(prefix.epochs()).below(end);
     epochs.truncateFromStart(prefix.logStartOffset());
     fullyTo(prefix.logStartOffset());
-    log.epochs.markDirty();
-    log.disk.replace(log.dir.resolve(LogFiles.LEADER_EPOCHS), EpochFile.content(epochs, end));
-    log.disk.replace(LogFiles.file(log.dir, end, LogFiles.SNAPSHOT), prefix.producers());
+    log.epochs().markDirty();
+    log.disk.replace(log.dir().resolve(LogFiles.LEADER_EPOCHS), EpochFile.content(epochs, end));
+    log.disk.replace(LogFiles.file(log.dir(), end, LogFiles.SNAPSHOT), prefix.producers());
     fullyTo(end);
-    log.logStartOffset = prefix.logStartOffset();
-    log.epochs = epochs;
+    log.offsets.moveStart(Math.min(prefix.logStartOffset(), end));
+    log.replaceEpochs(epochs);
     log.snapshots.found(end, false);
     try {
       log.snapshots.keepSpare(end);
       for (Path spare : log.snapshots.takeUnsynced()) {
         SegmentFiles.syncIfPresent(log.disk, spare);
       }
-      log.disk.syncDirectory(log.dir);
+      log.disk.syncDirectory(log.dir());
     } catch (ShortageException e) {
       // No segment lies before it that a start would have to delete.
     }
@@ -211,18 +200,14 @@ final class LogTruncation {
   }
 
   private void lowerPoints(long offset) throws IOException {
-    log.recoveryPoint = Math.max(log.recoveryPoint, log.journaled.withdraw(log.disk, log.segments));
+    progress.leaveJournal(log.disk, log.segments);
     log.inventory.invalidate();
-    log.truncations++;
-    log.asLeft = false;
-    boolean lowered = offset < log.indexedPoint;
-    log.recoveryPoint = Math.min(log.recoveryPoint, offset);
-    log.indexedPoint = Math.min(log.indexedPoint, offset);
-    log.decidedPoint = Math.min(log.decidedPoint, offset);
-    log.compactedBelow = Math.min(log.compactedBelow, offset);
-    log.copiedBelow = 0;
+    log.folder.onContentChanged();
+    boolean lowered = offset < progress.indexedPoint();
+    progress.truncateTo(offset);
+    bounds.truncateTo(offset);
     if (lowered) {
-      log.environment.reports().recoveryPointLowered(owner);
+      log.reports().recoveryPointLowered(owner);
     }
   }
 }

@@ -65,14 +65,25 @@ public interface LogView {
 
   /// The first record with a timestamp at or after the target; offset -1 when there is none. May
   /// read a good part of one segment.
-  OffsetTimestamp searchTimestamp(long targetTimestampMs) throws IOException;
+  default OffsetTimestamp searchTimestamp(long targetTimestampMs) throws IOException {
+    return run(TimestampSearch.firstAtOrAfter(targetTimestampMs));
+  }
 
   /// The record with the largest timestamp; offset -1 when the log has none.
-  OffsetTimestamp maxTimestamp() throws IOException;
+  default OffsetTimestamp maxTimestamp() throws IOException {
+    return run(TimestampSearch.largest());
+  }
 
   /// Takes a search by time further.
   ///
   /// @return whether it is over; else [TimestampSearch#read] is due, which needs no guard
   /// @throws CorruptIndexException when an index is made anew, and the search is to begin again
   boolean locate(TimestampSearch search) throws IOException;
+
+  private OffsetTimestamp run(TimestampSearch search) throws IOException {
+    while (!locate(search)) {
+      search.read();
+    }
+    return search.found();
+  }
 }

@@ -7,18 +7,15 @@ import io.millrace.log.budget.LogUsage;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchHeader;
-import io.millrace.log.journal.Extent;
+import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.IncompleteSegmentException;
 import io.millrace.log.segment.ScanMemory;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.shutdown.Freshness;
 import io.millrace.log.shutdown.Integrity;
-import io.millrace.log.writeback.DeferredWrite;
 import io.millrace.log.writeback.LogPace;
-import io.millrace.log.writeback.WriteBack;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
@@ -28,7 +25,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -38,27 +34,35 @@ import org.jspecify.annotations.Nullable;
 /// thread), except where said. No method waits for the device except those that say "blocks";
 /// appends and reads go through the page cache.
 ///
-/// Invariants:
-///
-/// 1. `logStartOffset <= logEndOffset`, and what lies before the first segment is remote.
-/// 2. `checkpointOffset <= recoveryPoint <= logEndOffset`.
-/// 3. Batches below the recovery point are never written again, except by the very same bytes where
-///    they are corrupt ([RangeRepair#repair]); a cut takes the point back first.
-/// 4. A flush makes no disk call under the guard. So its steps there declare no [IOException].
+/// [LogOffsets] and [FlushProgress] assert the invariants. Offsets before the first segment are
+/// remote. Only [RangeRepair] writes below the recovery point, and it writes the original bytes.
 public final class PartitionLog implements LogView {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final LogHead head;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds = new CleanupBounds();
+  private final RecordRemoval removal;
   private final LogAppender appender;
   private final LogReader reader;
+  private final LogFlusher flusher;
   private final ProducerStates producers;
   private final Compactable compactable;
+  private final Tierable tierable;
 
-  private PartitionLog(LogState log) {
-    this.log = log;
-    this.appender = new LogAppender(log);
+  private PartitionLog(LogRecovery.Result recovered) {
+    this.log = recovered.log();
+    this.head = recovered.head();
+    this.progress =
+        new FlushProgress(
+            log.offsets, log.clock, recovered.recoveryPoint(), recovered.decidedPoint());
+    this.removal = new RecordRemoval(this);
+    this.appender = new LogAppender(log, progress, removal);
     this.reader = new LogReader(log);
+    this.flusher = new LogFlusher(log, progress);
     this.producers = new ProducerStates(log);
-    this.compactable = new Compactable(log);
+    this.compactable = new Compactable(log, progress, bounds, removal);
+    this.tierable = new Tierable(log, progress, bounds, this);
   }
 
   /// Opens or creates the log in `dir`, after whatever recovery `state` asks for. Blocks, possibly
@@ -66,10 +70,8 @@ public final class PartitionLog implements LogView {
   public static PartitionLog open(
       LogEnvironment environment, Path dir, LogConfig config, LogOpenState state)
       throws IOException {
-    LogState log = new LogState(environment, dir, config);
-    new LogRecovery(log, state).run();
-    log.lastFlushedMs = log.nowMs();
-    PartitionLog opened = new PartitionLog(log);
+    LogRecovery.Result recovered = new LogRecovery(environment, dir, config, state).run();
+    PartitionLog opened = new PartitionLog(recovered);
     opened.onRebuilt();
     if (opened.checkpointOffset() < state.recoveryPoint()) {
       // What is appended from here on must not be trusted for what was there before.
@@ -80,29 +82,29 @@ public final class PartitionLog implements LogView {
 
   /// The partition's folder. Any thread.
   public Path dir() {
-    return log.dir;
+    return log.dir();
   }
 
   /// From `partition.metadata`; [Uuid#ZERO_UUID] when the folder has none. Any thread.
   public Uuid topicId() {
-    return log.topicId;
+    return log.folder.topicId();
   }
 
   @Override
   public LogConfig config() {
-    return log.config;
+    return log.config();
   }
 
   /// Takes effect from the next append on.
   public void updateConfig(LogConfig config) {
-    log.config = config;
-    log.head.onConfigChanged();
+    log.updateConfig(config);
+    head.onConfigChanged();
     log.usage.markActive();
   }
 
   @Override
   public long logStartOffset() {
-    return log.logStartOffset;
+    return log.offsets.start();
   }
 
   @Override
@@ -117,31 +119,29 @@ public final class PartitionLog implements LogView {
 
   @Override
   public long logEndOffset() {
-    return log.nextOffset;
+    return log.offsets.end();
   }
 
   /// Everything below is durable in the segments.
   public long recoveryPoint() {
-    return log.recoveryPoint;
+    return progress.recoveryPoint();
   }
 
   /// Everything below survives a power failure, in the segments or in the directory's journal.
   public long durableEnd() {
-    return log.durableEnd();
+    return progress.durableEnd();
   }
 
   /// What `recovery-point-offset-checkpoint` may say: everything below is durable, index files
   /// included, and recovery can begin here. Never above [#recoveryPoint], nor above damage, so that
   /// every start finds the damage again.
   public long checkpointOffset() {
-    return log.damage.isEmpty()
-        ? log.indexedPoint
-        : Math.min(log.indexedPoint, log.damage.getFirst().firstOffset());
+    return Math.min(progress.indexedPoint(), log.damage.firstOffset());
   }
 
   @Override
   public int latestEpoch() {
-    return log.epochs.latestEpoch();
+    return log.epochs().latestEpoch();
   }
 
   @Override
@@ -160,15 +160,15 @@ public final class PartitionLog implements LogView {
 
   @Override
   public int truncations() {
-    return log.truncations;
+    return log.offsets.truncations();
   }
 
   /// Takes over what the batches copied from `original` do not tell: its settings, its start, and
   /// the epochs that no batch followed.
   public void adopt(PartitionLog original) {
-    log.config = original.log.config;
+    log.updateConfig(original.config());
     incrementLogStartOffset(original.logStartOffset());
-    original.log.epochs.forEach(log.epochs::assign);
+    original.log.epochs().forEach(log.epochs()::assign);
   }
 
   @Override
@@ -178,7 +178,7 @@ public final class PartitionLog implements LogView {
 
   @Override
   public LeaderEpochs epochs() {
-    return log.epochs;
+    return log.epochs();
   }
 
   @Override
@@ -187,7 +187,19 @@ public final class PartitionLog implements LogView {
   }
 
   public RecordRemoval removal() {
-    return new RecordRemoval(log, this);
+    return removal;
+  }
+
+  public LogFlusher flusher() {
+    return flusher;
+  }
+
+  public Retention retention(long nowMs, long highWatermark) {
+    return new Retention(log, progress, bounds, this, nowMs, highWatermark);
+  }
+
+  LogTruncation truncation() {
+    return new LogTruncation(log, progress, bounds, this);
   }
 
   public SegmentLinks links() {
@@ -195,11 +207,11 @@ public final class PartitionLog implements LogView {
   }
 
   public Tierable tierable() {
-    return new Tierable(log, this);
+    return tierable;
   }
 
   public RangeRepair repairs() {
-    return new RangeRepair(log);
+    return new RangeRepair(log, progress, bounds);
   }
 
   public SegmentInventory inventory() {
@@ -213,52 +225,42 @@ public final class PartitionLog implements LogView {
   /// Damage that recovery found and left in place; while there is any, appends are refused. It is
   /// among what is [#corruption], and over when it is repaired, cut or deleted.
   public List<CorruptRange> damage() {
-    return List.copyOf(log.damage);
+    return log.damage.ranges();
   }
 
   /// What is left of the first damage; null when there is none. A replica acknowledges nothing from
   /// there on.
   public @Nullable CorruptRange firstDamage() {
-    return log.firstDamage();
+    return log.damage.first();
   }
 
   @Override
   public long knownEnd() {
-    CorruptRange damaged = log.damagedEnd();
-    return damaged == null || damaged.lost() ? log.nextOffset : damaged.firstOffset();
+    CorruptRange damaged = log.damage.atLogEnd();
+    return damaged == null || damaged.lost() ? log.offsets.end() : damaged.firstOffset();
   }
 
   /// What the start has found of what was promised before. Any thread.
   public Integrity integrity() {
-    return log.integrity;
+    return log.damage.integrity();
   }
 
   public LogHead head() {
-    return log.head;
+    return head;
   }
 
   public Freshness freshness() {
-    return log.freshness;
+    return log.folder.freshness();
   }
 
   /// Sets [#freshness], also for the next start unless the disk is full.
   public void markFreshness(Freshness freshness) throws IOException {
-    log.freshness = freshness;
-    if (freshness != log.markedFreshness && !log.closed) {
-      log.markedFreshness = freshness;
-      log.folderDirty = true;
-      log.asLeft = false;
-      try {
-        freshness.mark(log.disk, log.dir);
-      } catch (ShortageException _) {
-        // The log must open on a full disk too.
-      }
-    }
+    log.folder.markFreshness(freshness, !log.isClosed());
   }
 
   /// Position in its segment of the last indexed batch at or below `offset`.
   public int indexedBefore(long offset) throws IOException {
-    Segment segment = log.segments.get(Math.max(0, log.segments.floor(offset)));
+    Segment segment = log.segments.get(log.segments.floorOrFirst(offset));
     try {
       return segment.search().before(offset);
     } catch (CorruptIndexException e) {
@@ -304,10 +306,10 @@ public final class PartitionLog implements LogView {
 
   @Override
   public boolean isSpannedBy(ByteBuffer bytes, int position, int length) {
-    return log.logStartOffset == log.nextOffset
+    return log.offsets.start() == log.offsets.end()
         && BatchFraming.sizeAt(bytes, position, position + length) > 0
-        && BatchHeader.baseOffset(bytes, position) < log.logStartOffset
-        && BatchHeader.lastOffset(bytes, position) >= log.logStartOffset;
+        && BatchHeader.baseOffset(bytes, position) < log.offsets.start()
+        && BatchHeader.lastOffset(bytes, position) >= log.offsets.start();
   }
 
   /// Begins this empty log again with a batch that spans its start ([#isSpannedBy]); the start
@@ -315,11 +317,10 @@ public final class PartitionLog implements LogView {
   ///
   /// @return as [#appendAsFollower]
   public AppendOutcome beginWithin(ByteBuffer batch, int leaderEpoch) throws IOException {
-    long start = log.logStartOffset;
-    new LogTruncation(log, this).fullyTo(BatchHeader.baseOffset(batch, 0));
+    long start = log.offsets.start();
+    truncation().fullyTo(BatchHeader.baseOffset(batch, 0));
     AppendOutcome outcome = appendAsFollower(batch, 0, batch.limit(), leaderEpoch);
-    incrementLogStartOffset(Math.min(start, log.nextOffset));
-    checkInvariants();
+    incrementLogStartOffset(Math.min(start, log.offsets.end()));
     return outcome;
   }
 
@@ -349,44 +350,8 @@ public final class PartitionLog implements LogView {
   }
 
   @Override
-  public List<AbortedTransaction> abortedTransactions(long startOffset, long endOffset)
-      throws IOException {
-    List<AbortedTransaction> found = null;
-    for (int i = Math.max(0, log.segments.floor(startOffset)); i < log.segments.count(); i++) {
-      Segment segment = log.segments.get(i);
-      log.inventory.requireTransactionIndex(segment);
-      if (!segment.hasAborted()) {
-        continue;
-      }
-      found = found != null ? found : new ArrayList<>();
-      try {
-        if (segment.collectAborted(startOffset, endOffset, found)) {
-          break;
-        }
-      } catch (IOException e) {
-        throw log.inventory.explainsFailure(startOffset)
-            ? new IncompleteSegmentException(segment)
-            : e;
-      }
-    }
-    return found != null ? found : List.of();
-  }
-
-  @Override
-  public OffsetTimestamp searchTimestamp(long targetTimestampMs) throws IOException {
-    return run(TimestampSearch.firstAtOrAfter(targetTimestampMs));
-  }
-
-  @Override
-  public OffsetTimestamp maxTimestamp() throws IOException {
-    return run(TimestampSearch.largest());
-  }
-
-  private OffsetTimestamp run(TimestampSearch search) throws IOException {
-    while (!locate(search)) {
-      search.read();
-    }
-    return search.found();
+  public List<AbortedTransaction> abortedTransactions(long from, long to) throws IOException {
+    return reader.abortedTransactions(from, to);
   }
 
   @Override
@@ -400,32 +365,30 @@ public final class PartitionLog implements LogView {
   /// @throws DamagedBatchException where the place cannot be found for corruption before it;
   ///   nothing has changed then
   public long truncateTo(long offset) throws IOException {
-    new LogTruncation(log, this).to(offset);
+    truncation().to(offset);
     onRebuilt();
-    return log.nextOffset;
+    return log.offsets.end();
   }
 
   /// Drops everything and starts again, empty, at `offset`. Blocks.
   public void truncateFullyAndStartAt(long offset) throws IOException {
-    new LogTruncation(log, this).fullyTo(offset);
+    truncation().fullyTo(offset);
     onRebuilt();
   }
 
   /// Raises the log start offset (delete-records, or following the leader's). Nothing is removed
-  /// before [#applyRetention].
+  /// before [Retention#apply].
   ///
   /// @return whether it moved
   public boolean incrementLogStartOffset(long offset) {
-    Invariant.check(
-        offset <= log.nextOffset, "log start %s behind log end %s", offset, log.nextOffset);
-    log.head.onDeletedBelow(offset);
-    if (offset <= log.logStartOffset) {
+    head.onDeletedBelow(offset);
+    if (offset <= log.offsets.start()) {
       return false;
     }
-    log.logStartOffset = offset;
+    log.offsets.moveStart(offset);
     log.usage.markActive();
-    log.dropDamageBelow(offset);
-    log.epochs.truncateFromStart(offset);
+    log.damage.dropBelow(offset);
+    log.epochs().truncateFromStart(offset);
     log.producers.onLogStartOffset(offset);
     return true;
   }
@@ -434,99 +397,14 @@ public final class PartitionLog implements LogView {
   /// active segment.
   public void roll() throws IOException {
     if (log.segments.active().size() > 0) {
-      appender.roll(log.nextOffset);
+      log.roll(log.offsets.end());
     }
-  }
-
-  /// Takes segments out that the settings no longer keep. Their files are renamed at once and are
-  /// deleted later, by the caller and off the guard. An active segment that goes is replaced by a
-  /// new one first.
-  ///
-  /// @param highWatermark nothing at or above it is touched
-  public RetentionResult applyRetention(long nowMs, long highWatermark) throws IOException {
-    Retention retention = new Retention(log, nowMs, highWatermark);
-    int count = log.damage.isEmpty() ? retention.deletableSegments() : 0;
-    if (count == log.segments.count() && !rolledForDeletion()) {
-      count--;
-    }
-    if (log.config.tier().enabled()) {
-      count = retention.copiedAmong(count, tierable().compactedPrefix());
-    } else if (count > 0 || !log.head.isStartInferred()) {
-      removal()
-          .raiseStart(log.segments.get(count).baseOffset(), highWatermark, StartReason.RETENTION);
-    }
-    if (count == 0) {
-      return RetentionResult.nothing(log.logStartOffset);
-    }
-    RetentionResult result = retention.delete(count);
-    checkInvariants();
-    return result;
-  }
-
-  /// Precedes [#applyRetention], and rolls an active segment that it would delete.
-  ///
-  /// @return the end of the deletable segments, if [#applyRetention] would have to write producer
-  ///   snapshots first; otherwise -1. [#prepareSnapshots] lets the caller do that without the guard
-  public long beginRetention(long nowMs, long highWatermark) throws IOException {
-    int count =
-        log.damage.isEmpty() ? new Retention(log, nowMs, highWatermark).deletableSegments() : 0;
-    // A full disk needs a roll without complete indexes, which only the deleting step may make.
-    if (count == 0 || (count == log.segments.count() && !rolled())) {
-      return -1;
-    }
-    long end = log.segments.get(count).baseOffset();
-    return log.snapshots.pending().areNeededAt(end) ? end : -1;
-  }
-
-  /// The writes of the snapshots that wait for a full flush. No flush may run at the same time.
-  public List<DeferredWrite> prepareSnapshots() {
-    return log.snapshots.pending().prepareStaged();
-  }
-
-  /// Lowers a limit for [#applyRetention] to the first segment that needs a [RecordTimeCheck].
-  public long verifiedRetentionLimit(long nowMs, long limit) throws IOException {
-    Segment unverified = new Retention(log, nowMs, limit).firstUnverified();
-    return unverified == null ? limit : unverified.baseOffset();
-  }
-
-  /// The next step that raises [#verifiedRetentionLimit]; null if none is needed.
-  public @Nullable RecordTimeCheck beginRecordTimeCheck(long nowMs, long limit) throws IOException {
-    Segment unverified = new Retention(log, nowMs, limit).firstUnverified();
-    return unverified == null || !log.inventory.verify(unverified)
-        ? null
-        : new RecordTimeCheck(log, unverified);
   }
 
   /// Lets retention delete an active segment whose records are all below the log start offset.
   public void rollIfTrimmed() throws IOException {
-    if (log.logStartOffset == log.nextOffset && log.damage.isEmpty()) {
-      rolledForDeletion();
-    }
-  }
-
-  private boolean rolledForDeletion() throws IOException {
-    if (rolled()) {
-      return true;
-    }
-    if (log.config.tier().enabled()
-        && log.logStartOffset < log.nextOffset) { // The segment stays until it is uploaded.
-      return false;
-    }
-    try {
-      appender.rollForDeletion();
-      return true;
-    } catch (ShortageException _) {
-      return false;
-    }
-  }
-
-  /// Rolls, unless the disk is full.
-  boolean rolled() throws IOException {
-    try {
-      roll();
-      return true;
-    } catch (ShortageException e) {
-      return false;
+    if (log.offsets.start() == log.offsets.end() && log.damage.isEmpty()) {
+      log.tryRollForDeletion();
     }
   }
 
@@ -541,59 +419,13 @@ public final class PartitionLog implements LogView {
 
   /// Why the last append was refused, where the next one may succeed; null where it was not.
   public @Nullable ShortageException shortage() {
-    return log.shortage;
-  }
-
-  /// Records appended and not flushed.
-  public long unflushedMessages() {
-    return log.unflushedMessages;
-  }
-
-  /// When the log was last flushed, or opened.
-  public long lastFlushedMs() {
-    return log.lastFlushedMs;
-  }
-
-  /// Whether a full flush would move [#checkpointOffset].
-  public boolean needsFullFlush() {
-    return log.indexedPoint < log.nextOffset || log.epochs.isDirty(log.nextOffset);
-  }
-
-  /// Whether a segment waits to be flushed that takes no more appends, or much of the active one,
-  /// or a producer snapshot or its spare.
-  public boolean fullFlushDue() {
-    return (log.indexedPoint < log.nextOffset
-            && log.indexedPoint < log.segments.active().baseOffset())
-        || log.bytesSinceFullFlush >= LogState.FULL_FLUSH_BYTES
-        || log.snapshots.pending().hasStaged()
-        || log.snapshots.hasUnsyncedSpare();
-  }
-
-  /// Whether a full flush would only shorten recovery. The first one of a segment or a leader epoch
-  /// also records it, which retention and the detection of lost files rely on.
-  public boolean canDeferFullFlush() {
-    return log.indexedPoint > log.segments.active().baseOffset()
-        && !log.epochs.isDirty(log.nextOffset);
-  }
-
-  public long bytesSinceFullFlush() {
-    return log.bytesSinceFullFlush;
-  }
-
-  /// Whether the next flush has to sync the log directory, because the folder is new.
-  public boolean hasUnsyncedFolderEntry() {
-    return log.parentDirty;
-  }
-
-  /// The log directory was synced after this log was created.
-  public void onFolderEntrySynced() {
-    log.parentDirty = false;
+    return appender.shortage();
   }
 
   /// Whether there is nothing to flush, repair or close.
   public boolean isIdle() {
-    return !needsFullFlush()
-        && !fullFlushDue()
+    return !flusher.needsFullFlush()
+        && !flusher.fullFlushDue()
         && log.inventory.isComplete()
         && log.segments.all().stream().noneMatch(Segment::isOpen);
   }
@@ -604,59 +436,7 @@ public final class PartitionLog implements LogView {
 
   /// How fast the log may be written.
   public LogPace pace() {
-    return log.pace;
-  }
-
-  /// What to sync so that everything appended so far is durable.
-  ///
-  /// @param full also indexes, epochs and producer state, so that [#checkpointOffset] follows;
-  ///   otherwise only what an acknowledgement needs. One full flush at a time.
-  public FlushTicket prepareFlush(boolean full) {
-    return prepareFlush(full, null);
-  }
-
-  /// The same in a directory that has a journal, which may take what is appended afterwards.
-  public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds) {
-    return LogFlush.prepare(log, full, claimIds);
-  }
-
-  /// The same where the caller syncs the whole volume.
-  public VolumeFlush prepareVolumeFlush(boolean full) {
-    return new VolumeFlush(log, full);
-  }
-
-  /// Shortens the next flush.
-  public WriteBack prepareWriteBack() {
-    return new WriteBack(log.closed ? null : log.segments.active().retainOpenFile());
-  }
-
-  /// Moves [#recoveryPoint] after `ticket` has run. Tickets may be completed in any order.
-  public void completeFlush(FlushTicket ticket) {
-    LogFlush flush = (LogFlush) ticket;
-    log.flushUnfinished = false;
-    flush.completeWrites();
-    if (flush.lacksEpochs()) {
-      log.epochs.markDirty();
-    }
-    if (flush.truncations() != log.truncations) {
-      return;
-    }
-    log.journaled.onFlushed(flush.claim(), flush.activeSize());
-    log.onFlushed(
-        flush.upToOffset(), flush.firstUndecided(), flush.isFull() && !flush.lacksEpochs());
-  }
-
-  /// What the journal has to take so that all is durable; null where that needs a flush.
-  public @Nullable Extent unjournaled() throws IOException {
-    return log.closed || log.folderDirty
-        ? null
-        : log.journaled.uncovered(log.segments.active(), log.nextOffset);
-  }
-
-  /// Moves [#durableEnd] after the journal was synced.
-  public void onJournaled(Extent extent) {
-    log.journaled.onJournaled(extent);
-    log.onDurable();
+    return progress.pace();
   }
 
   /// Writes again what lies behind the recovery point, the last `mostBytes` of it. After a failed
@@ -664,63 +444,41 @@ public final class PartitionLog implements LogView {
   public void rewriteTail(long mostBytes) throws IOException {
     try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
       log.segments.rewriteFrom(
-          log.recoveryPoint, indexedBefore(log.recoveryPoint), mostBytes, memory.buffer());
+          progress.recoveryPoint(),
+          indexedBefore(progress.recoveryPoint()),
+          mostBytes,
+          memory.buffer());
     }
   }
 
   /// Flushes everything and closes the files: the next open needs no recovery, unless the disk is
   /// full and did not take the indexes. Blocks.
   public void close() throws IOException {
-    FlushTicket last = beginClose(true);
+    FlushTicket last = flusher.beginClose(true);
     if (last != null) {
       last.run();
     }
     endClose(last);
   }
 
-  /// The same in steps, so that the guard is free while the device is waited for. From here on the
-  /// log takes nothing, and shows nothing.
-  ///
-  /// @param syncParent false where the caller makes the folder's own entry durable
-  /// @return what to run before [#endClose]; null where the files are still as the last clean stop
-  ///   left them: a node that stops has many logs that nobody has touched since its start
-  public @Nullable FlushTicket beginClose(boolean syncParent) throws IOException {
-    FlushTicket last = null;
-    log.closed = true;
-    if (!isAsLeft()) {
-      log.parentDirty &= syncParent;
-      log.segments.active().endTimeIndex();
-      last = LogFlush.prepare(log, true, null);
-    }
-    return last;
-  }
-
   /// Closes the files.
   public void endClose(@Nullable FlushTicket last) {
     if (last != null) {
-      completeFlush(last);
+      flusher.completeFlush(last);
     }
     abandon();
-  }
-
-  private boolean isAsLeft() {
-    return log.asLeft
-        && log.journaled.claim() == null
-        && !log.epochs.isDirty(log.nextOffset)
-        && log.snapshots.pending().isEmpty()
-        && (log.nextOffset == 0 || log.snapshots.has(log.nextOffset));
   }
 
   /// Lets go of the files without writing (the log directory is offline, or a crash is played).
   public void abandon() {
     log.usage.leave();
-    log.closed = true;
+    log.markClosed();
     log.segments.all().forEach(segment -> segment.closeFiles());
   }
 
   /// The folder was renamed. Any file opened from now on is looked for there.
   public void moved(Path to) {
-    log.dir = to;
+    log.folder.onMoved(to);
     log.snapshots.moved(to);
     log.segments.all().forEach(segment -> segment.moved(to));
   }
@@ -728,14 +486,6 @@ public final class PartitionLog implements LogView {
   private void onRebuilt() {
     log.usage.markActive();
     log.accountProducers();
-    checkInvariants();
-  }
-
-  private void checkInvariants() {
-    Invariant.check(
-        log.logStartOffset <= log.nextOffset && log.segments.first().baseOffset() <= log.nextOffset,
-        "1");
-    Invariant.check(
-        log.indexedPoint <= log.recoveryPoint && log.recoveryPoint <= log.nextOffset, "2");
+    Invariant.check(firstSegmentOffset() <= logEndOffset(), "the first segment is above the end");
   }
 }

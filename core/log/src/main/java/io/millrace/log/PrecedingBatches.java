@@ -45,11 +45,11 @@ final class PrecedingBatches {
   }
 
   /// The next batch to read, which the caller releases; null if there is none.
-  @Nullable FileSlice next(LogState log, TimestampSearch.@Nullable Remote remote)
+  @Nullable FileSlice next(StoredLog log, TimestampSearch.@Nullable Remote remote)
       throws IOException {
     waiting = false;
-    while (steps < MAX_STEPS && before > log.logStartOffset) {
-      long offset = Math.max(log.logStartOffset, before - distance);
+    while (steps < MAX_STEPS && before > log.offsets.start()) {
+      long offset = Math.max(log.offsets.start(), before - distance);
       FileSlice batch =
           offset < log.localStartOffset() ? remote(remote, offset) : local(log, offset);
       if (waiting) {
@@ -85,7 +85,7 @@ final class PrecedingBatches {
     return afterSuspect;
   }
 
-  private static @Nullable FileSlice local(LogState log, long offset) throws IOException {
+  private static @Nullable FileSlice local(StoredLog log, long offset) throws IOException {
     Segment segment = log.segments.get(log.segments.floor(offset));
     try {
       if (segment.corruption().isEmpty()

@@ -20,13 +20,13 @@ import java.util.Set;
 /// may have lost.
 final class ProducerRecovery {
 
-  private final LogState log;
+  private final StoredLog log;
   private boolean opening;
 
   /// Sealed segments whose transaction index was written again. No later flush may come by them.
   private final Set<Segment> reindexed = new LinkedHashSet<>();
 
-  ProducerRecovery(LogState log) {
+  ProducerRecovery(StoredLog log) {
     this.log = log;
   }
 
@@ -34,7 +34,7 @@ final class ProducerRecovery {
   ///
   /// @param trustedBelow snapshots and entries of transaction indexes above it are not believed
   void run(long trustedBelow) throws IOException {
-    log.snapshots.deleteAbove(Math.min(trustedBelow, log.nextOffset));
+    log.snapshots.deleteAbove(Math.min(trustedBelow, log.offsets.end()));
     removeStraySnapshots();
     opening = true;
     rebuild(trustedBelow);
@@ -42,13 +42,13 @@ final class ProducerRecovery {
 
   /// Of a log that was cut: the state as of its new end.
   void afterTruncation() throws IOException {
-    log.snapshots.deleteAbove(log.nextOffset);
-    rebuild(log.nextOffset);
+    log.snapshots.deleteAbove(log.offsets.end());
+    rebuild(log.offsets.end());
   }
 
   /// Of a log with batches that a start could not read.
   void afterRepair() throws IOException {
-    rebuild(log.nextOffset);
+    rebuild(log.offsets.end());
   }
 
   private void rebuild(long believedBelow) throws IOException {
@@ -63,12 +63,10 @@ final class ProducerRecovery {
     long from = log.producers.endOffset();
     // What the indexes say of transactions is as old as the snapshot at least.
     long transactionsBelow = Math.min(believedBelow, from);
-    for (int i = Math.max(0, log.segments.floor(transactionsBelow));
-        i < log.segments.count();
-        i++) {
+    for (int i = log.segments.floorOrFirst(transactionsBelow); i < log.segments.count(); i++) {
       log.segments.get(i).truncateAborted(transactionsBelow);
     }
-    if (from < log.nextOffset) {
+    if (from < log.offsets.end()) {
       replayFrom(from, transactionsBelow);
     }
     for (Segment segment : reindexed) {
@@ -76,17 +74,17 @@ final class ProducerRecovery {
         index.sync();
       }
     }
-    log.producers.onLogStartOffset(log.logStartOffset);
-    log.producers.endOffset(log.nextOffset);
+    log.producers.onLogStartOffset(log.offsets.start());
+    log.producers.endOffset(log.offsets.end());
   }
 
   private void replayFrom(long from, long transactionsBelow) throws IOException {
-    for (int i = Math.max(0, log.segments.floor(from)); i < log.segments.count(); i++) {
+    for (int i = log.segments.floorOrFirst(from); i < log.segments.count(); i++) {
       maybeStageSnapshot(log.segments.get(i).baseOffset(), from);
       replay(log.segments.get(i), i, from, transactionsBelow);
-      if (log.producers.endOffset() < log.logStartOffset) {
+      if (log.producers.endOffset() < log.offsets.start()) {
         // Among what was deleted there may be damage, which ends a walk.
-        replay(log.segments.get(i), i, log.logStartOffset, transactionsBelow);
+        replay(log.segments.get(i), i, log.offsets.start(), transactionsBelow);
       }
     }
   }
@@ -113,13 +111,12 @@ final class ProducerRecovery {
       if (log.producers.restore(
           log.snapshots.read(offset),
           offset,
-          log.environment.world().clock().expiryMs(),
+          log.clock.expiryMs(),
           log.environment.producerExpirationMs())) {
         return;
       }
-      log.environment
-          .reports()
-          .rebuilt(LogFiles.file(log.dir, offset, LogFiles.SNAPSHOT), "damaged snapshot");
+      log.reports()
+          .rebuilt(LogFiles.file(log.dir(), offset, LogFiles.SNAPSHOT), "damaged snapshot");
       log.snapshots.delete(offset);
     }
     log.producers.reset(first);
@@ -146,7 +143,7 @@ final class ProducerRecovery {
       } else if (opening) {
         more = goesOnBehindDamage(scanner, segment, index);
       } else {
-        log.environment.reports().suspected(log.dir, scanner.baseOffset());
+        log.reports().suspected(log.dir(), scanner.baseOffset());
         more = next(scanner, segment, index);
       }
     }
@@ -187,13 +184,13 @@ final class ProducerRecovery {
       throws IOException {
     SegmentRecovery found;
     try (ScanMemory.Loan memory = log.environment.recovery().lend()) {
-      found = new SegmentRecovery(segment, memory.buffer(), log.config.indexIntervalBytes());
-      found.findDamage(log.segments.endOffset(index, log.nextOffset));
+      found = new SegmentRecovery(segment, memory.buffer(), log.config().indexIntervalBytes());
+      found.findDamage(log.endOffset(index));
     }
     if (found.damage().isEmpty()) {
       return false;
     }
-    log.addDamage(segment, found.damage());
+    log.damage.add(segment, found.damage());
     scanner.seek(found.damage().getFirst().endPosition());
     return segment.corruption().next(scanner);
   }

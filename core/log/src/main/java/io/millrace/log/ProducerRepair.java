@@ -17,7 +17,7 @@ import java.util.List;
 /// start. [#build] runs without the log's guard, all else under it.
 final class ProducerRepair {
 
-  private final LogState log;
+  private final StoredLog log;
   private final Path dir;
   private final int revision;
   private final long endOffset;
@@ -34,27 +34,27 @@ final class ProducerRepair {
   /// What the snapshot reflects that the table began with.
   private long from;
 
-  ProducerRepair(LogState log) {
-    this(log, log.nextOffset);
+  ProducerRepair(StoredLog log) {
+    this(log, log.offsets.end());
   }
 
   /// @param endOffset where a segment ends
-  ProducerRepair(LogState log, long endOffset) {
+  ProducerRepair(StoredLog log, long endOffset) {
     this(log, endOffset, log.snapshots.offsets().headSet(endOffset, true));
   }
 
   /// @param snapshots the offsets of those that the replay may start from, ascending
-  ProducerRepair(LogState log, long endOffset, Collection<Long> snapshots) {
+  ProducerRepair(StoredLog log, long endOffset, Collection<Long> snapshots) {
     this.log = log;
-    this.dir = log.dir;
-    this.revision = log.revision();
+    this.dir = log.dir();
+    this.revision = log.offsets.revision();
     this.endOffset = endOffset;
-    this.logStartOffset = log.logStartOffset;
+    this.logStartOffset = log.offsets.start();
     this.firstOffset = log.segments.first().baseOffset();
-    this.nowMs = log.environment.world().clock().expiryMs();
+    this.nowMs = log.clock.expiryMs();
     this.snapshots = List.copyOf(snapshots);
     for (int i = 0; i < log.segments.count(); i++) {
-      long end = log.segments.endOffset(i, log.nextOffset);
+      long end = log.endOffset(i);
       if (end <= endOffset) {
         segments.add(new SegmentView(log.disk, log.segments.get(i), end));
       }
@@ -132,19 +132,19 @@ final class ProducerRepair {
   ///
   /// @return false where the log has changed meanwhile, and its producers are as they were
   boolean finish() throws IOException {
-    if (log.closed || log.revision() != revision || log.nextOffset != endOffset) {
+    if (log.isClosed() || log.offsets.revision() != revision || log.offsets.end() != endOffset) {
       return false;
     }
-    for (int i = Math.max(0, log.segments.floor(from)); i < log.segments.count(); i++) {
+    for (int i = log.segments.floorOrFirst(from); i < log.segments.count(); i++) {
       log.segments.get(i).truncateAborted(from);
     }
     for (AbortedTransaction one : aborted) {
-      log.segments.get(Math.max(0, log.segments.floor(one.lastOffset()))).addAborted(one);
+      log.segments.get(log.segments.floorOrFirst(one.lastOffset())).addAborted(one);
     }
     log.producers.takeOver(table);
-    log.producers.onLogStartOffset(log.logStartOffset);
-    log.producers.endOffset(log.nextOffset);
-    suspected.forEach(offset -> log.environment.reports().suspected(log.dir, offset));
+    log.producers.onLogStartOffset(log.offsets.start());
+    log.producers.endOffset(log.offsets.end());
+    suspected.forEach(offset -> log.reports().suspected(log.dir(), offset));
     return true;
   }
 }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// recognise repetitions), and its open transaction. Used under the log's guard.
 public final class ProducerStates implements ProducersView {
 
-  private final LogState log;
+  private final StoredLog log;
 
-  ProducerStates(LogState log) {
+  ProducerStates(StoredLog log) {
     this.log = log;
   }
 
@@ -32,7 +32,7 @@ public final class ProducerStates implements ProducersView {
   @Override
   public long firstUnstableOffset() {
     long first = log.producers.firstUnstableOffset();
-    return first < 0 ? -1 : Math.max(first, log.logStartOffset);
+    return first < 0 ? -1 : Math.max(first, log.offsets.start());
   }
 
   /// Transactions decided below the high watermark become stable.

@@ -22,16 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// guard.
 public final class RangeRepair {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds;
 
-  RangeRepair(LogState log) {
+  RangeRepair(StoredLog log, FlushProgress progress, CleanupBounds bounds) {
     this.log = log;
+    this.progress = progress;
+    this.bounds = bounds;
   }
 
   /// What a scrub needs of the segment that holds `offset`, or of the first one behind it; null
   /// where the log is closed, or ends before. Its file is open for the caller, who gives it back.
   public @Nullable ScrubView scrubView(long offset) throws IOException {
-    return log.closed ? null : ScrubView.of(log, offset);
+    return log.isClosed() ? null : ScrubView.of(log, offset, progress.recoveryPoint());
   }
 
   /// Nobody has a sound copy of this range, or somebody may have one again.
@@ -48,7 +52,7 @@ public final class RangeRepair {
   /// @return the range as it is known now, null where the log has changed since the view was taken
   public @Nullable CorruptRange note(ScrubView view, CorruptRange found) {
     Segment segment = log.segments.at(found.segmentOffset());
-    if (log.closed || segment == null || view.revision() != log.revision()) {
+    if (log.isClosed() || segment == null || view.revision() != log.offsets.revision()) {
       return null;
     }
     return segment.corruption().add(found);
@@ -58,7 +62,7 @@ public final class RangeRepair {
   /// A lookup begins at the preceding index entry, and skips only the [noted][#note] ranges.
   public boolean obstructsLogStart(ScrubView view, CorruptRange deleted) throws IOException {
     Segment segment = unchanged(view);
-    long start = log.logStartOffset;
+    long start = log.offsets.start();
     if (segment == null || start >= view.limitOffset()) {
       return false;
     }
@@ -85,7 +89,9 @@ public final class RangeRepair {
   /// For a sealed segment; null if its transaction index cannot be checked.
   public @Nullable AbortIndexCheck checkAborts(ScrubView view) throws IOException {
     Segment segment = unchanged(view);
-    return segment == null ? null : AbortIndexCheck.begin(log, segment, view.limitOffset());
+    return segment == null
+        ? null
+        : AbortIndexCheck.begin(log, segment, view.limitOffset(), bounds.compactedBelow());
   }
 
   /// Begins to make the indexes of a segment anew that takes no appends; null where the log has
@@ -95,14 +101,12 @@ public final class RangeRepair {
     if (segment == null) {
       return null;
     }
-    log.environment
-        .reports()
-        .rebuilt(segment.path(LogFiles.OFFSET_INDEX), "does not fit the segment");
+    log.reports().rebuilt(segment.path(LogFiles.OFFSET_INDEX), "does not fit the segment");
     return IndexRepair.begin(log, segment, Workshop.INDEXES);
   }
 
   private @Nullable Segment unchanged(ScrubView view) {
-    return !log.closed && view.revision() == log.revision()
+    return !log.isClosed() && view.revision() == log.offsets.revision()
         ? log.segments.at(view.baseOffset())
         : null;
   }
@@ -111,7 +115,7 @@ public final class RangeRepair {
   /// it was none, or not the last.
   private @Nullable Segment lastDamageOf(CorruptRange range) {
     Segment segment = log.segments.at(range.segmentOffset());
-    return log.closed
+    return log.isClosed()
             || segment == null
             || !isDamage(range)
             || segment.corruption().ranges().stream().anyMatch(left -> left.isRestOf(range))
@@ -126,7 +130,7 @@ public final class RangeRepair {
     Segment segment = lastDamageOf(repaired);
     return segment == null
         ? null
-        : new DamageEnd(log, segment, log.damage.stream().allMatch(repaired::isRestOf));
+        : new DamageEnd(log, segment, log.damage.ranges().stream().allMatch(repaired::isRestOf));
   }
 
   /// Writes batches of another replica over the beginning of a corrupt range. They are checked to
@@ -155,14 +159,14 @@ public final class RangeRepair {
   public RepairOutcome begin(CorruptRange range, ByteBuffer bytes, int from, int length)
       throws IOException {
     Segment segment = log.segments.at(range.segmentOffset());
-    if (log.closed || segment == null || !segment.corruption().ranges().contains(range)) {
+    if (log.isClosed() || segment == null || !segment.corruption().ranges().contains(range)) {
       return RepairOutcome.GONE;
     }
     RangeFit fit = fit(range, bytes, from, length);
     if (!fit.fits()) {
       return new RepairOutcome.Unfit(fit);
     }
-    log.asLeft = false;
+    log.folder.onContentChanged();
     DiskFile file = segment.file();
     file.retain();
     ByteBuffer whole = bytes.slice(from, fit.length());
@@ -175,25 +179,28 @@ public final class RangeRepair {
     var local =
         new RangeFit.Range(
             range,
-            log.epochs,
-            log.config.compact(),
+            log.epochs(),
+            log.config().compact(),
             isDamage(range),
-            range.equals(log.damagedEnd()),
+            range.equals(log.damage.atLogEnd()),
             log.inventory.isIncomplete(range.segmentOffset()));
     return RangeFit.of(local, bytes, from, length);
   }
 
   RepairOutcome finish(
       Segment segment, CorruptRange range, ByteBuffer whole, long next, DiskFile file) {
-    if (log.closed
+    if (log.isClosed()
         || log.segments.at(range.segmentOffset()) != segment
         || !segment.corruption().ranges().contains(range)) {
       return RepairOutcome.GONE;
     }
     int length = whole.remaining();
     long end = length == range.length() ? next : next + 1;
-    if (end > log.nextOffset) {
-      log.extend(end, range);
+    if (end > log.offsets.end()) {
+      // Epochs that began behind the damage have no records: nothing was appended since.
+      log.epochs().truncateFromEnd(log.offsets.end());
+      log.offsets.onAppend(end);
+      log.damage.extend(range, end);
     }
     noteEpochs(whole);
     if (length == range.length()) {
@@ -211,14 +218,14 @@ public final class RangeRepair {
     for (int at = 0; at < whole.limit(); at += BatchHeader.sizeInBytes(whole, at)) {
       int epoch = BatchHeader.leaderEpoch(whole, at);
       long base = BatchHeader.baseOffset(whole, at);
-      if (epoch >= 0 && log.epochs.epochForOffset(base) != epoch) {
-        log.epochs.insert(epoch, base);
+      if (epoch >= 0 && log.epochs().epochForOffset(base) != epoch) {
+        log.epochs().insert(epoch, base);
       }
     }
   }
 
   private boolean isDamage(CorruptRange range) {
-    return log.damage.stream().anyMatch(range::isRestOf);
+    return log.damage.ranges().stream().anyMatch(range::isRestOf);
   }
 
   /// A range that was repaired has been synced. Where it was the last damage, appends are taken
@@ -227,7 +234,7 @@ public final class RangeRepair {
   public void onSynced(CorruptRange range) throws IOException {
     Segment segment = lastDamageOf(range);
     if (segment != null) {
-      segment.rebuildIndexes(log.config.indexIntervalBytes());
+      segment.rebuildIndexes(log.config().indexIntervalBytes());
       forget(range, segment);
       if (log.damage.isEmpty()) {
         new ProducerRecovery(log).afterRepair();
@@ -238,7 +245,7 @@ public final class RangeRepair {
 
   /// @return false where the log has changed since [#beginDamageEnd], which is to be called again
   public boolean endDamage(CorruptRange range, DamageEnd end) throws IOException {
-    if (!log.closed && !end.finish()) {
+    if (!log.isClosed() && !end.finish()) {
       return false;
     }
     Segment segment = lastDamageOf(range);
@@ -252,16 +259,16 @@ public final class RangeRepair {
   }
 
   private void forget(CorruptRange range, Segment segment) {
-    log.indexedPoint = Math.min(log.indexedPoint, log.damage.getFirst().firstOffset());
-    log.damage.removeIf(range::isRestOf);
+    progress.invalidateIndexesFrom(log.damage.firstOffset());
+    log.damage.onRepaired(range);
     if (segment != log.segments.active()) {
       segment.releaseIndexFiles();
     }
   }
 
   private void tellMended() {
-    if (log.integrity == Integrity.DAMAGED) {
-      log.environment.reports().mended(log.dir);
+    if (log.damage.integrity() == Integrity.DAMAGED) {
+      log.reports().mended(log.dir());
     }
   }
 
@@ -269,7 +276,7 @@ public final class RangeRepair {
   ///
   /// @return null if no batch has this base offset
   public @Nullable CorruptRange noteBatch(long baseOffset) throws IOException {
-    Segment segment = log.segments.get(Math.max(0, log.segments.floor(baseOffset)));
+    Segment segment = log.segments.get(log.segments.floorOrFirst(baseOffset));
     SegmentSearch.Found batch = segment.search().find(baseOffset);
     if (batch == null) {
       return null;

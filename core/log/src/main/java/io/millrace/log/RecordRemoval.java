@@ -10,37 +10,35 @@ import java.io.IOException;
 /// guard.
 public final class RecordRemoval {
 
-  private final LogState log;
-  private final PartitionLog owner;
+  private final PartitionLog log;
+  private RemovalListener listener = RemovalListener.NONE;
 
-  RecordRemoval(LogState log, PartitionLog owner) {
+  RecordRemoval(PartitionLog log) {
     this.log = log;
-    this.owner = owner;
   }
 
   public RemovalListener listener() {
-    return log.removals;
+    return listener;
   }
 
   public void listen(RemovalListener listener) {
-    log.removals = listener;
+    this.listener = listener;
   }
 
   /// Raises the log start offset. Retention deletes the segments later.
   ///
   /// @param committedBelow the high watermark, or the leader's log start offset if that is higher
   public void raiseStart(long offset, long committedBelow, StartReason reason) {
-    if (offset > log.logStartOffset) {
+    if (offset > log.logStartOffset()) {
       Invariant.check(
-          offset <= Math.max(committedBelow, log.localStartOffset())
-              && reason.permits(owner, offset),
+          offset <= Math.max(committedBelow, log.localStartOffset()) && reason.permits(log, offset),
           "%s: %s does not permit the log start offset %d",
-          log.dir,
+          log.dir(),
           reason,
           offset);
-      log.removals.beforeStartRaised(offset, reason);
+      listener.beforeStartRaised(offset, reason);
     }
-    owner.incrementLogStartOffset(offset);
+    log.incrementLogStartOffset(offset);
   }
 
   /// Removes the end of the log. Committed records must have been saved. Blocks.
@@ -51,25 +49,25 @@ public final class RecordRemoval {
     long offset = receipt.decision().offset();
     long first = Math.max(offset, log.localStartOffset());
     Invariant.check(
-        first >= Math.min(committedBelow, log.nextOffset) || receipt.hasSaved(first),
+        first >= Math.min(committedBelow, log.logEndOffset()) || receipt.hasSaved(first),
         "%s: %s does not permit the removal of committed records below %d",
-        log.dir,
+        log.dir(),
         receipt,
         committedBelow);
-    owner.truncateTo(offset);
+    log.truncateTo(offset);
   }
 
   /// Empties a log that ends before another replica's log starts. Blocks.
   public void restartAt(long offset) throws IOException {
-    Invariant.check(offset >= log.nextOffset, "%s has records above %d", log.dir, offset);
-    if (log.logStartOffset < log.nextOffset) {
-      raiseStart(log.nextOffset, offset, StartReason.REPLICATED);
+    Invariant.check(offset >= log.logEndOffset(), "%s has records above %d", log.dir(), offset);
+    if (log.logStartOffset() < log.logEndOffset()) {
+      raiseStart(log.logEndOffset(), offset, StartReason.REPLICATED);
     }
-    owner.truncateFullyAndStartAt(offset);
+    log.truncateFullyAndStartAt(offset);
   }
 
   /// Empties the log, and continues after records that are in remote storage. Blocks.
   public void restartAfter(LogPrefix remote) throws IOException {
-    owner.tierable().beginBehind(remote);
+    log.tierable().beginBehind(remote);
   }
 }

@@ -25,7 +25,7 @@ public final class RecordTimeCheck {
   private static final int STEP_BYTES = 1 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  private final LogState log;
+  private final StoredLog log;
   private final Segment segment;
   private final int revision;
   private final int size;
@@ -35,10 +35,10 @@ public final class RecordTimeCheck {
   private long maxTimestamp = -1;
   private long bytesRead;
 
-  RecordTimeCheck(LogState log, Segment segment) throws IOException {
+  RecordTimeCheck(StoredLog log, Segment segment) throws IOException {
     this.log = log;
     this.segment = segment;
-    this.revision = log.revision();
+    this.revision = log.offsets.revision();
     this.size = segment.size();
     this.position = segment.timesVerifiedSize();
     this.modifiedMs = log.disk.lastModifiedMs(segment.path(LogFiles.LOG));
@@ -46,11 +46,12 @@ public final class RecordTimeCheck {
   }
 
   /// Whether a segment whose headers have expired may hold records that have not.
-  static boolean isNeeded(LogState log, Segment segment, long nowMs) throws IOException {
+  static boolean isNeeded(StoredLog log, Segment segment, long nowMs) throws IOException {
     return segment.timesVerifiedSize() < segment.size()
         && !log.inventory.isIncomplete(segment.baseOffset())
         && log.disk.exists(segment.path(LogFiles.LOG))
-        && nowMs - log.disk.lastModifiedMs(segment.path(LogFiles.LOG)) <= log.config.retentionMs();
+        && nowMs - log.disk.lastModifiedMs(segment.path(LogFiles.LOG))
+            <= log.config().retentionMs();
   }
 
   /// Reads the next part of the segment. Must be called once. Blocks.
@@ -90,7 +91,7 @@ public final class RecordTimeCheck {
 
   /// Records the result, unless the log has changed meanwhile.
   public void finish() {
-    if (log.revision() == revision) {
+    if (log.offsets.revision() == revision) {
       segment.onTimesVerified(position, Math.min(maxTimestamp, modifiedMs));
     }
   }

@@ -16,23 +16,81 @@ import org.jspecify.annotations.Nullable;
 /// when all of it lies below the high watermark, and the newest never goes while it is empty.
 ///
 /// A tiered log goes by `local.retention.*`, and lets go only of what is copied. Its start stays.
-final class Retention {
+public final class Retention {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds;
+  private final PartitionLog owner;
   private final long nowMs;
   private final long highWatermark;
 
-  Retention(LogState log, long nowMs, long highWatermark) {
+  Retention(
+      StoredLog log,
+      FlushProgress progress,
+      CleanupBounds bounds,
+      PartitionLog owner,
+      long nowMs,
+      long highWatermark) {
     this.log = log;
+    this.progress = progress;
+    this.bounds = bounds;
+    this.owner = owner;
     this.nowMs = nowMs;
     this.highWatermark = highWatermark;
   }
 
+  /// Takes segments out that the settings no longer keep. Their files are renamed at once and are
+  /// deleted later, by the caller and off the guard. An active segment that goes is replaced by a
+  /// new one first.
+  public RetentionResult apply() throws IOException {
+    int count = log.damage.isEmpty() ? deletableSegments() : 0;
+    if (count == log.segments.count() && !log.tryRollForDeletion()) {
+      count--;
+    }
+    if (log.config().tier().enabled()) {
+      count = copiedAmong(count, owner.tierable().compactedPrefix());
+    } else if (count > 0 || !owner.head().isStartInferred()) {
+      owner
+          .removal()
+          .raiseStart(log.segments.get(count).baseOffset(), highWatermark, StartReason.RETENTION);
+    }
+    return count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
+  }
+
+  /// Precedes [#apply], and rolls an active segment that it would delete.
+  ///
+  /// @return the end of the deletable segments, if [#apply] would have to write producer snapshots
+  ///   first; otherwise -1. [LogFlusher#prepareSnapshots] does that without the guard
+  public long begin() throws IOException {
+    int count = log.damage.isEmpty() ? deletableSegments() : 0;
+    // A full disk needs a roll without complete indexes, which only the deleting step may make.
+    if (count == 0 || (count == log.segments.count() && !log.tryRoll())) {
+      return -1;
+    }
+    long end = log.segments.get(count).baseOffset();
+    return log.snapshots.pending().areNeededAt(end) ? end : -1;
+  }
+
+  /// Lowers the high watermark for [#apply] to the first segment that needs a [RecordTimeCheck].
+  public long verifiedLimit() throws IOException {
+    Segment unverified = firstUnverified();
+    return unverified == null ? highWatermark : unverified.baseOffset();
+  }
+
+  /// The next step that raises [#verifiedLimit]; null if none is needed.
+  public @Nullable RecordTimeCheck beginRecordTimeCheck() throws IOException {
+    Segment unverified = firstUnverified();
+    return unverified == null || !log.inventory.verify(unverified)
+        ? null
+        : new RecordTimeCheck(log, unverified);
+  }
+
   /// How many of the first segments go.
-  int deletableSegments() throws IOException {
-    boolean tiered = log.config.tier().enabled();
-    int count = below(Math.max(log.logStartOffset, tiered ? log.supersededBelow : 0));
-    if (log.config.delete() || tiered) {
+  private int deletableSegments() throws IOException {
+    boolean tiered = log.config().tier().enabled();
+    int count = below(Math.max(log.offsets.start(), tiered ? bounds.supersededBelow() : 0));
+    if (log.config().delete() || tiered) {
       count = Math.max(count, beyondSize());
       count = Math.max(count, beyondAge(count));
     }
@@ -40,14 +98,14 @@ final class Retention {
   }
 
   /// The first segment that would go by its age alone, and needs a [RecordTimeCheck] before that.
-  @Nullable Segment firstUnverified() throws IOException {
-    if (log.closed
+  private @Nullable Segment firstUnverified() throws IOException {
+    if (log.isClosed()
         || !log.damage.isEmpty()
-        || !log.config.delete()
-        || log.config.tier().enabled()) {
+        || !log.config().delete()
+        || log.config().tier().enabled()) {
       return null;
     }
-    int from = Math.max(below(log.logStartOffset), beyondSize());
+    int from = Math.max(below(log.offsets.start()), beyondSize());
     for (int i = from, end = beyondAge(from); i < end; i++) {
       if (RecordTimeCheck.isNeeded(log, log.segments.get(i), nowMs)) {
         return log.segments.get(i);
@@ -59,11 +117,11 @@ final class Retention {
   /// How many of the first `wanted` segments a tiered log can do without.
   ///
   /// @param prefix is deleted whole or not at all; null if it is not known yet
-  int copiedAmong(int wanted, @Nullable CompactedPrefix prefix) throws IOException {
-    int deleted = Math.min(wanted, below(log.logStartOffset));
+  private int copiedAmong(int wanted, @Nullable CompactedPrefix prefix) throws IOException {
+    int deleted = Math.min(wanted, below(log.offsets.start()));
     long lowestStart = prefix == null ? Long.MAX_VALUE : prefix.endOffset();
     try {
-      for (int count = Math.min(wanted, below(log.copiedBelow));
+      for (int count = Math.min(wanted, below(bounds.copiedBelow()));
           count > deleted && baseOf(count) >= lowestStart;
           count--) {
         if (canBeginAt(count) && log.snapshots.keepSpare(baseOf(count))) {
@@ -81,16 +139,13 @@ final class Retention {
   /// Whether a start finds the epochs and producers of all that lies before the segment.
   private boolean canBeginAt(int index) {
     return log.snapshots.has(baseOf(index))
-        && log.indexedPoint >= Math.min(baseOf(index) + 1, log.nextOffset);
+        && progress.indexedPoint() >= Math.min(baseOf(index) + 1, log.offsets.end());
   }
 
   /// Without a spare, no start can finish a deletion that a crash has cut short. So a full disk
   /// loses one segment at a time: a start finds it or not, and has a snapshot for either case.
   private boolean mayDropOneWithoutSpare() throws IOException {
-    return !log.folderDirty
-        && !log.flushUnfinished
-        && canBeginAt(1)
-        && log.snapshots.isSound(baseOf(1));
+    return !log.folder.needsSync() && canBeginAt(1) && log.snapshots.isSound(baseOf(1));
   }
 
   private long baseOf(int index) {
@@ -109,7 +164,7 @@ final class Retention {
   }
 
   private int beyondSize() {
-    long bound = log.config.localRetentionBytes();
+    long bound = log.config().localRetentionBytes();
     if (bound < 0) {
       return 0;
     }
@@ -125,7 +180,7 @@ final class Retention {
   }
 
   private int beyondAge(int from) throws IOException {
-    long bound = log.config.localRetentionMs();
+    long bound = log.config().localRetentionMs();
     int count = from;
     // The age comes last: that of an empty segment needs its file, which may have been removed.
     while (bound >= 0
@@ -147,22 +202,22 @@ final class Retention {
   private boolean mayGo(int index) {
     LogSegments segments = log.segments;
     boolean activeAndEmpty = index + 1 == segments.count() && segments.get(index).size() == 0;
-    return !activeAndEmpty && highWatermark >= segments.endOffset(index, log.nextOffset);
+    return !activeAndEmpty && highWatermark >= segments.endOffset(index, log.offsets.end());
   }
 
   /// Takes the first `count` segments out of the log; there must be one left.
-  RetentionResult delete(int count) throws IOException {
+  private RetentionResult delete(int count) throws IOException {
     Invariant.check(
-        baseOf(count) <= Math.max(log.logStartOffset, log.copiedBelow),
+        baseOf(count) <= Math.max(log.offsets.start(), bounds.copiedBelow()),
         "%s: segments below %d are deleted, but the log starts at %d and is copied below %d",
-        log.dir,
+        log.dir(),
         baseOf(count),
-        log.logStartOffset,
-        log.copiedBelow);
+        log.offsets.start(),
+        bounds.copiedBelow());
     if (log.snapshots.pending().areNeededAt(baseOf(count))) {
       log.snapshots.pending().writeNow();
     }
-    log.removals.beforeDeletion(baseOf(count));
+    owner.removal().listener().beforeDeletion(baseOf(count));
     log.usage.markActive();
     List<Path> files = new ArrayList<>();
     long bytes = 0;
@@ -171,25 +226,24 @@ final class Retention {
       bytes += segment.size();
       files.addAll(segment.markDeleted());
     }
-    if (baseOf(0) == log.nextOffset && log.inventory.isReplica()) {
+    if (baseOf(0) == log.offsets.end() && log.inventory.isReplica()) {
       // Until the next checkpoint, only the name of an empty file would have the next offset.
-      if (log.config.tier().enabled()) {
-        log.snapshots.renewSpare(log.nextOffset);
+      if (log.config().tier().enabled()) {
+        log.snapshots.renewSpare(log.offsets.end());
       } else {
-        log.snapshots.markExpired(log.nextOffset);
+        log.snapshots.markExpired(log.offsets.end());
       }
     }
     dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
-    log.folderDirty = true;
-    log.asLeft = false;
+    log.folder.onEntriesChanged();
     log.inventory.update();
-    return new RetentionResult(count, bytes, files, log.logStartOffset);
+    return new RetentionResult(count, bytes, files, log.offsets.start());
   }
 
   /// The snapshot at a segment's base serves to rebuild the state of that segment only. Where a
   /// tiered log has no spare, the segment may come back until the folder is synced.
   private void dropSnapshotsBelow(long offset) throws IOException {
-    if (log.localStartOffset() > log.logStartOffset && log.snapshots.latestSpare() != offset) {
+    if (log.localStartOffset() > log.offsets.start() && log.snapshots.latestSpare() != offset) {
       log.snapshots.pending().supersede(log.snapshots.offsets().headSet(offset));
     } else {
       log.snapshots.deleteBelow(offset);

@@ -29,11 +29,11 @@ public record ScrubView(
     long flushedOffset,
     int revision) {
 
-  static @Nullable ScrubView of(LogState log, long offset) throws IOException {
-    int index = Math.max(0, log.segments.floor(offset));
+  static @Nullable ScrubView of(StoredLog log, long offset, long recoveryPoint) throws IOException {
+    int index = log.segments.floorOrFirst(offset);
     log.inventory.verify(log.segments.get(index));
     Segment segment = log.segments.get(index);
-    if (offset >= log.nextOffset) {
+    if (offset >= log.offsets.end()) {
       return null;
     }
     // A handle of its own: thousands of old segments would each keep theirs open.
@@ -41,12 +41,12 @@ public record ScrubView(
     return new ScrubView(
         file,
         segment.baseOffset(),
-        log.segments.endOffset(index, log.nextOffset),
+        log.endOffset(index),
         segment.size(),
-        log.epochs.epochForOffset(segment.baseOffset() - 1),
+        log.epochs().epochForOffset(segment.baseOffset() - 1),
         index + 1 < log.segments.count(),
-        log.logStartOffset,
-        log.recoveryPoint,
-        log.revision());
+        log.offsets.start(),
+        recoveryPoint,
+        log.offsets.revision());
   }
 }

@@ -39,7 +39,7 @@ public final class SegmentInventory {
   /// into it.
   private static final int UNKNOWN_SIZE = 1;
 
-  private final LogState log;
+  private final StoredLog log;
 
   /// By base offset.
   private final Map<Long, Entry> incomplete = new TreeMap<>();
@@ -56,7 +56,7 @@ public final class SegmentInventory {
   private boolean unsynced;
   private int nextAudited;
 
-  SegmentInventory(LogState log) {
+  SegmentInventory(StoredLog log) {
     this.log = log;
   }
 
@@ -65,9 +65,12 @@ public final class SegmentInventory {
   /// @return the offset that the log must reach
   long load(Set<String> names, LogOpenState stored) throws IOException {
     if (names.contains(SegmentManifest.NAME)) {
-      listed = SegmentManifest.read(log.disk, log.dir);
+      listed = SegmentManifest.read(log.disk, log.dir());
     }
-    if (listed.isEmpty() && isReplica() && !log.config.compact() && stored.compactedBelow() == 0) {
+    if (listed.isEmpty()
+        && isReplica()
+        && !log.config().compact()
+        && stored.compactedBelow() == 0) {
       findGaps(stored);
     }
     long end = 0;
@@ -130,16 +133,14 @@ public final class SegmentInventory {
   /// Turns the offsets of a lost last segment into a corrupt range, so that they are not assigned
   /// again. For a log without other replicas, before its first append. Blocks.
   public void reserveLostOffsets(long checkpointedHighWatermark) throws IOException {
-    long base = log.nextOffset;
+    long base = log.offsets.end();
     long end = Math.max(lostEnd, checkpointedHighWatermark);
     if (!hasLostLastSegment() || end <= base || !log.damage.isEmpty()) {
       return;
     }
-    LogAppender appender = new LogAppender(log);
-    appender.roll(base);
-    appender.roll(end);
-    log.nextOffset = end;
-    log.unflushedMessages += end - base;
+    log.roll(base);
+    log.roll(end);
+    log.offsets.onAppend(end);
     log.producers.endOffset(end);
     markIncomplete(new Entry(base, end, UNKNOWN_SIZE, 0, true));
     update();
@@ -149,19 +150,18 @@ public final class SegmentInventory {
 
   private void markIncomplete(Entry entry) throws IOException {
     long base = entry.baseOffset();
-    log.environment.reports().incomplete(log.dir, base, entry.endOffset());
+    log.reports().incomplete(log.dir(), base, entry.endOffset());
     if (entry.size() > 0) {
-      SegmentFiles.pad(log.disk, LogFiles.file(log.dir, base, LogFiles.LOG), entry.size());
-      Set<String> names = new LinkedHashSet<>(log.disk.list(log.dir));
-      Segment segment =
-          Segment.open(log.disk, log.dir, names, base, log.nowMs(), 0, log.environment.lookups());
+      SegmentFiles.pad(log.disk, LogFiles.file(log.dir(), base, LogFiles.LOG), entry.size());
+      Set<String> names = new LinkedHashSet<>(log.disk.list(log.dir()));
+      Segment segment = log.openSegment(names, base, 0);
       SegmentFiles.markGap(segment, entry.endOffset());
-      segment.rebuildIndexes(log.config.indexIntervalBytes());
+      segment.rebuildIndexes(log.config().indexIntervalBytes());
       int replaced = log.segments.at(base) == null ? 0 : 1;
       log.segments
           .replace(log.segments.floor(base - 1) + 1, replaced, segment)
           .forEach(Segment::closeFiles);
-      log.exchanges++;
+      log.offsets.onSegmentsReplaced();
     }
     incomplete.merge(base, entry, (first, next) -> first.aborted() > next.aborted() ? first : next);
   }
@@ -169,7 +169,6 @@ public final class SegmentInventory {
   /// The expected file sizes of the active segment and of a few others, in rotation. The caller
   /// compares them without the guard, and passes each mismatch to [#audit].
   public List<SegmentSizes> beginAudit() throws IOException {
-    log.head.removeObsoleteMarker();
     List<SegmentSizes> expected = new ArrayList<>();
     expected.add(SegmentSizes.of(log.segments.active()));
     int closed = log.segments.count() - 1;
@@ -193,7 +192,7 @@ public final class SegmentInventory {
   boolean explainsFailure(long offset) {
     boolean lost = false;
     try {
-      for (int i = Math.max(0, log.segments.floor(offset)); i < log.segments.count(); i++) {
+      for (int i = log.segments.floorOrFirst(offset); i < log.segments.count(); i++) {
         lost |= !verify(log.segments.get(i));
       }
       return lost;
@@ -206,7 +205,7 @@ public final class SegmentInventory {
   ///
   /// @return false if the segment is incomplete now, and another instance has replaced it
   boolean verify(Segment segment) throws IOException {
-    if (log.closed
+    if (log.isClosed()
         || !isReplica()
         || !log.damage.isEmpty()
         || SegmentSizes.of(segment).areOn(log.disk)) {
@@ -214,10 +213,10 @@ public final class SegmentInventory {
     }
     SegmentFiles.restoreUnlinked(log.disk, segment);
     if (segment == log.segments.active()) {
-      new LogAppender(log).roll(log.nextOffset);
+      log.roll(log.offsets.end());
     }
     long base = segment.baseOffset();
-    long end = log.segments.endOffset(log.segments.floor(base), log.nextOffset);
+    long end = log.endOffset(log.segments.floor(base));
     markIncomplete(new Entry(base, end, segment.size(), segment.abortedCount(), true));
     update();
     return false;
@@ -253,18 +252,18 @@ public final class SegmentInventory {
   void onRestored(long baseOffset) throws IOException {
     incomplete.remove(baseOffset);
     update();
-    log.environment
-        .reports()
-        .rebuilt(LogFiles.file(log.dir, baseOffset, LogFiles.LOG), "the segment is complete again");
+    log.reports()
+        .rebuilt(
+            LogFiles.file(log.dir(), baseOffset, LogFiles.LOG), "the segment is complete again");
   }
 
   /// Must precede the removal, replacement or truncation of a segment. [#update] follows it.
   void invalidate() throws IOException {
     settle();
     if (!listed.isEmpty()) {
-      log.disk.delete(log.dir.resolve(SegmentManifest.NAME));
+      log.disk.delete(log.dir().resolve(SegmentManifest.NAME));
       listed = List.of();
-      log.folderDirty = true;
+      log.folder.onEntriesChanged();
     }
   }
 
@@ -286,15 +285,14 @@ public final class SegmentInventory {
         .values()
         .removeIf(entry ->
             log.segments.at(entry.baseOffset()) == null
-                || (entry.size() > 0 && entry.endOffset() > log.nextOffset));
+                || (entry.size() > 0 && entry.endOffset() > log.offsets.end()));
     List<Entry> entries = isReplica() ? entries() : List.of();
     if (entries.equals(listed)) {
       return null;
     }
     unsynced = true;
-    log.folderDirty = true;
-    log.asLeft = false;
-    Path path = log.dir.resolve(SegmentManifest.NAME);
+    log.folder.onEntriesChanged();
+    Path path = log.dir().resolve(SegmentManifest.NAME);
     boolean exists = !listed.isEmpty();
     deferred =
         new DeferredWrite(
@@ -346,13 +344,7 @@ public final class SegmentInventory {
       int size = segment == log.segments.active() ? 0 : segment.size();
       int aborted = Math.max(segment.abortedCount(), lost == null ? 0 : lost.aborted());
       if (size > 0 || aborted > 0) {
-        entries.add(
-            new Entry(
-                segment.baseOffset(),
-                log.segments.endOffset(i, log.nextOffset),
-                size,
-                aborted,
-                lost != null));
+        entries.add(new Entry(segment.baseOffset(), log.endOffset(i), size, aborted, lost != null));
       }
     }
     return entries;
@@ -360,6 +352,7 @@ public final class SegmentInventory {
 
   /// Only the logs of topics can be repaired from other brokers.
   boolean isReplica() {
-    return !log.topicId.equals(Uuid.ZERO_UUID) && !log.topicId.equals(Uuid.METADATA_TOPIC_ID);
+    return !log.folder.topicId().equals(Uuid.ZERO_UUID)
+        && !log.folder.topicId().equals(Uuid.METADATA_TOPIC_ID);
   }
 }

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 /// The view of a log that the trash uses: segment boundaries, ages and hard links. Used under the
 /// log's guard.
 public final class SegmentLinks {
-  private final LogState log;
+  private final StoredLog log;
 
-  SegmentLinks(LogState log) {
+  SegmentLinks(StoredLog log) {
     this.log = log;
   }
 
@@ -26,7 +26,7 @@ public final class SegmentLinks {
     if (log.snapshots.pending().firstStaged() <= to) {
       log.snapshots.pending().writeNow();
     }
-    for (int i = Math.max(0, log.segments.floor(from));
+    for (int i = log.segments.floorOrFirst(from);
         i < log.segments.count() && log.segments.get(i).baseOffset() < to;
         i++) {
       for (String suffix : LogFiles.SEGMENT) {
@@ -39,19 +39,19 @@ public final class SegmentLinks {
   }
 
   private long baseOf(long offset) {
-    return log.segments.get(Math.max(0, log.segments.floor(offset))).baseOffset();
+    return log.segments.get(log.segments.floorOrFirst(offset)).baseOffset();
   }
 
   private void link(Path folder, String name) throws IOException {
-    if (log.disk.exists(log.dir.resolve(name)) && !log.disk.exists(folder.resolve(name))) {
-      log.disk.link(log.dir.resolve(name), folder.resolve(name));
+    if (log.disk.exists(log.dir().resolve(name)) && !log.disk.exists(folder.resolve(name))) {
+      log.disk.link(log.dir().resolve(name), folder.resolve(name));
     }
   }
 
   /// The bytes of the batches from about this offset on; never too few.
   public long bytesFrom(long offset) throws IOException {
     long bytes = 0;
-    int first = Math.max(0, log.segments.floor(offset));
+    int first = log.segments.floorOrFirst(offset);
     for (int i = first; i < log.segments.count(); i++) {
       bytes += log.segments.get(i).size();
     }
@@ -64,11 +64,11 @@ public final class SegmentLinks {
   /// batches before it are read.
   public long newestTimestamp(long from, long to) throws IOException {
     long newest = -1;
-    for (int i = Math.max(0, log.segments.floor(from));
+    for (int i = log.segments.floorOrFirst(from);
         i < log.segments.count() && log.segments.get(i).baseOffset() < to;
         i++) {
       Segment segment = log.segments.get(i);
-      if (log.segments.endOffset(i, log.nextOffset) <= to) {
+      if (log.endOffset(i) <= to) {
         newest = Math.max(newest, log.retentionTimestamp(segment));
         continue;
       }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// [#build] runs without the log's guard, the other methods under it.
 public final class SegmentReindex {
 
-  private final LogState log;
+  private final StoredLog log;
   private final long baseOffset;
   private final Path batches;
   private final IndexRepair indexes;
@@ -32,23 +32,23 @@ public final class SegmentReindex {
   private boolean built;
 
   private SegmentReindex(
-      LogState log, Segment segment, IndexRepair indexes, ProducerRepair producers) {
+      StoredLog log, Segment segment, IndexRepair indexes, ProducerRepair producers) {
     this.log = log;
     this.baseOffset = segment.baseOffset();
     this.batches = segment.path(LogFiles.LOG);
     this.indexes = indexes;
     this.producers = producers;
     this.withoutEpochs =
-        segment == log.segments.first() && log.epochs.epochForOffset(log.logStartOffset) < 0
-            ? new SegmentView(log.disk, segment, log.segments.endOffset(0, log.nextOffset))
+        segment == log.segments.first() && log.epochs().epochForOffset(log.offsets.start()) < 0
+            ? new SegmentView(log.disk, segment, log.endOffset(0))
             : null;
   }
 
   /// Null while batches are unreadable between the preceding producer snapshot and the segment's
   /// end.
-  static @Nullable SegmentReindex begin(LogState log, long baseOffset) throws IOException {
+  static @Nullable SegmentReindex begin(StoredLog log, long baseOffset) throws IOException {
     for (long offset : List.copyOf(log.snapshots.offsets())) {
-      if (!log.disk.exists(LogFiles.file(log.dir, offset, LogFiles.SNAPSHOT))) {
+      if (!log.disk.exists(LogFiles.file(log.dir(), offset, LogFiles.SNAPSHOT))) {
         log.snapshots.delete(offset);
       }
     }
@@ -56,13 +56,13 @@ public final class SegmentReindex {
     NavigableSet<Long> snapshots =
         log.snapshots.offsets().subSet(log.segments.first().baseOffset(), true, baseOffset, true);
     for (int i = snapshots.isEmpty() ? 0 : log.segments.floor(snapshots.last()); i <= index; i++) {
-      if (log.segments.get(i).corruption().atOrBehind(log.logStartOffset) != null) {
+      if (log.segments.get(i).corruption().atOrBehind(log.offsets.start()) != null) {
         return null;
       }
     }
     Segment segment = log.segments.get(index);
     IndexRepair indexes = IndexRepair.begin(log, segment, Workshop.DAMAGE);
-    long endOffset = log.segments.endOffset(index, log.nextOffset);
+    long endOffset = log.endOffset(index);
     return indexes == null
         ? null
         : new SegmentReindex(log, segment, indexes, new ProducerRepair(log, endOffset, snapshots));
@@ -105,8 +105,8 @@ public final class SegmentReindex {
     if (!built || !indexes.finish()) {
       return false;
     }
-    epochs.forEach(log.epochs::insert);
-    log.epochs.truncateFromStart(log.logStartOffset);
+    epochs.forEach(log.epochs()::insert);
+    log.epochs().truncateFromStart(log.offsets.start());
     log.inventory.onRestored(baseOffset);
     return true;
   }

@@ -25,11 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// Leader epochs reach back to the log start. A producer snapshot stands at the local start.
 public final class Tierable {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
+  private final CleanupBounds bounds;
   private final PartitionLog owner;
+  private @Nullable CompactedPrefix scanned;
 
-  Tierable(LogState log, PartitionLog owner) {
+  Tierable(StoredLog log, FlushProgress progress, CleanupBounds bounds, PartitionLog owner) {
     this.log = log;
+    this.progress = progress;
+    this.bounds = bounds;
     this.owner = owner;
   }
 
@@ -38,10 +43,9 @@ public final class Tierable {
   /// @param copiedBelow segments below may leave the disk
   /// @param compactedBelow segments below must leave it, since their copies are compacted
   public void onCopied(long copiedBelow, long compactedBelow) {
-    log.copiedBelow = copiedBelow;
-    log.supersededBelow = compactedBelow;
-    if (!log.config.tier().enabled()) {
-      log.compactedPrefix = null;
+    bounds.onCopied(copiedBelow, compactedBelow);
+    if (!log.config().tier().enabled()) {
+      scanned = null;
     }
   }
 
@@ -49,35 +53,32 @@ public final class Tierable {
   public @Nullable CompactedPrefix compactedPrefix() {
     long start = log.localStartOffset();
     // Local retention has deleted segments, so it has deleted the whole prefix.
-    boolean offloaded = start > log.logStartOffset && log.snapshots.latestSpare() == start;
-    if (log.compactedBelow <= start && (offloaded || !log.config.compact())) {
+    boolean offloaded = start > log.offsets.start() && log.snapshots.latestSpare() == start;
+    if (bounds.compactedBelow() <= start && (offloaded || !log.config().compact())) {
       return CompactedPrefix.NONE;
     }
-    CompactedPrefix scanned = log.compactedPrefix;
-    return scanned != null && scanned.revision() == log.revision() ? scanned : null;
+    return scanned != null && scanned.revision() == log.offsets.revision() ? scanned : null;
   }
 
   /// Prepares a scan, whose result goes to [#onScanned].
   public CompactedPrefixScan scan() {
     List<SegmentView> views = new ArrayList<>();
     for (int i = 0; i < log.segments.count(); i++) {
-      views.add(
-          new SegmentView(
-              log.disk, log.segments.get(i), log.segments.endOffset(i, log.nextOffset)));
+      views.add(new SegmentView(log.disk, log.segments.get(i), log.endOffset(i)));
     }
     return new CompactedPrefixScan(
-        views, log.segments.first().baseOffset(), log.nextOffset, log.revision());
+        views, log.segments.first().baseOffset(), log.offsets.end(), log.offsets.revision());
   }
 
   public void onScanned(CompactedPrefix prefix) {
-    log.compactedPrefix = prefix;
+    scanned = prefix;
   }
 
   /// Rolls the active segment if it begins below the offset, unless the disk is full or the log
   /// damaged.
   public void sealBelow(long offset) throws IOException {
     if (log.segments.active().baseOffset() < offset && log.damage.isEmpty()) {
-      owner.rolled();
+      log.tryRoll();
     }
   }
 
@@ -87,9 +88,9 @@ public final class Tierable {
   /// the remote records or ends in an open transaction. Only decided transactions are uploaded, so
   /// that transaction's marker was lost.
   public boolean mayNeedPrefix() {
-    long end = log.nextOffset;
+    long end = log.offsets.end();
     return end == log.localStartOffset()
-        && (log.epochs.epochForOffset(end - 1) < 0
+        && (log.epochs().epochForOffset(end - 1) < 0
             || log.producers.active().stream()
                 .anyMatch(producer -> producer.currentTxnStartOffset() >= 0));
   }
@@ -97,9 +98,9 @@ public final class Tierable {
   /// The segments with batches that end above `from` and at or below `to`.
   public List<SealedSegment> sealed(long from, long to) throws IOException {
     List<SealedSegment> found = new ArrayList<>();
-    for (int i = Math.max(0, log.segments.floor(from)); i + 1 < log.segments.count(); i++) {
+    for (int i = log.segments.floorOrFirst(from); i + 1 < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
-      long end = log.segments.endOffset(i, log.nextOffset);
+      long end = log.endOffset(i);
       if (end <= to && segment.size() > 0) {
         found.add(
             new SealedSegment(
@@ -122,13 +123,12 @@ public final class Tierable {
   /// decide their transactions. A segment also waits for the snapshot at its end, because the flush
   /// that writes it deletes the older one from which an [#export] would start.
   public long settledBelow() {
-    long durable = Math.min(log.indexedPoint, log.decidedPoint);
-    return Math.min(durable, log.snapshots.pending().firstStaged() - 1);
+    return Math.min(progress.settledPoint(), log.snapshots.pending().firstStaged() - 1);
   }
 
   /// Opens a segment for its copy; null where the segment is gone, or waits for a repair.
   public @Nullable SegmentExport export(SealedSegment sealed) throws IOException {
-    Segment segment = log.closed ? null : log.segments.at(sealed.baseOffset());
+    Segment segment = log.isClosed() ? null : log.segments.at(sealed.baseOffset());
     if (segment == null
         || segment.size() != sealed.size()
         || !segment.corruption().isEmpty()
@@ -144,30 +144,30 @@ public final class Tierable {
         sealed,
         log.disk.openForRead(segment.path(LogFiles.LOG)),
         aborted,
-        log.epochs.below(sealed.endOffset()),
+        log.epochs().below(sealed.endOffset()),
         producers::snapshot);
   }
 
   /// What lies before the first local segment; null where nothing does.
   public @Nullable LogPrefix prefix() throws IOException {
     long end = log.localStartOffset();
-    if (end == log.logStartOffset) {
+    if (end == log.offsets.start()) {
       return null;
     }
     return new LogPrefix(
-        log.logStartOffset,
+        log.offsets.start(),
         end,
-        EpochFile.content(log.epochs, end),
+        EpochFile.content(log.epochs(), end),
         new ProducerRepair(log, end).snapshot());
   }
 
   /// Drops all segments and begins again, empty, behind the prefix. Blocks.
   public void beginBehind(LogPrefix prefix) throws IOException {
-    new LogTruncation(log, owner).behind(prefix);
+    owner.truncation().behind(prefix);
   }
 
   /// See [LogHead#extendLocalTo].
   public void extendLocalTo(long offset) throws IOException {
-    log.head.extendLocalTo(offset);
+    owner.head().extendLocalTo(offset, bounds);
   }
 }

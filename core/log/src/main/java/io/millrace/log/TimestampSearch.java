@@ -104,7 +104,7 @@ public final class TimestampSearch {
   /// Under the log's guard.
   ///
   /// @return whether the search is over; else the batch must be [#read]
-  boolean locate(LogState log, int truncations) throws IOException {
+  boolean locate(StoredLog log, int truncations) throws IOException {
     if (failure != null) {
       throw failure;
     }
@@ -116,7 +116,7 @@ public final class TimestampSearch {
       found = OffsetTimestamp.NONE;
     }
     if (!over) {
-      logStartOffset = log.logStartOffset;
+      logStartOffset = log.offsets.start();
       fromOffset = Math.max(fromOffset, logStartOffset);
       batch = log.forReader(() -> targetMs == LARGEST ? last(log) : next(log));
       over = batch == null && !waiting;
@@ -124,14 +124,14 @@ public final class TimestampSearch {
     return over;
   }
 
-  private @Nullable FileSlice next(LogState log) throws IOException {
+  private @Nullable FileSlice next(StoredLog log) throws IOException {
     PrecedingBatches walk = preceding;
     if (walk == null) {
       FileSlice candidate = nextByHeaders(log);
       if (candidate != null || waiting) {
         return candidate;
       }
-      walk = new PrecedingBatches(log.nextOffset, false);
+      walk = new PrecedingBatches(log.offsets.end(), false);
       preceding = walk;
     }
     FileSlice candidate = walk.next(log, remote);
@@ -139,7 +139,7 @@ public final class TimestampSearch {
     return candidate;
   }
 
-  private @Nullable FileSlice nextByHeaders(LogState log) throws IOException {
+  private @Nullable FileSlice nextByHeaders(StoredLog log) throws IOException {
     waiting = false;
     if (remote != null && fromOffset < log.localStartOffset()) {
       RemoteRead read = remote.batchAtOrAfter(targetMs, fromOffset, log.localStartOffset());
@@ -152,7 +152,7 @@ public final class TimestampSearch {
       }
     }
     int count = log.segments.count();
-    for (int i = Math.max(0, log.segments.floor(fromOffset)); i < count; i++) {
+    for (int i = log.segments.floorOrFirst(fromOffset); i < count; i++) {
       Segment segment = log.segments.get(i);
       if (segment.maxTimestamp() < targetMs && mayHaveLostTarget(log, i)) {
         throw new IncompleteSegmentException(segment);
@@ -167,7 +167,7 @@ public final class TimestampSearch {
     return null;
   }
 
-  private boolean mayHaveLostTarget(LogState log, int index) throws IOException {
+  private boolean mayHaveLostTarget(StoredLog log, int index) throws IOException {
     if (!log.inventory.isIncomplete(log.segments.get(index).baseOffset())
         || index + 1 == log.segments.count()) {
       return false;
@@ -176,7 +176,7 @@ public final class TimestampSearch {
     return following < 0 || following >= targetMs;
   }
 
-  private static @Nullable FileSlice last(LogState log) throws IOException {
+  private static @Nullable FileSlice last(StoredLog log) throws IOException {
     Segment best = null;
     for (Segment segment : log.segments.all()) {
       if (segment.maxTimestamp() >= 0

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// One log's part in a flush of many, which share the syncs of their [io.millrace.runtime.Volume].
 ///
 /// ```
-///  PartitionLog#prepareVolumeFlush                                      under the guard
+///  LogFlusher#prepareVolumeFlush                                        under the guard
 ///  write                             epochs under another name
 ///     the volume is synced
 ///  publishEpochs                     while it isCurrent
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// that the log takes for unsynced as it is, until the end.
 public final class VolumeFlush {
 
-  private final LogState log;
+  private final StoredLog log;
+  private final FlushProgress progress;
   private final @Nullable FlushWrites writes;
   private final long upToOffset;
   private final long firstUndecided;
@@ -35,18 +36,21 @@ public final class VolumeFlush {
   private final int snapshotWrites;
   private final byte @Nullable [] epochs;
 
-  VolumeFlush(LogState log, boolean full) {
+  VolumeFlush(StoredLog log, FlushProgress progress, boolean full) {
     this.log = log;
-    this.writes = full ? new FlushWrites(log) : null;
-    this.upToOffset = log.nextOffset;
+    this.progress = progress;
+    this.writes = full ? new FlushWrites(log, progress) : null;
+    this.upToOffset = log.offsets.end();
     this.firstUndecided = log.firstUndecided();
-    this.truncations = log.truncations;
-    this.fullFlushes = full ? ++log.fullFlushes : log.fullFlushes;
+    this.truncations = log.offsets.truncations();
+    this.fullFlushes = full ? progress.beginFullFlush() : progress.fullFlushes();
     this.snapshotWrites = log.snapshots.writes();
     this.epochs =
-        full && log.epochs.isDirty(upToOffset) ? EpochFile.content(log.epochs, upToOffset) : null;
+        full && log.epochs().isDirty(upToOffset)
+            ? EpochFile.content(log.epochs(), upToOffset)
+            : null;
     if (epochs != null) {
-      log.epochs.markDirty();
+      log.epochs().markDirty();
     }
   }
 
@@ -71,7 +75,7 @@ public final class VolumeFlush {
 
   public void publishEpochs() throws IOException {
     if (epochs != null) {
-      Path file = log.dir.resolve(LogFiles.LEADER_EPOCHS);
+      Path file = log.dir().resolve(LogFiles.LEADER_EPOCHS);
       try {
         log.disk.rename(temporary(), file);
       } catch (NoSuchFileException _) {
@@ -82,14 +86,14 @@ public final class VolumeFlush {
   }
 
   private Path temporary() {
-    return log.dir.resolve(LogFiles.LEADER_EPOCHS + ".tmp");
+    return log.dir().resolve(LogFiles.LEADER_EPOCHS + ".tmp");
   }
 
   /// Whether no truncation and no other full flush has overtaken it. Under the guard.
   public boolean isCurrent() {
-    return !log.closed
-        && truncations == log.truncations
-        && (writes == null || fullFlushes == log.fullFlushes);
+    return !log.isClosed()
+        && truncations == log.offsets.truncations()
+        && (writes == null || fullFlushes == progress.fullFlushes());
   }
 
   /// Deletes the snapshots that the synced ones replace.
@@ -100,13 +104,13 @@ public final class VolumeFlush {
   }
 
   public void complete() {
-    if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs, upToOffset))) {
-      log.epochs.markClean(upToOffset);
+    if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs(), upToOffset))) {
+      log.epochs().markClean(upToOffset);
     }
     if (writes != null) {
       writes.complete();
       log.snapshots.onVolumeSynced(snapshotWrites);
     }
-    log.onFlushed(upToOffset, firstUndecided, writes != null && writes.hasIndexes());
+    progress.onFlush(upToOffset, firstUndecided, writes != null && writes.hasIndexes());
   }
 }

@@ -13,12 +13,19 @@
 /// | `format` | the bytes of batches and small files |
 /// | `shutdown` | how the last process ended, and what a start may trust |
 /// | `hosted` | a log with its directory and its owner |
-/// | `compact`, `scrub` | work in the background: compaction, and the search for corrupt bytes |
-/// | `directory` | all log directories of a node, and when each duty runs |
+/// | `compact` | compaction |
 /// | `inspect` | the files of a stopped node, as `millrace doctor` shows them |
 ///
 /// [PartitionLog] is the entrance. It is mutable, used behind its owner's guard, and allocates
-/// nothing per record.
+/// nothing per record. Features get its [LogView]. Each part of its state has one owner:
+///
+/// | owner | state |
+/// |---|---|
+/// | [LogOffsets] | start and end offsets |
+/// | [FlushProgress] | the recovery point, and the journal's coverage |
+/// | [CleanupBounds] | the progress of compaction and tiering |
+/// | [LogFolder] | path, topic id, unsynced directory entries |
+/// | [LogDamage] | corrupt ranges that block appends |
 ///
 /// Called by `metadata` (Raft's log), `replication` (partitions) and `server` (assembly). Uses only
 /// `runtime` and the vocabulary of kafka-clients.

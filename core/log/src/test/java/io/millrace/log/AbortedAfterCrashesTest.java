@@ -57,9 +57,9 @@ class AbortedAfterCrashesTest {
   private static void goOnInNewSegment(PartitionLog log) throws IOException {
     log.roll();
     append(log, Batches.batch().of(1));
-    FlushTicket flush = log.prepareFlush(true);
+    FlushTicket flush = log.flusher().prepareFlush(true);
     flush.run();
-    log.completeFlush(flush);
+    log.flusher().completeFlush(flush);
   }
 
   private static void append(PartitionLog log, ByteBuffer batch) {

@@ -79,7 +79,7 @@ class CompactedPrefixTest {
   private long localStartAfterRetention(long copiedBelow) throws IOException {
     on.flush(true);
     on.log().tierable().onCopied(copiedBelow, 0);
-    on.log().applyRetention(StagedWorld.START_MS, on.log().logEndOffset());
+    on.log().retention(StagedWorld.START_MS, on.log().logEndOffset()).apply();
     return on.log().localStartOffset();
   }
 

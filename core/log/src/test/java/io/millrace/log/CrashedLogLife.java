@@ -261,9 +261,9 @@ final class CrashedLogLife {
   }
 
   private void flush(PartitionLog log, boolean full) throws IOException {
-    FlushTicket ticket = log.prepareFlush(full);
+    FlushTicket ticket = log.flusher().prepareFlush(full);
     ticket.run();
-    log.completeFlush(ticket);
+    log.flusher().completeFlush(ticket);
     beforeCuts.clear();
     durable = Math.max(durable, log.recoveryPoint());
     if (full) {
@@ -286,7 +286,7 @@ final class CrashedLogLife {
   }
 
   private void retain(PartitionLog log) throws IOException {
-    RetentionResult result = log.applyRetention(StagedWorld.START_MS, log.logEndOffset());
+    RetentionResult result = log.retention(StagedWorld.START_MS, log.logEndOffset()).apply();
     if (config.retentionBytes() < 0) {
       assertThat(result.deletedSegments()).as("seed %s: nothing is a day old", seed).isZero();
     }

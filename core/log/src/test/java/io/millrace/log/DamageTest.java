@@ -95,7 +95,7 @@ class DamageTest extends DamagedLog {
     on.append(batch().by(4, 0, 20).of(2));
     log.roll();
     log.incrementLogStartOffset(22);
-    log.applyRetention(StagedWorld.START_MS, 22);
+    log.retention(StagedWorld.START_MS, 22).apply();
     log.abandon();
     Files.write(older, stale);
     Files.delete(LogFiles.file(on.dir, 22, LogFiles.SNAPSHOT));

@@ -58,14 +58,14 @@ class DeferredFlushTest {
 
   private void finish(FlushTicket flush) throws IOException {
     flush.run();
-    on.log().completeFlush(flush);
+    on.log().flusher().completeFlush(flush);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aTruncationLeavesNoEntryOrSnapshotOfTheFlush(boolean written) throws IOException {
     append(10, 500_000);
-    FlushTicket flush = on.log().prepareFlush(true);
+    FlushTicket flush = on.log().flusher().prepareFlush(true);
     if (written) {
       flush.write();
       assertThat(files(LogFiles.SNAPSHOT)).containsExactly(10L);
@@ -85,7 +85,7 @@ class DeferredFlushTest {
   @ValueSource(booleans = {false, true})
   void appendsDuringAFlushKeepEveryIndexEntryOnce(boolean written) throws IOException {
     append(100, 10);
-    FlushTicket flush = on.log().prepareFlush(true);
+    FlushTicket flush = on.log().flusher().prepareFlush(true);
     if (written) {
       flush.write();
     }
@@ -105,9 +105,9 @@ class DeferredFlushTest {
   @Test
   void aFlushDoesNotCreateTheFilesOfADeletedSegmentAgain() throws IOException {
     append(10, 500_000);
-    FlushTicket flush = on.log().prepareFlush(true);
+    FlushTicket flush = on.log().flusher().prepareFlush(true);
 
-    on.with("retention.ms", 1).log().applyRetention(StagedWorld.START_MS + 1_000, 10);
+    on.with("retention.ms", 1).log().retention(StagedWorld.START_MS + 1_000, 10).apply();
     finish(flush);
 
     assertThat(files(LogFiles.LOG)).containsExactly(10L);
@@ -120,7 +120,7 @@ class DeferredFlushTest {
     append(10, 500_000);
     on.flush(true);
     append(10, 500_000);
-    FlushTicket flush = on.log().prepareFlush(true);
+    FlushTicket flush = on.log().flusher().prepareFlush(true);
 
     append(3, 10);
     finish(flush);
@@ -136,7 +136,7 @@ class DeferredFlushTest {
     on.log().roll();
     append(2, 10);
     assertThat(files(LogFiles.SNAPSHOT)).isEmpty();
-    assertThat(on.log().fullFlushDue()).isTrue();
+    assertThat(on.log().flusher().fullFlushDue()).isTrue();
 
     on.log().abandon();
     on.open(new LogOpenState(0, 0, LastStop.KILLED, Uuid.ZERO_UUID));
@@ -155,7 +155,7 @@ class DeferredFlushTest {
     append(2, 10);
     on.log().roll();
 
-    on.with("retention.ms", 1).log().applyRetention(StagedWorld.START_MS + 1_000, 3);
+    on.with("retention.ms", 1).log().retention(StagedWorld.START_MS + 1_000, 3).apply();
 
     assertThat(files(LogFiles.LOG)).containsExactly(3L, 5L);
     assertThat(files(LogFiles.SNAPSHOT)).containsExactly(3L);
@@ -183,15 +183,15 @@ class DeferredFlushTest {
   void aSpareThatIsWrittenDuringASyncOfTheVolumeNeedsAnotherFlush() throws IOException {
     on.open(new LogOpenState(0, 0, LastStop.UNKNOWN, new Uuid(3, 4)));
     append(3, 10);
-    VolumeFlush flush = on.log().prepareVolumeFlush(true);
+    VolumeFlush flush = on.log().flusher().prepareVolumeFlush(true);
     flush.write();
     flush.publishEpochs();
 
-    on.with("retention.ms", 1).log().applyRetention(StagedWorld.START_MS + 1_000, 3);
+    on.with("retention.ms", 1).log().retention(StagedWorld.START_MS + 1_000, 3).apply();
     flush.complete();
 
     assertThat(files(LogFiles.SPARE_SNAPSHOT)).containsExactly(3L);
-    assertThat(on.log().fullFlushDue()).isTrue();
+    assertThat(on.log().flusher().fullFlushDue()).isTrue();
   }
 
   @Test

@@ -108,7 +108,7 @@ class IdempotenceTest {
     }
     on.log().roll();
     on.log().incrementLogStartOffset(12);
-    on.log().applyRetention(StagedWorld.START_MS, 12);
+    on.log().retention(StagedWorld.START_MS, 12).apply();
 
     assertThat(on.refused(batch().values(11).by(5, 0, 0).of(2)).error())
         .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -119,7 +119,7 @@ class IdempotenceTest {
     produces(0, 0, 2);
     on.log().roll();
     on.log().incrementLogStartOffset(2);
-    on.log().applyRetention(StagedWorld.START_MS, 2);
+    on.log().retention(StagedWorld.START_MS, 2).apply();
 
     on.refused(batch().at(StagedWorld.START_MS + 1).by(5, 0, 0).of(2));
     assertThat(on.append(batch().by(5, 0, 0).of(2))).isInstanceOf(AppendOutcome.Duplicate.class);

@@ -156,7 +156,7 @@ class KafkaJudgesTest {
   void itsStartEndsTheJournalsClaims() throws Exception {
     on.append(batch().of(3));
     on.log().updateConfig(on.log().config().with("flush.messages", 1));
-    on.log().prepareFlush(false, () -> 7).run();
+    on.log().flusher().prepareFlush(false, () -> 7).run();
     on.log().abandon();
     assertThat(files(".journal.deleted")).hasSize(1);
     assertThat(files(".txnindex")).hasSize(1);

@@ -127,9 +127,9 @@ final class LogFixture implements AutoCloseable {
 
   void flush(boolean full) {
     try {
-      FlushTicket ticket = log().prepareFlush(full);
+      FlushTicket ticket = log().flusher().prepareFlush(full);
       ticket.run();
-      log().completeFlush(ticket);
+      log().flusher().completeFlush(ticket);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -74,9 +74,9 @@ class RecoveryFuzzTest {
                     .of(4);
             append(log, batch, i / 20);
           }
-          FlushTicket ticket = log.prepareFlush(true);
+          FlushTicket ticket = log.flusher().prepareFlush(true);
           ticket.run();
-          log.completeFlush(ticket);
+          log.flusher().completeFlush(ticket);
           append(log, Batches.batch().of(3), 3);
           log.close();
           for (String name : node.disk().list(DIR)) {
@@ -216,7 +216,7 @@ class RecoveryFuzzTest {
     append(log, Batches.batch().of(2), 9);
     log.truncateTo(Math.max(log.logStartOffset(), end - random.nextInt(100)));
     append(log, Batches.batch().of(2), 9);
-    log.applyRetention(StagedWorld.START_MS + random.nextInt(2) * (1L << 40), end);
+    log.retention(StagedWorld.START_MS + random.nextInt(2) * (1L << 40), end).apply();
     log.close();
   }
 

@@ -115,7 +115,7 @@ class SegmentInventoryTest {
   @Test
   void retentionAndTruncationAreNoLoss() throws IOException {
     on.log().incrementLogStartOffset(4);
-    on.log().applyRetention(StagedWorld.START_MS, 12);
+    on.log().retention(StagedWorld.START_MS, 12).apply();
     on.log().truncateTo(5);
     on.log().abandon();
 
@@ -130,7 +130,7 @@ class SegmentInventoryTest {
     on.with("retention.ms", 1).log().roll();
     delete(12, LogFiles.LOG);
 
-    on.log().applyRetention(StagedWorld.START_MS + 10, 12);
+    on.log().retention(StagedWorld.START_MS + 10, 12).apply();
 
     assertThat(on.log().logStartOffset()).isEqualTo(12);
   }
@@ -141,7 +141,7 @@ class SegmentInventoryTest {
     delete(0, LogFiles.TIME_INDEX);
     delete(4, LogFiles.TIME_INDEX, LogFiles.OFFSET_INDEX);
 
-    log.applyRetention(StagedWorld.START_MS, 12);
+    log.retention(StagedWorld.START_MS, 12).apply();
 
     assertThat(log.searchTimestamp(StagedWorld.START_MS + 1).offset()).isEqualTo(5);
     assertThat(on.reports.rebuilt).hasSize(2);
@@ -227,7 +227,7 @@ class SegmentInventoryTest {
     on.open(stored).close();
 
     PartitionLog log = on.open(stored);
-    log.applyRetention(StagedWorld.START_MS, 12);
+    log.retention(StagedWorld.START_MS, 12).apply();
     assertThat(log.logStartOffset()).isEqualTo(4);
     assertThat(log.head().confirmedStart()).isZero();
 
@@ -239,7 +239,7 @@ class SegmentInventoryTest {
   @ValueSource(strings = {"manifest", "renamed files", "leader epochs"})
   void retentionIsRecognizedWithoutACheckpoint(String evidence) throws IOException {
     on.log().incrementLogStartOffset(4);
-    List<Path> renamed = on.log().applyRetention(StagedWorld.START_MS, 12).files();
+    List<Path> renamed = on.log().retention(StagedWorld.START_MS, 12).apply().files();
     on.log().close();
     if (!evidence.equals("manifest")) {
       Files.delete(on.dir.resolve(SegmentManifest.NAME));

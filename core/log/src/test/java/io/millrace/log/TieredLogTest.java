@@ -54,7 +54,7 @@ class TieredLogTest {
 
   private long localStartAfterRetention(long copiedBelow) throws IOException {
     on.log().tierable().onCopied(copiedBelow, 0);
-    on.log().applyRetention(StagedWorld.START_MS, on.log().logEndOffset());
+    on.log().retention(StagedWorld.START_MS, on.log().logEndOffset()).apply();
     return on.log().localStartOffset();
   }
 
@@ -97,9 +97,9 @@ class TieredLogTest {
 
   @Test
   void aNewSpareAsksForAFlush() throws IOException {
-    assertThat(offloaded().fullFlushDue()).isTrue();
+    assertThat(offloaded().flusher().fullFlushDue()).isTrue();
     on.flush(true);
-    assertThat(on.log().fullFlushDue()).isFalse();
+    assertThat(on.log().flusher().fullFlushDue()).isFalse();
   }
 
   @Test
@@ -134,7 +134,7 @@ class TieredLogTest {
 
   @Test
   void anActiveSegmentBeyondTheLocalRetentionIsSealedToBeCopied() throws IOException {
-    on.with("local.retention.ms", 1_000).log().applyRetention(StagedWorld.START_MS + 60_000, 31);
+    on.with("local.retention.ms", 1_000).log().retention(StagedWorld.START_MS + 60_000, 31).apply();
 
     assertThat(on.log().tierable().sealed(0, 31))
         .extracting(SealedSegment::endOffset)
@@ -145,7 +145,7 @@ class TieredLogTest {
   void aLogThatIsNoLongerTieredBeginsWithItsFirstSegment() throws IOException {
     offloaded();
 
-    on.with("remote.storage.enable", false).log().applyRetention(StagedWorld.START_MS, 31);
+    on.with("remote.storage.enable", false).log().retention(StagedWorld.START_MS, 31).apply();
 
     assertThat(on.log().logStartOffset()).isEqualTo(30);
   }
@@ -264,13 +264,13 @@ class TieredLogTest {
         log.roll();
       }
       for (int round = 0; round <= seed % 3; round++) {
-        FlushTicket flush = log.prepareFlush(true);
+        FlushTicket flush = log.flusher().prepareFlush(true);
         flush.run();
-        log.completeFlush(flush);
+        log.flusher().completeFlush(flush);
         node.disk().faults().capacity(0);
         log.tierable().onCopied(30, 0);
-        log.applyRetention(StagedWorld.START_MS, 30);
-        log.applyRetention(StagedWorld.START_MS, 30);
+        log.retention(StagedWorld.START_MS, 30).apply();
+        log.retention(StagedWorld.START_MS, 30).apply();
         assertThat(log.localStartOffset()).isEqualTo(10L * (round + 1));
       }
       node.disk().faults().capacity(Long.MAX_VALUE);

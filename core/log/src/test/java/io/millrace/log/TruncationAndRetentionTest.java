@@ -101,11 +101,11 @@ class TruncationAndRetentionTest {
   @Test
   void aFlushThatBeganBeforeACutPromisesNothing() throws IOException {
     fill(40);
-    FlushTicket ticket = on.log().prepareFlush(true);
+    FlushTicket ticket = on.log().flusher().prepareFlush(true);
     on.log().truncateTo(60);
     fill(5);
     ticket.run();
-    on.log().completeFlush(ticket);
+    on.log().flusher().completeFlush(ticket);
     assertThat(on.log().recoveryPoint()).isLessThanOrEqualTo(60);
   }
 
@@ -124,10 +124,10 @@ class TruncationAndRetentionTest {
     fill(40);
     on.with("retention.ms", 1_000);
     long now = on.world.nowMs();
-    RetentionResult kept = on.log().applyRetention(now + 900, 120);
+    RetentionResult kept = on.log().retention(now + 900, 120).apply();
     assertThat(kept.deletedSegments()).isZero();
 
-    RetentionResult part = on.log().applyRetention(now + 1_015, 120);
+    RetentionResult part = on.log().retention(now + 1_015, 120).apply();
     assertThat(part.deletedSegments()).isBetween(1, 10);
     assertThat(part.logStartOffset()).isEqualTo(on.log().logStartOffset());
     assertThat(part.files()).allMatch(f -> f.toString().endsWith(".deleted") && Files.exists(f));
@@ -136,7 +136,7 @@ class TruncationAndRetentionTest {
     long start = on.log().logStartOffset();
     assertThat(on.readAll(start)).hasSize((int) (120 - start));
 
-    on.log().applyRetention(now + 10_000, 120);
+    on.log().retention(now + 10_000, 120).apply();
     assertThat(on.log().logStartOffset()).isEqualTo(120);
     assertThat(on.log().segmentCount()).isEqualTo(1);
     assertThat(on.appended(batch().of(1)).firstOffset()).isEqualTo(120);
@@ -149,7 +149,7 @@ class TruncationAndRetentionTest {
   void keepsWhatIsNotReplicatedYet() throws IOException {
     fill(40);
     on.with("retention.ms", 1_000);
-    on.log().applyRetention(on.world.nowMs() + 100_000, 50);
+    on.log().retention(on.world.nowMs() + 100_000, 50).apply();
     assertThat(on.log().logStartOffset()).isLessThanOrEqualTo(50).isGreaterThan(20);
   }
 
@@ -157,7 +157,7 @@ class TruncationAndRetentionTest {
   void keepsToItsSize() throws IOException {
     fill(40);
     on.with("retention.bytes", 5_000).with("retention.ms", -1);
-    on.log().applyRetention(on.world.nowMs(), 120);
+    on.log().retention(on.world.nowMs(), 120).apply();
     assertThat(on.log().size()).isBetween(5_000L, 7_000L);
   }
 
@@ -165,9 +165,9 @@ class TruncationAndRetentionTest {
   void compactedTopicsLoseOnlyWhatWasDeleted() throws IOException {
     fill(40);
     on.with("retention.bytes", 10).with("cleanup.policy", "compact");
-    assertThat(on.log().applyRetention(on.world.nowMs(), 120).deletedSegments()).isZero();
+    assertThat(on.log().retention(on.world.nowMs(), 120).apply().deletedSegments()).isZero();
     on.log().incrementLogStartOffset(60);
-    assertThat(on.log().applyRetention(on.world.nowMs(), 120).deletedSegments()).isPositive();
+    assertThat(on.log().retention(on.world.nowMs(), 120).apply().deletedSegments()).isPositive();
     assertThat(on.readAll(60)).hasSize(60);
   }
 
@@ -176,7 +176,7 @@ class TruncationAndRetentionTest {
     fill(40);
     LogRead.Data held = (LogRead.Data) on.log().read(0, 500, 120, true);
     on.log().incrementLogStartOffset(100);
-    for (Path file : on.log().applyRetention(on.world.nowMs(), 120).files()) {
+    for (Path file : on.log().retention(on.world.nowMs(), 120).apply().files()) {
       Files.delete(file);
     }
     assertThat(LogFixture.records(held).records().iterator().next().offset()).isZero();

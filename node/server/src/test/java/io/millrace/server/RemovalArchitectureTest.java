@@ -30,9 +30,11 @@ class RemovalArchitectureTest {
           PartitionLog;   truncateFullyAndStartAt;        RecordRemoval MetadataLog DirectoryMove
           Tierable;       beginBehind;                    RecordRemoval DirectoryMove
           LogTruncation;  to|fullyTo|behind;              PartitionLog Tierable
-          Segment;        markDeleted;                    Retention Compactable LogState
+          LogOffsets;     beginTruncation|truncateTo;     LogTruncation
+          LogOffsets;     moveStart;                      PartitionLog LogHead LogTruncation
+          Segment;        markDeleted;                    Retention Compactable StoredLog
           Segment;        truncateToPosition;             LogTruncation
-          LogState;       deleteNow;                      LogTruncation LogRecovery
+          StoredLog;      deleteNow;                      LogTruncation LogRecovery
           Compactable;    exchange;                       SegmentWriter SegmentRefill
           LogDirectories; delete;                         ReplicaLogs
           FolderRemoval;  removeFolder|removeAtOnce;      LogDirectories FutureLogs TrashDuty

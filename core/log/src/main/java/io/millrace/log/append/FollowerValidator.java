@@ -93,6 +93,9 @@ public final class FollowerValidator {
         firstOffset = base;
       }
       lastOffset = BatchHeader.lastOffset(bytes, batch);
+      if (lastOffset + 1 <= base) {
+        return refuse(Errors.CORRUPT_MESSAGE, "The offsets of the batch at " + base + " overflow");
+      }
       maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(bytes, batch));
       skippedOffsets += lastOffset + 1 - expected - BatchHeader.recordCount(bytes, batch);
       batch += size;

@@ -49,6 +49,10 @@ public final class LogSegments {
     return low;
   }
 
+  public int floorOrFirst(long offset) {
+    return Math.max(0, floor(offset));
+  }
+
   /// Where the segment at `index` ends: the base offset of the next.
   ///
   /// @param logEndOffset for the active one
@@ -110,7 +114,7 @@ public final class LogSegments {
   /// @param piece lent
   public void rewriteFrom(long offset, int position, long mostBytes, ByteBuffer piece)
       throws IOException {
-    int first = Math.max(0, floor(offset));
+    int first = floorOrFirst(offset);
     long left = mostBytes;
     for (int i = count() - 1; i >= first && left > 0; i--) {
       Segment segment = get(i);

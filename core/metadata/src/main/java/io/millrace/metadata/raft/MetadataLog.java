@@ -413,7 +413,7 @@ public final class MetadataLog implements RaftLog {
         return false;
       }
       RetentionResult retention =
-          log.applyRetention(world.clock().wallMs(), highWatermark.offset());
+          log.retention(world.clock().wallMs(), highWatermark.offset()).apply();
       List<Path> forgotten = snapshots.forgetBefore(id);
       LOG.info(
           "Metadata before snapshot {} is deleted: {} ({} snapshots, {} segments)",
@@ -458,9 +458,9 @@ public final class MetadataLog implements RaftLog {
       return;
     }
     try {
-      FlushTicket ticket = log.prepareFlush(full);
+      FlushTicket ticket = log.flusher().prepareFlush(full);
       ticket.run();
-      log.completeFlush(ticket);
+      log.flusher().completeFlush(ticket);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -254,7 +254,7 @@ final class DirectoryMove {
     }
     note(log);
     // A copy is faster than a device. At the kernel's limit of dirty pages, the loops would stop.
-    log.prepareWriteBack().run();
+    log.flusher().prepareWriteBack().run();
     return log.logEndOffset() > before ? 0 : RETRY_NANOS;
   }
 
@@ -270,9 +270,9 @@ final class DirectoryMove {
 
   private long finish(HostedLog to) throws IOException {
     partition.swap().copyFreshness(to.log());
-    FlushTicket all = to.log().prepareFlush(true);
+    FlushTicket all = to.log().flusher().prepareFlush(true);
     all.run();
-    to.log().completeFlush(all);
+    to.log().flusher().completeFlush(all);
     boolean[] promoted = new boolean[1];
     directories
         .futures()

@@ -123,9 +123,9 @@ public final class LogSwap {
         return false;
       }
     }
-    FlushTicket flush = copy.prepareFlush(false);
+    FlushTicket flush = copy.flusher().prepareFlush(false);
     flush.run();
-    copy.completeFlush(flush);
+    copy.flusher().completeFlush(flush);
     return true;
   }
 

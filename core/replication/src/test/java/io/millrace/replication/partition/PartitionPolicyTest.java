@@ -167,11 +167,11 @@ class PartitionPolicyTest {
     partition.guarded(log -> log.roll());
     append();
     partition.guarded(log -> {
-      FlushTicket flush = log.prepareFlush(true);
+      FlushTicket flush = log.flusher().prepareFlush(true);
       flush.run();
-      log.completeFlush(flush);
+      log.flusher().completeFlush(flush);
       log.tierable().onCopied(1, 0);
-      log.applyRetention(log.nowMs(), log.logEndOffset());
+      log.retention(log.nowMs(), log.logEndOffset()).apply();
     });
 
     ReadRequest request = new ReadRequest();

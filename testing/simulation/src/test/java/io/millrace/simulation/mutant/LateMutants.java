@@ -94,7 +94,7 @@ final class LateMutants {
         Mutant.of(
                 "a flush counts what came while it ran",
                 "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=power",
-                in("log.PartitionLog", "completeFlush").asksItself("logEndOffset", "upToOffset"))
+                in("log.LogFlusher", "completeFlush").asksItself("logEndOffset", "upToOffset"))
             .caught(1, Set.of("SyncedSurvives")));
   }
 }

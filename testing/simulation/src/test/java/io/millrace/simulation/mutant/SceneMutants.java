@@ -71,7 +71,7 @@ final class SceneMutants {
         of(
             "a partial flush promises the indexes",
             "LogScenes.aPartialFlushPromisesNoIndexes",
-            in("log.PartitionLog", "completeFlush").takes("isFull", true)),
+            in("log.LogFlusher", "completeFlush").takes("isFull", true)),
         of(
             "retention by size takes a segment too many",
             "LogScenes.retentionKeepsTheSizeAskedFor",

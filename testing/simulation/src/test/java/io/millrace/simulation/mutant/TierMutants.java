@@ -191,7 +191,7 @@ final class TierMutants {
             CALM,
             1,
             "CopiedBeforeDropped",
-            in("log.Retention", "copiedAmong").misreads("copiedBelow", Long.MAX_VALUE),
+            in("log.Retention", "copiedAmong").takes("copiedBelow", Long.MAX_VALUE),
             in("log.Retention", "delete").doesNotCall("check")),
         of(
             "calls remote offsets out of range",
