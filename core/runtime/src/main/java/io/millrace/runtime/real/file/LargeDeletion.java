@@ -35,12 +35,25 @@ final class LargeDeletion {
     }
     try {
       Files.deleteIfExists(path);
-      return isNameless(descriptor) && LibC.isOnlyDescriptor(descriptor)
+      return isNameless(descriptor)
+              && detectsOtherDescriptors(descriptor)
+              && LibC.isOnlyDescriptor(descriptor)
           ? shorten(descriptor, bytes, path.toAbsolutePath().resolveSibling("."), hurry)
           : 0;
     } finally {
       LibC.close(descriptor);
     }
+  }
+
+  /// Probes the file system: it must refuse the lease while the file is open a second time.
+  private static boolean detectsOtherDescriptors(int descriptor) {
+    int second = LibC.open(Path.of("/proc/self/fd/" + descriptor), LibC.O_RDONLY);
+    if (second < 0) {
+      return false;
+    }
+    boolean detected = !LibC.isOnlyDescriptor(descriptor);
+    LibC.close(second);
+    return detected;
   }
 
   private static boolean isNameless(int descriptor) {

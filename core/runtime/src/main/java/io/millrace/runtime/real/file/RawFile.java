@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// file by then; that is checked, and the channel does the work. So it does where too many files
 /// are open twice already.
 ///
-/// Which pages are cached is asked with `cachestat`, and where that is missing with `mincore` over
-/// a mapping that is never read. It reaches beyond the file's end, so that a growing file is seldom
-/// mapped anew.
+/// Which pages are cached is asked with `cachestat`, and until that has proved to work with
+/// `mincore` over a mapping that is never read. It reaches beyond the file's end, so that a growing
+/// file is seldom mapped anew.
 final class RawFile {
 
   private static final int NOT_OPENED = -2;
@@ -49,6 +49,10 @@ final class RawFile {
 
   /// For questions about a file that nobody has written to.
   private int asking;
+
+  /// Whether `cachestat` has reported a page of this file. On a stacked file system, such as
+  /// overlayfs, it succeeds and always returns 0.
+  private boolean cachestatWorks;
 
   private boolean closed;
 
@@ -190,9 +194,11 @@ final class RawFile {
 
   private boolean isResident(int asked, Path path, long position, long length) {
     long cached = LibC.cachedPages(asked, position, length, PAGES.get());
-    if (cached < 0) {
+    cachestatWorks |= cached > 0;
+    if (cached < 0 || !cachestatWorks) {
       return isMappedResident(path, position, length);
     }
+    unmap();
     int page = LibC.pageBytes();
     return cached >= (position + length - 1) / page - position / page + 1;
   }
