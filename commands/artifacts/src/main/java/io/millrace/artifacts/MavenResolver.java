@@ -27,6 +27,7 @@ import org.eclipse.aether.resolution.ArtifactRequest;
 import org.eclipse.aether.resolution.ArtifactResult;
 import org.eclipse.aether.resolution.DependencyRequest;
 import org.eclipse.aether.transfer.AbstractTransferListener;
+import org.eclipse.aether.transfer.TransferCancelledException;
 import org.eclipse.aether.transfer.TransferEvent;
 import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 import org.eclipse.aether.util.repository.SimpleResolutionErrorPolicy;
@@ -157,12 +158,18 @@ public record MavenResolver(Path settings, PrintStream progress) {
             .build();
     try (Context maven = Runtimes.INSTANCE.getRuntime().create(overrides)) {
       RepositorySystem system = maven.repositorySystem();
-      RepositorySystemSession session = session(maven);
+      RepositorySystemSession session = session(maven, problems);
       List<RemoteRepository> repositories =
-          user.repositories(
-              maven.contextOverrides().getActiveProfileIds(), session.getUserProperties());
-      T result =
-          resolution.run(system, session, system.newResolutionRepositories(session, repositories));
+          system.newResolutionRepositories(
+              session,
+              user.repositories(
+                  maven.contextOverrides().getActiveProfileIds(), session.getUserProperties()));
+      problems.require(repositories);
+      T result = resolution.run(system, session, repositories);
+      if (problems.hasRequiredFailed()) {
+        throw new RepositoryException(
+            "a repository failed, so the result may be the wrong version");
+      }
       problems.lines().forEach(line -> progress.println("  warning: " + line));
       return result;
     } catch (RepositoryException e) {
@@ -171,12 +178,21 @@ public record MavenResolver(Path settings, PrintStream progress) {
   }
 
   /// By default, Maven treats a missing POM as one without dependencies, and caches failures.
-  private DefaultRepositorySystemSession session(Context maven) {
+  private DefaultRepositorySystemSession session(Context maven, RepositoryProblems problems) {
     return new DefaultRepositorySystemSession(maven.repositorySystemSession())
         .setArtifactDescriptorPolicy(new SimpleArtifactDescriptorPolicy(false, false))
         .setResolutionErrorPolicy(new SimpleResolutionErrorPolicy(false, false))
         .setTransferListener(
             new AbstractTransferListener() {
+              /// Maven would continue with the next repository, and cache its artifact of the same
+              /// name for later runs.
+              @Override
+              public void transferInitiated(TransferEvent event) throws TransferCancelledException {
+                if (problems.hasRequiredFailed()) {
+                  throw new TransferCancelledException("cancelled, because a repository failed");
+                }
+              }
+
               @Override
               public void transferSucceeded(TransferEvent event) {
                 String name =

@@ -9,11 +9,13 @@ import org.eclipse.aether.RepositoryEvent;
 import org.eclipse.aether.repository.RemoteRepository;
 import org.eclipse.aether.transfer.ArtifactNotFoundException;
 import org.eclipse.aether.transfer.MetadataNotFoundException;
+import org.eclipse.aether.transfer.TransferCancelledException;
 
 /// The first failure of each repository. The resolver continues with the next repository, so its
 /// result alone would report a missing artifact, or nothing. Thread-safe.
 final class RepositoryProblems extends AbstractRepositoryListener {
   private final Map<String, String> byRepository = new ConcurrentSkipListMap<>();
+  private volatile List<RemoteRepository> required = List.of();
 
   @Override
   public void artifactDownloaded(RepositoryEvent event) {
@@ -30,6 +32,7 @@ final class RepositoryProblems extends AbstractRepositoryListener {
     if (failure != null
         && !(failure instanceof ArtifactNotFoundException)
         && !(failure instanceof MetadataNotFoundException)
+        && !(failure.getCause() instanceof TransferCancelledException)
         && event.getRepository() instanceof RemoteRepository repository) {
       byRepository.putIfAbsent(repository.getId(), describe(repository, failure));
     }
@@ -53,6 +56,16 @@ final class RepositoryProblems extends AbstractRepositoryListener {
             repository.getId(),
             root.getMessage() == null ? root : root.getMessage(),
             tls ? "; for a private CA, set MAVEN_OPTS=-Djavax.net.ssl.trustStore=FILE" : "");
+  }
+
+  /// Sets the repositories whose failure ends the download. Those that a dependency's POM adds are
+  /// searched last, and may be long gone.
+  void require(List<RemoteRepository> repositories) {
+    required = repositories;
+  }
+
+  boolean hasRequiredFailed() {
+    return required.stream().map(RemoteRepository::getId).anyMatch(byRepository::containsKey);
   }
 
   List<String> lines() {

@@ -86,9 +86,13 @@ class RepositorySettingsTest {
           .hasMessageContainingAll("repository company failed", "401");
 
       publish("1", "central");
-      assertThat(resolve("1", local, "")).hasContent("central");
-      assertThat(progress.toString(StandardCharsets.UTF_8))
-          .contains("warning: repository company failed");
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThatThrownBy(() -> resolve("1", local, ""))
+            .hasMessageContainingAll("repository company failed", "401")
+            .hasMessageNotContaining("repository disk failed");
+      }
+      publish("1", "company");
+      assertThat(resolve("1", profile("a", repository("company", "")), "")).hasContent("company");
     } finally {
       server.stop(0);
     }
