@@ -22,6 +22,8 @@ class CheckoutBuildTest {
   @BeforeEach
   void createCheckout() throws IOException {
     write("millrace", Files.readString(Millrace.launcher()));
+    String script = "commands/cli/build-checkout";
+    write(script, Files.readString(Millrace.launcher().resolveSibling(script)));
     write("pom.xml", "");
     write("commands/cli/target/dist/lib/millrace.jar", "");
     write("tools/release", "JAVA_VERSION=\"25\"\n");

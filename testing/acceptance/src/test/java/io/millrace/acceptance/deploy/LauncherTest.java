@@ -16,8 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
@@ -111,6 +114,44 @@ class LauncherTest {
     assertThat(javaArguments("kafka-run-class Tool", agent)).doesNotContain("-javaagent:");
     assertThat(javaArguments("start", "KAFKA_OPTS="))
         .doesNotContain("-Dmillrace.jmx", "management");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "linux-gnu, x86_64, true",
+    "linux, aarch64, true",
+    "linux-gnu, s390x, false",
+    "linux-musl, x86_64, false",
+    "darwin23, x86_64, false",
+    "darwin24.1.0, aarch64, false",
+    "freebsd14.1, aarch64, false"
+  })
+  void onlyItsOwnPlatformGetsANativeLibrary(String system, String processor, boolean shipped)
+      throws IOException {
+    String arguments = javaArguments("dev", "OSTYPE=" + system + " HOSTTYPE=" + processor);
+
+    assertThat(arguments.contains("lib/native")).isEqualTo(shipped);
+    assertThat(arguments.contains(processor + "/libzstd-jni.so")).isEqualTo(shipped);
+  }
+
+  /// The JVM ignores a pattern that matches nothing, as after the move of a package.
+  @Smoke
+  @Test
+  void eachCompilerDirectiveMatchesAClass() throws IOException {
+    List<String> classes = new ArrayList<>();
+    try (var jars = Files.newDirectoryStream(Millrace.libraries(), "*.jar")) {
+      for (Path path : jars) {
+        try (var jar = new JarFile(path.toFile())) {
+          jar.stream().forEach(entry -> classes.add(entry.getName().replace('/', '.')));
+        }
+      }
+    }
+    String options = Files.readString(Millrace.libraries().resolve("launcher/node.options"));
+
+    assertThat(
+            Pattern.compile("Scaling,([\\w.]+)").matcher(options).results().map(it -> it.group(1)))
+        .isNotEmpty()
+        .allMatch(prefix -> classes.stream().anyMatch(name -> name.startsWith(prefix)));
   }
 
   /// The JVM opens the port before the command finds that it has no configuration.
