@@ -103,7 +103,8 @@ public final class Deadline {
     failure = onExpiry;
   }
 
-  /// Runs `action` repeatedly on the main thread while the command is stalled. It must not block.
+  /// Runs `action` repeatedly on the main thread while the command is stalled. It must not block,
+  /// and may end the command with a [CommandFailure].
   public void whileStalled(Runnable action) {
     onStall = action;
   }

@@ -1,6 +1,7 @@
 package io.millrace.cli.client;
 
 import io.millrace.admin.change.ClientConsent;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.cli.node.RunningNodes;
 import io.millrace.cli.profile.Profile;
 import io.millrace.cli.profile.Profiles;
@@ -8,16 +9,15 @@ import io.millrace.security.TlsProperties;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
-import io.millrace.toolkit.Sockets;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.input.NodeProperties;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 
 /// How a command reaches the cluster; the same options everywhere.
 public final class ClientOptions {
-  private static final int CONNECT_TIMEOUT_MS = 3_000;
   private static final int DEFAULT_TIMEOUT_SECONDS = 15;
   private static final int MAX_TIMEOUT_SECONDS = 2_000_000;
   private static final List<String> CLIENT_TIMEOUTS =
@@ -72,7 +71,7 @@ public final class ClientOptions {
   @Nullable CommandSpec command;
 
   private Profile profiled = new Profile("", "", Map.of());
-  private volatile @Nullable QuorumWatch quorum;
+  private volatile UnaryOperator<CommandFailure> explanation = UnaryOperator.identity();
 
   /// Properties for a client of Kafka's, once at least one bootstrap server accepts a connection: a
   /// client of Kafka's would retry for its whole timeout where nobody listens.
@@ -98,23 +97,30 @@ public final class ClientOptions {
     if (!profiled.commandConfig().isEmpty()) {
       config.putAll(NodeProperties.read(Path.of(profiled.commandConfig())));
     }
-    config.putAll(profiled.properties());
+    config.putAll(SettingUnits.convert(profiled.properties()));
     if (file != null) {
       config.putAll(NodeProperties.read(file));
     }
-    config.putAll(properties);
+    config.putAll(SettingUnits.convert(properties));
     config.put("bootstrap.servers", bootstrap);
     config.put(
         "client.id",
         ClientConsent.accepting(String.valueOf(config.get("client.id")), acceptedRisks()));
     Duration limit = limit(config);
     Deadline.current().start(limit, () -> timedOut(limit));
-    requireListener();
     try {
       Map<String, Object> complete = TlsProperties.forKafka(config);
-      var watch = new QuorumWatch(complete, limit);
-      Deadline.current().whileStalled(watch::onStall);
-      quorum = watch;
+      var servers = new BootstrapCheck(bootstrap, complete);
+      // A command without a deadline never counts as stalled, so its TLS is checked now.
+      boolean tls = String.valueOf(config.get("security.protocol")).endsWith("SSL");
+      servers.requireListener(tls && Deadline.current().remaining().isEmpty());
+      var quorum = new QuorumWatch(complete, limit);
+      Deadline.current()
+          .whileStalled(() -> {
+            servers.onStall();
+            quorum.onStall();
+          });
+      explanation = failure -> servers.explain(quorum.explain(failure));
       return complete;
     } catch (ConfigException e) {
       throw Failures.of("client properties", e);
@@ -123,8 +129,7 @@ public final class ClientOptions {
 
   /// The same failure, with its cause in the cluster if that is known.
   public CommandFailure explain(CommandFailure failure) {
-    QuorumWatch watch = quorum;
-    return watch == null ? failure : watch.explain(failure);
+    return explanation.apply(failure);
   }
 
   /// The command's `--accept`, which brokers check again when they apply a change.
@@ -206,27 +211,5 @@ public final class ClientOptions {
     if (bootstrap.isEmpty()) {
       bootstrap = "127.0.0.1:9092";
     }
-  }
-
-  private void requireListener() {
-    String problem = "";
-    for (String server : bootstrap.split(",")) {
-      int colon = server.lastIndexOf(':');
-      try {
-        int port = Integer.parseInt(server.substring(colon + 1).strip());
-        String host = server.substring(0, colon).replace("[", "").replace("]", "").strip();
-        Sockets.connect(host, port, CONNECT_TIMEOUT_MS).close();
-        return;
-      } catch (NumberFormatException | IndexOutOfBoundsException _) {
-        throw CommandFailure.usage(
-            "--bootstrap-server " + server + " is not host:port", "for example: 127.0.0.1:9092");
-      } catch (IllegalArgumentException | IOException e) {
-        problem = e.getMessage() == null ? e.toString() : e.getMessage();
-      }
-    }
-    throw new CommandFailure(
-        ExitCode.UNREACHABLE,
-        "cannot connect to " + bootstrap + ": " + problem,
-        "start a node (./millrace dev), or name the cluster by -b HOST:PORT");
   }
 }

@@ -51,9 +51,9 @@ public final class LoadCommand implements Callable<Integer> {
     options.validate();
     html.validate();
     Logging.forCommand(console.err());
-    Map<String, Object> config = client.connect();
     // The load has its own time-out, and an expired deadline would abandon its topic.
     Deadline.current().lift();
+    Map<String, Object> config = client.connect();
     int timeoutSeconds = client.hasTimeout() ? client.timeoutSeconds() : DEFAULT_TIMEOUT_SECONDS;
     var load =
         new LoadRun(

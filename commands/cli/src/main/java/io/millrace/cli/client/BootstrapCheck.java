@@ -1,0 +1,105 @@
+package io.millrace.cli.client;
+
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.PortProbe;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.jspecify.annotations.Nullable;
+
+/// Ends a command early if no bootstrap server can serve it: a quick check before it starts, and a
+/// thorough one when it first stalls or its TLS handshake fails. Thread-safe.
+final class BootstrapCheck {
+  private final String bootstrap;
+  private final Map<String, Object> config;
+  private final AtomicBoolean stalled = new AtomicBoolean();
+  private volatile @Nullable CommandFailure found;
+
+  BootstrapCheck(String bootstrap, Map<String, Object> config) {
+    this.bootstrap = bootstrap;
+    this.config = new HashMap<>(config);
+  }
+
+  /// @throws CommandFailure if each server refuses the connection or speaks another protocol
+  void requireListener(boolean thorough) {
+    try {
+      if (mismatch(thorough) instanceof CommandFailure failure) {
+        throw failure;
+      }
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "cannot connect to " + bootstrap + ": " + (e.getMessage() == null ? e : e.getMessage()),
+          "start a node (./millrace dev), or name the cluster by -b HOST:PORT");
+    }
+  }
+
+  /// Does not block.
+  ///
+  /// @throws CommandFailure once the thorough check has found a mismatch
+  void onStall() {
+    if (stalled.compareAndSet(false, true)) {
+      Thread.ofPlatform().name("bootstrap-check").daemon().start(this::checkThoroughly);
+    }
+    if (found instanceof CommandFailure failure) {
+      throw failure;
+    }
+  }
+
+  /// The mismatch behind a failure, with the same exit status; otherwise the failure itself.
+  CommandFailure explain(CommandFailure failure) {
+    if (failure.getCause() instanceof SslAuthenticationException) {
+      checkThoroughly();
+    }
+    return found instanceof CommandFailure cause
+        ? new CommandFailure(failure.exitCode(), cause.message(), cause.remedy())
+        : failure;
+  }
+
+  private void checkThoroughly() {
+    try {
+      found = mismatch(true);
+    } catch (IOException | CommandFailure _) {
+      // The command may know other brokers by now.
+    }
+  }
+
+  /// @return null if a server may work
+  /// @throws IOException if none accepts a connection
+  private @Nullable CommandFailure mismatch(boolean thorough) throws IOException {
+    CommandFailure mismatch = null;
+    var refusal = new IOException("no server is given");
+    for (String server : bootstrap.split(",")) {
+      try {
+        mismatch = new PortProbe(address(server), config).mismatch(thorough);
+        if (mismatch == null) {
+          return null;
+        }
+      } catch (IOException e) {
+        refusal = e;
+      }
+    }
+    if (mismatch == null) {
+      throw refusal;
+    }
+    return mismatch;
+  }
+
+  private static InetSocketAddress address(String server) throws IOException {
+    int colon = server.lastIndexOf(':');
+    try {
+      int port = Integer.parseInt(server.substring(colon + 1).strip());
+      String host = server.substring(0, colon).replace("[", "").replace("]", "").strip();
+      return InetSocketAddress.createUnresolved(host, port);
+    } catch (NumberFormatException | IndexOutOfBoundsException _) {
+      throw CommandFailure.usage(
+          "--bootstrap-server " + server + " is not host:port", "for example: 127.0.0.1:9092");
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+}

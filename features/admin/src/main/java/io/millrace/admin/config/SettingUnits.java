@@ -1,0 +1,59 @@
+package io.millrace.admin.config;
+
+import io.millrace.admin.text.InvalidInput;
+import io.millrace.admin.text.Unit;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Converts a duration or size with a unit, as in `retention.ms=7d`, to the number that Kafka's
+/// settings take. A setting's name gives its unit.
+public final class SettingUnits {
+  private SettingUnits() {}
+
+  /// A copy with each value converted, in the same order.
+  public static Map<String, String> convert(Map<String, String> settings) {
+    Map<String, String> converted = new LinkedHashMap<>(settings);
+    converted.replaceAll(SettingUnits::convert);
+    return converted;
+  }
+
+  /// Any value that is not a number with a suffix stays as it is, for the broker to validate.
+  ///
+  /// @throws InvalidInput if the suffix does not fit the setting, or the result is no whole number
+  public static String convert(String key, String value) {
+    if (!value.strip().matches("-?[\\d.].*[a-zA-Z]") || !(unit(key) instanceof Unit unit)) {
+      return value;
+    }
+    BigDecimal number = unit.parse(value);
+    if (number == null || number.signum() < 0 || number.stripTrailingZeros().scale() > 0) {
+      String name = unit.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      throw new InvalidInput(
+          key + "=" + value + " is not a whole number of " + name,
+          "for example: " + unit.examples());
+    }
+    return number.toBigInteger().toString();
+  }
+
+  private static @Nullable Unit unit(String key) {
+    if (key.matches(".*(bytes\\.per\\.second|throttled\\.rate)")) {
+      return Unit.BYTES_PER_SECOND;
+    }
+    if (key.matches(
+            "batch\\.size|max\\.request\\.size|buffer\\.memory|.*\\.(buffer|receive)\\.size")
+        || key.contains(".bytes.between.")) {
+      return Unit.BYTES;
+    }
+    return switch (key.substring(key.lastIndexOf('.') + 1)) {
+      case "ms" -> Unit.MILLISECONDS;
+      case "seconds" -> Unit.SECONDS;
+      case "minutes" -> Unit.MINUTES;
+      case "hours" -> Unit.HOURS;
+      case "days" -> Unit.DAYS;
+      case "bytes" -> Unit.BYTES;
+      default -> null;
+    };
+  }
+}
