@@ -1,6 +1,7 @@
 package io.millrace.cli.config;
 
 import io.millrace.admin.config.ConfigChange;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.text.Secrets;
 import io.millrace.toolkit.Console;
 import java.util.LinkedHashMap;
@@ -17,11 +18,17 @@ public final class ConfigSet extends ConfigCommand {
       index = "2..*",
       arity = "1..*",
       paramLabel = "KEY=VALUE",
-      description = "For example retention.ms=86400000.")
+      description = "For example retention.ms=7d or segment.bytes=256MiB.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   public ConfigSet(Console console) {
     super(console);
+  }
+
+  @Override
+  protected void check() {
+    super.check();
+    settings = SettingUnits.convert(settings);
   }
 
   @Override

@@ -53,7 +53,7 @@ final class ConnectCreate extends RestCommand.WithTimeout {
   @Override
   protected int run() throws IOException, InterruptedException {
     Map<String, String> config = new TreeMap<>(file == null ? Map.of() : ConnectorFile.read(file));
-    NodeProperties.override(config, assignments);
+    config.putAll(NodeProperties.parse(assignments)); // A connector may parse units itself.
     String connector = (name == null ? config.getOrDefault("name", "") : name).strip();
     if (connector.isEmpty() || !config.containsKey("connector.class")) {
       throw CommandFailure.usage(

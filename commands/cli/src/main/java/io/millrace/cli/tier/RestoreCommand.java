@@ -1,6 +1,7 @@
 package io.millrace.cli.tier;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.cli.client.AdminCommand;
@@ -217,7 +218,12 @@ abstract class RestoreCommand extends AdminCommand {
   private void restore(RestoreTarget target, OpenStore store, String name, StoredTopic topic) {
     RestorePlan plan =
         RestorePlan.of(
-            topic, topic.origin(store), replicas, overrides, target.topicDefaults(name), drill);
+            topic,
+            topic.origin(store),
+            replicas,
+            SettingUnits.convert(overrides),
+            target.topicDefaults(name),
+            drill);
     plan.checkTarget(target.clusterId());
     target.validate(plan.newTopic());
     long nowMs = System.currentTimeMillis();

@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.client.Failures;
@@ -60,7 +61,7 @@ public final class TopicCreate extends AdminCommand {
                         name,
                         Optional.ofNullable(partitions),
                         Optional.ofNullable(replicationFactor))
-                    .configs(config))
+                    .configs(SettingUnits.convert(config)))
             .toList();
     CreateTopicsResult created =
         admin.createTopics(topics, new CreateTopicsOptions().validateOnly(validateOnly));

@@ -2,6 +2,7 @@ package io.millrace.cli.trash;
 
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.client.Futures;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
@@ -46,6 +47,15 @@ final class TrashRestore extends TrashCommand {
 
   TrashRestore(Console console) {
     super(console);
+  }
+
+  @Override
+  protected void check() {
+    super.check();
+    settings.replaceAll(word -> {
+      String[] parts = word.split("=", 2);
+      return parts.length < 2 ? word : parts[0] + "=" + SettingUnits.convert(parts[0], parts[1]);
+    });
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.toolkit.input;
 
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,10 +27,16 @@ public final class NodeProperties {
     }
   }
 
-  /// Adds `key=value` words, the later ones winning. An empty value is a value.
+  /// Adds the [parsed][#parse] words, with their [units][SettingUnits] converted.
+  public static void override(Map<String, String> properties, List<String> assignments) {
+    properties.putAll(SettingUnits.convert(parse(assignments)));
+  }
+
+  /// Reads `key=value` words, the later ones winning. An empty value is a value.
   ///
   /// @throws CommandFailure if a word has no key
-  public static void override(Map<String, String> properties, List<String> assignments) {
+  public static Map<String, String> parse(List<String> assignments) {
+    Map<String, String> properties = new LinkedHashMap<>();
     for (String assignment : assignments) {
       int equals = assignment.indexOf('=');
       if (equals <= 0) {
@@ -39,6 +46,7 @@ public final class NodeProperties {
       properties.put(
           assignment.substring(0, equals).strip(), assignment.substring(equals + 1).strip());
     }
+    return properties;
   }
 
   /// A combined broker and controller on the loopback address, with everything that a single node
