@@ -255,6 +255,15 @@ class Recording {
   }
 
   @Test
+  void throttledMove() throws IOException {
+    try (Cluster cluster = Cluster.ofThree().asNew().start()) {
+      ThrottledMove.write(cluster);
+      List.of(3, 2, 1).forEach(id -> cluster.node(id).kill());
+      Archive.pack(cluster.logDirs(), release.file(ThrottledMove.NAME + ".zip"));
+    }
+  }
+
+  @Test
   void captures() throws IOException {
     try (var postgres = DatabaseServer.postgres();
         var mariaDb = DatabaseServer.mariaDb();

@@ -32,7 +32,7 @@ record Release(Path files) {
   }
 
   static Release latest() {
-    return of("4f83d41e");
+    return of("98f1fa0e");
   }
 
   /// All but the latest.

@@ -130,6 +130,26 @@ class StoredDataTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("io.millrace.acceptance.releases.ThrottledMove#releases")
+  void aStoredThrottleAppliesUntilItsReassignmentCompletes(Release release) throws IOException {
+    try (Cluster cluster = Cluster.ofThree()) {
+      Archive.unpack(release.file(ThrottledMove.NAME + ".zip"), cluster.logDirs());
+      assertThat(cluster.start().read("moving")).hasSize(ThrottledMove.RECORDS);
+      assertThat(cluster.run("config describe topic moving")).contains("0:2:1024");
+
+      cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1GB --execute");
+
+      Await.until(
+          "the throttle is removed",
+          () -> cluster.run("config describe topic moving"),
+          settings -> !settings.contains(ThrottledMove.SETTING));
+      assertThat(cluster.read("moving"))
+          .hasSize(ThrottledMove.RECORDS)
+          .allMatch(record -> record.value().equals(ThrottledMove.VALUE));
+    }
+  }
+
   /// One is committed as its producer would have done, the other aborted by the producer's
   /// successor.
   private static void endsTransactions(Cluster cluster) throws IOException {

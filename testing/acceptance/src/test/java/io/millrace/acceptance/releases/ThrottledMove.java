@@ -1,0 +1,36 @@
+package io.millrace.acceptance.releases;
+
+import static io.millrace.acceptance.harness.Clients.get;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/// A reassignment that its stored throttle keeps from completing.
+final class ThrottledMove {
+  static final String NAME = "throttled-move";
+  static final String SETTING = "reassignment.replication.throttled.replicas";
+  static final String VALUE = "x".repeat(500_000);
+  static final int RECORDS = 40;
+
+  private ThrottledMove() {}
+
+  static Stream<Release> releases() {
+    return Release.having(NAME + ".zip");
+  }
+
+  static void write(Cluster cluster) {
+    var topic = new NewTopic("moving", Map.of(0, List.of(1)));
+    get(cluster.clients().admin().createTopics(List.of(topic)).all());
+    try (Producer<String, String> producer = cluster.clients().producer()) {
+      for (int i = 0; i < RECORDS; i++) {
+        get(producer.send(new ProducerRecord<>("moving", VALUE)));
+      }
+    }
+    cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1024 --no-wait --execute");
+    cluster.awaitOutput("config describe topic moving", "0:2:1024");
+  }
+}
