@@ -43,7 +43,7 @@ final class BootstrapCheck {
   /// @throws CommandFailure once the thorough check has found a mismatch
   void onStall() {
     if (stalled.compareAndSet(false, true)) {
-      Thread.ofPlatform().name("bootstrap-check").daemon().start(this::checkThoroughly);
+      Thread.ofPlatform().name("bootstrap-check").daemon().start(() -> checkThoroughly(3));
     }
     if (found instanceof CommandFailure failure) {
       throw failure;
@@ -53,16 +53,19 @@ final class BootstrapCheck {
   /// The mismatch behind a failure, with the same exit status; otherwise the failure itself.
   CommandFailure explain(CommandFailure failure) {
     if (failure.getCause() instanceof SslAuthenticationException) {
-      checkThoroughly();
+      checkThoroughly(1);
     }
     return found instanceof CommandFailure cause
         ? new CommandFailure(failure.exitCode(), cause.message(), cause.remedy())
         : failure;
   }
 
-  private void checkThoroughly() {
+  private void checkThoroughly(int attempts) {
     try {
-      found = mismatch(true);
+      // A busy server may miss the probe's short timeout.
+      for (int attempt = 0; attempt < attempts && found == null; attempt++) {
+        found = mismatch(true);
+      }
     } catch (IOException | CommandFailure _) {
       // The command may know other brokers by now.
     }

@@ -48,6 +48,7 @@ class WrongPortTest {
                 "listener.name.sasl_ssl.plain.sasl.jaas.config",
                 login));
     web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.setExecutor(Thread::startVirtualThread);
     web.start();
   }
 
