@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -49,6 +50,8 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace consume orders                                  new records",
+      "  millrace consume orders refunds                          of two topics",
+      "  millrace consume --pattern '(eu|us)\\.orders' --json      of all matching topics",
       "  millrace consume orders -o -5 -e                         the last 5 of each partition",
       "  millrace consume orders -o @2026-12-21T10:00 --until 11:00",
       "  millrace consume orders -o -1h --key 4711                one key, of the last hour",
@@ -67,8 +70,21 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private final Console console;
 
-  @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "The topics.")
+  @Parameters(
+      arity = "0..*",
+      split = ",",
+      hideParamSyntax = true,
+      paramLabel = "[TOPIC...]",
+      description = "The topics.")
   List<String> topics = List.of();
+
+  @Option(
+      names = {"--pattern", "--include"},
+      paramLabel = "REGEX",
+      description =
+          "Instead of TOPIC: all topics whose whole name matches, except those that begin with __."
+              + " A topic that appears later is read from its beginning.")
+  @Nullable Pattern pattern;
 
   @Option(
       names = {"-g", "--group"},
@@ -154,7 +170,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     } catch (WakeupException _) {
       return ExitCode.OK;
     } catch (KafkaException e) {
-      throw Failures.of("topic " + String.join(",", topics), e);
+      throw Failures.of("topic " + topicNames(), e);
     } finally {
       console.flush();
       closed.countDown();
@@ -169,7 +185,8 @@ public final class ConsumeCommand implements Callable<Integer> {
       throws IOException {
     Thread onSignal = wakeOnSignal(consumer::wakeup, closed);
     RecordPrinter printer = printer(RecordOutput.of(console, out, nullText));
-    var run = new ConsumeRun(console, consumer, warnings, extent, topics);
+    var run =
+        new ConsumeRun(console, consumer, warnings, extent, new Subscription(topics, pattern));
     var commits = new GroupCommits(console, consumer, out, groupStartsAtEnd);
     Deadline deadline = Deadline.current();
     deadline.renew();
@@ -188,7 +205,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       commits.finish();
       return ExitCode.OK;
     } catch (TimeoutException e) {
-      throw warnings.failure("topic " + String.join(",", topics), e);
+      throw warnings.failure("topic " + topicNames(), e);
     } finally {
       // Closing commits nothing more, and an unresponsive broker must not delay it.
       commits.onPartitionsLost(consumer.assignment());
@@ -260,7 +277,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private CommandFailure timedOut(ClientWarnings warnings, boolean joining) {
-    String step = joining ? "joining group " + group : "reading " + String.join(",", topics);
+    String step = joining ? "joining group " + group : "reading " + topicNames();
     ClientWarnings.Warning cause = warnings.latest();
     return cause == null
         ? new CommandFailure(
@@ -274,7 +291,18 @@ public final class ConsumeCommand implements Callable<Integer> {
             new TimeoutException());
   }
 
+  private String topicNames() {
+    return pattern == null ? String.join(",", topics) : pattern.pattern();
+  }
+
   private void requireOptions() {
+    if (topics.isEmpty() == (pattern == null)) {
+      throw CommandFailure.usage("give either TOPIC or --pattern", "see millrace consume --help");
+    }
+    if (pattern != null && (shareGroup != null || !extent.partitions.isEmpty())) {
+      throw CommandFailure.usage(
+          "--pattern excludes --share-group and --partition", "name the topics");
+    }
     if (exec != null && (shareGroup == null || exec.isBlank())) {
       throw CommandFailure.usage("--exec needs a command and --share-group", "");
     }

@@ -28,7 +28,7 @@ final class ConsumeRun {
   private final Consumer<byte[], byte[]> consumer;
   private final ClientWarnings warnings;
   private final Extent extent;
-  private final List<String> topics;
+  private final Subscription subscription;
   private final Deadline deadline = Deadline.current();
   private @Nullable GroupCommits commits;
   private long probedNs = System.nanoTime();
@@ -39,12 +39,12 @@ final class ConsumeRun {
       Consumer<byte[], byte[]> consumer,
       ClientWarnings warnings,
       Extent extent,
-      List<String> topics) {
+      Subscription subscription) {
     this.console = console;
     this.consumer = consumer;
     this.warnings = warnings;
     this.extent = extent;
-    this.topics = topics;
+    this.subscription = subscription;
   }
 
   /// Reads the topics as a member of the consumer's group.
@@ -52,6 +52,8 @@ final class ConsumeRun {
   /// @param joinAllowance how much longer than the deadline the first rebalance may take
   void subscribe(GroupCommits listener, Duration joinAllowance) {
     commits = listener;
+    List<String> topics = subscription.resolve(consumer);
+    listener.setInitialTopics(topics);
     // Before the allowance, which an unresponsive cluster does not get.
     List<TopicPartition> partitions =
         topics.stream()
@@ -71,7 +73,7 @@ final class ConsumeRun {
     List<TopicPartition> partitions;
     Map<TopicPartition, Long> offsets;
     try (var _ = StallNotes.of(console::note, warnings, () -> true, () -> 0, true)) {
-      partitions = Partitions.of(consumer, topics, extent.partitions);
+      partitions = Partitions.of(consumer, subscription.resolve(consumer), extent.partitions);
       offsets = Reach.offsets(consumer, extent.from(), partitions);
     }
     consumer.assign(partitions);
@@ -100,6 +102,7 @@ final class ConsumeRun {
     long lastNs = System.nanoTime();
     try (var _ = StallNotes.of(console::note, warnings, () -> true, () -> read, false)) {
       while (true) {
+        followPattern();
         var records = poll();
         reach.update();
         int count = printing.print(records);
@@ -129,6 +132,18 @@ final class ConsumeRun {
           allowIdling();
         }
       }
+    }
+  }
+
+  /// New partitions have no position, so `auto.offset.reset` starts them at their beginning.
+  private void followPattern() {
+    if (extent.exitAtEnd || !subscription.refresh(consumer)) {
+      return;
+    }
+    if (commits == null) {
+      consumer.assign(subscription.matches());
+    } else {
+      consumer.subscribe(subscription.topics(), commits);
     }
   }
 

@@ -47,6 +47,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
   private final boolean startsAtEnd;
   private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
   private @Nullable Checkpoint checkpoint;
+  private Set<String> initialTopics = Set.of();
   private long readAtNs;
   private boolean checkpointRead;
   private volatile boolean joined;
@@ -57,6 +58,11 @@ final class GroupCommits implements ConsumerRebalanceListener {
     this.consumer = consumer;
     this.out = out;
     this.startsAtEnd = startsAtEnd;
+  }
+
+  /// Only these may start at their end. All records of a later topic are new.
+  void setInitialTopics(List<String> topics) {
+    initialTopics = Set.copyOf(topics);
   }
 
   /// Whether the group has given this member an assignment, which may be empty.
@@ -96,6 +102,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
     List<TopicPartition> fresh = withoutCommit(partitions);
     if (startsAtEnd) {
       fresh.stream()
+          .filter(it -> initialTopics.contains(it.topic()))
           .collect(Collectors.groupingBy(TopicPartition::topic))
           .forEach(this::seekToEndUnlessAdded);
     }

@@ -50,7 +50,7 @@ class IdleTimeoutTest {
     consumer.schedulePollTask(() -> consumer.addRecord(record(600)));
 
     try (var warnings = ClientWarnings.listen("")) {
-      new ConsumeRun(console, consumer, warnings, extent, List.of("jobs"))
+      new ConsumeRun(console, consumer, warnings, extent, new Subscription(List.of("jobs"), null))
           .print(record -> printed.add(record.offset()), new Selection(), out);
     }
 

@@ -1,0 +1,48 @@
+package io.millrace.cli.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.toolkit.ExitCode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConsumeTopicsTest {
+  private static final String CONSUME = "millrace consume -f '%t\\n' ";
+  @TempDir Path directory;
+
+  @Test
+  void readsSeveralTopicsOrThoseThatMatchAlsoLater() throws Exception {
+    try (var node = new ManagedNode(directory)) {
+      for (String topic : new String[] {"eu.orders", "us.orders", "eu.orders.dlq"}) {
+        node.createTopic(topic, 1);
+        node.produce(topic, 0, 1, Duration.ZERO);
+      }
+      for (String topics :
+          new String[] {"eu.orders us.orders", "eu.orders,us.orders", "--pattern .*orders"}) {
+        assertThat(node.run(CONSUME + "--from-beginning -e " + topics).out().lines())
+            .containsExactlyInAnyOrder("eu.orders", "us.orders");
+      }
+      assertThat(node.run(CONSUME + "--pattern orders").err()).contains("no topic matches");
+      assertThat(node.run(CONSUME).status()).isEqualTo(ExitCode.USAGE);
+
+      var later =
+          CompletableFuture.supplyAsync(
+              () -> node.run(CONSUME + "-g readers -n 1 --pattern .*orders"));
+      ManagedNode.await(() ->
+          node.admin
+                  .listConsumerGroupOffsets("readers")
+                  .partitionsToOffsetAndMetadata()
+                  .get()
+                  .size()
+              == 2);
+      node.createTopic("ap.orders", 1);
+      node.produce("ap.orders", 0, 1, Duration.ZERO);
+
+      assertThat(later.get(1, TimeUnit.MINUTES).out().lines()).containsExactly("ap.orders");
+    }
+  }
+}
