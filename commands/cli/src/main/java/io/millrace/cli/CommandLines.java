@@ -5,6 +5,7 @@ import io.millrace.cli.cdc.CdcCommands;
 import io.millrace.cli.cert.CertCommands;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.cluster.ClusterCommands;
+import io.millrace.cli.cluster.RandomUuidCommand;
 import io.millrace.cli.command.Examples;
 import io.millrace.cli.command.QuantityOptions;
 import io.millrace.cli.completion.CompletionCommand;
@@ -13,6 +14,7 @@ import io.millrace.cli.demo.DemoCommand;
 import io.millrace.cli.demo.DemoCommerce;
 import io.millrace.cli.demo.DemoRegions;
 import io.millrace.cli.doctor.DoctorCommand;
+import io.millrace.cli.feature.FeatureCommands;
 import io.millrace.cli.link.LinkCommands;
 import io.millrace.cli.load.LoadCommand;
 import io.millrace.cli.log.LogCommands;
@@ -53,6 +55,7 @@ final class CommandLines {
       List.of(
           "dev",
           "start",
+          "random-uuid",
           "cluster",
           "health",
           "top",
@@ -68,6 +71,7 @@ final class CommandLines {
           "partition",
           "broker",
           "quorum",
+          "feature",
           "scrub",
           "txn",
           "link",
@@ -151,6 +155,8 @@ final class CommandLines {
     return switch (name) {
       case "dev" -> new DevCommand(console);
       case "start" -> new StartCommand(console);
+      case "random-uuid" -> new RandomUuidCommand(console);
+      case "feature" -> FeatureCommands.commandLine(console);
       case "cluster" -> ClusterCommands.commandLine(console);
       case "health" -> OperateCommands.health(console);
       case "top" -> OperateCommands.top(console);

@@ -136,7 +136,7 @@ public final class OverriddenFormat {
   private static SettingWarning overridden(String stored, String option, boolean upgrade) {
     return warning(
         "the stored " + stored + " overrides " + option,
-        upgrade ? "kafka-features.sh --bootstrap-server HOST:PORT upgrade " + option : null);
+        upgrade ? "millrace feature upgrade " + option : null);
   }
 
   private static SettingWarning warning(String text, @Nullable String command) {

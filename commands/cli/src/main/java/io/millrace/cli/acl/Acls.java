@@ -37,7 +37,7 @@ final class Acls {
     if (version == null || version.maxVersionLevel() < MetadataVersion.IBP_4_4_IV1.featureLevel()) {
       throw CommandFailure.failed(
           "the cluster's metadata version supports only single addresses in ACLs, not networks",
-          "pass each address with --host, or upgrade the version: kafka-features upgrade"
+          "pass each address with --host, or upgrade the version: millrace feature upgrade"
               + " --release-version 4.4");
     }
   }

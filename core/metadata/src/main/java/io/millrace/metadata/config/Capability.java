@@ -77,7 +77,7 @@ public enum Capability {
     }
     if (needsControllers && !version.isControllerRegistrationSupported()) {
       return Optional.of(
-          description + " requires metadata.version 3.7 or later. Run kafka-features.sh upgrade.");
+          description + " requires metadata.version 3.7 or later. Run millrace feature upgrade.");
     }
     Set<Integer> lacking = new TreeSet<>();
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
