@@ -83,7 +83,7 @@ const flow = (seed, a, b, more = {}) => ({
 export const session = (state) => ({
   cluster: { id: 'q1Sh-9_sTfOe', name: 'production' },
   node: 1,
-  version: '0.1.0',
+  version: '0.6.0',
   signIn: state === 'password' ? 'password' : 'token',
   user: state === 'password' ? 'alice' : undefined,
   readOnly: state === 'readonly',

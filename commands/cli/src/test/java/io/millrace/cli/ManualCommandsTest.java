@@ -26,7 +26,7 @@ class ManualCommandsTest {
   private static final Pattern CALL =
       Pattern.compile("(?:^|[|(;&] ?|=\\S+ |\\./|bin/)millrace +([^|;&)#]*)");
   private static final Pattern KAFKA_TOOL =
-      Pattern.compile("(?<![\\w/.-])kafka-[a-z-]+(\\.sh| --|(?<=storage|features) \\w)");
+      Pattern.compile("(^|bin/)kafka-[a-z-]+(\\.sh| --|(?<=storage|features) \\w)");
 
   private static final Console CONSOLE =
       Console.to(

@@ -40,7 +40,7 @@ abstract class TrashCommand extends AdminCommand {
           ? new CommandFailure(
               ExitCode.FAILED,
               client.bootstrap() + " has no trash",
-              "it runs Apache Kafka or an earlier release",
+              "it runs Apache Kafka or a release before 0.4",
               e)
           : e;
     }

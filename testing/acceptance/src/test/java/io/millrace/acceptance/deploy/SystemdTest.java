@@ -35,6 +35,9 @@ class SystemdTest {
     assertThat(host.shell("systemctl show -P UMask millrace")).isEqualTo("0027\n");
     assertThat(host.shell("dpkg-query -Wf '${Conffiles}' millrace")).contains("server.properties");
 
+    String release05 = "0.1.0~SNAPSHOT+20991231000000.98f1fa0e";
+    host.shell("dpkg --compare-versions $(dpkg-query -Wf '${Version}' millrace) gt " + release05);
+
     host.shell("kill -KILL " + MAIN_PID);
     awaitStarts(host, 2);
     assertThat(host.shell("kcat -C -c 1 -m 30 -b 127.0.0.1 -t orders")).isEqualTo("one\n");

@@ -36,6 +36,14 @@ class ChartValuesTest {
   @MethodSource("releases")
   void releasedValuesKeepTheirEffect(Release release) throws IOException {
     List<String> missing = new ArrayList<>(Files.readAllLines(release.file(RENDERED)));
+    // Without image.tag, a chart selects the image of its own version.
+    String version =
+        new YAMLMapper()
+            .readTree(chart().resolve("Chart.yaml").toFile())
+            .path("appVersion")
+            .asText();
+    missing.replaceAll(
+        line -> line.replaceFirst("^(StatefulSet/plain-.*/image=millrace:).*", "$1" + version));
     missing.removeAll(render(release));
     assertThat(missing).isEmpty();
   }

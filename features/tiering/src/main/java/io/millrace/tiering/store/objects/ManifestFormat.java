@@ -17,7 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a manifest: the JSON of [Stored], followed by that of [Extension]. Releases up to
-/// `4f83d41e` refuse unknown fields and versions, but stop reading after the first value.
+/// 0.4 refuse unknown fields and versions, but stop reading after the first value.
 final class ManifestFormat {
   private static final int VERSION = 2;
   private static final ObjectMapper JSON = new ObjectMapper();
