@@ -12,13 +12,14 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.TopicIdPartition;
 import org.apache.kafka.server.config.ReplicationConfigs;
 
-/// Selects the [LeadershipClaims#AFTER_RESTART] that the controller's settings allow.
+/// Selects the [LeadershipClaims#AFTER_RESTART] that the controller's settings allow. A configured
+/// `leader.imbalance.check.interval.seconds` leaves all elections to that periodic check.
 final class RestartClaims {
   private final boolean enabled;
   private final Map<String, ?> properties;
 
   RestartClaims(AbstractConfig config) {
-    this.enabled = config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG);
+    this.enabled = config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG) && !config.originals().containsKey(ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG);
     this.properties = config.originals();
   }
 

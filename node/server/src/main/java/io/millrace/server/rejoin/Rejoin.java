@@ -1,5 +1,7 @@
 package io.millrace.server.rejoin;
 
+import org.apache.kafka.common.Endpoint;
+import java.util.Collection;
 import io.millrace.replication.DeferredJoins;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
@@ -22,11 +24,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// fenced  --unfenced-->                                  joining: releases DeferredJoins
-/// joining --none is deferred-->                          leading: claims preferred leaderships
+/// joining --none is deferred-->                          probing: waits for each ListenerProbe
+/// probing --all respond, or MAX_PROBE_NANOS-->           leading: claims preferred leaderships
 /// leading --it has led them all, or MAX_CLAIM_NANOS-->   done
 /// ```
 ///
-/// Each phase is a [Ramp]. The broker keeps up if its loops are prompt, the replicas that it has
+/// Joining and leading are [Ramp]s. The broker keeps up if its loops are prompt, the replicas that it has
 /// released are in sync, and it leads the partitions that it has claimed. Elections by the
 /// controller or by an operator do not wait for this class. Owned by the loop `metadata`.
 public final class Rejoin implements FeatureInstance {
@@ -39,6 +42,10 @@ public final class Rejoin implements FeatureInstance {
   private static final long MAX_JOIN_NANOS = 10_000 * MS;
 
   private static final long MAX_LEAD_NANOS = 30_000 * MS;
+
+  /// A broker may be unable to reach an address that its clients reach. Kafka's periodic election
+  /// waits 150 s on average.
+  private static final long MAX_PROBE_NANOS = 120_000 * MS;
 
   /// A replica may never catch up, and a controller may ignore claims. The controller's periodic
   /// election handles what is left.
@@ -55,7 +62,9 @@ public final class Rejoin implements FeatureInstance {
   private TopicsImage topics = TopicsImage.EMPTY;
   private @Nullable LeadershipReturn leaderships;
   private List<TopicIdPartition> claims = List.of();
-  private long startNanos;
+  private volatile List<ListenerProbe> probes = List.of();
+private long startNanos;
+private long claimingSinceNanos;
   private long records;
   private volatile boolean stopped;
 
@@ -75,6 +84,7 @@ public final class Rejoin implements FeatureInstance {
   public void stop() {
     stopped = true;
     loopDelay.stop();
+probes.forEach(ListenerProbe::stop);
   }
 
   @Override
@@ -88,11 +98,11 @@ public final class Rejoin implements FeatureInstance {
     } else if (broker.partitions().isRegistered()
         && !image.cluster().broker(broker.nodeId()).fenced()) {
       leaderships = new LeadershipReturn(broker.nodeId(), topics);
-      begin(leaderships);
+      begin(leaderships, image.cluster().broker(broker.nodeId()).listeners().values());
     }
   }
 
-  private void begin(LeadershipReturn wanted) {
+  private void begin(LeadershipReturn wanted, Collection<Endpoint> advertised) {
     if (joins.size() == 0 && wanted.size() == 0) {
       stop();
       return;
@@ -107,6 +117,10 @@ public final class Rejoin implements FeatureInstance {
         .forEach(catchingUp::add);
     records = countRecords();
     loopDelay.start();
+if (wanted.size() > 0) {
+probes = advertised.stream().map(it -> new ListenerProbe(broker.world(), it)).toList();
+probes.forEach(ListenerProbe::start);
+}
     Ramp ramp = new Ramp(joins.size(), startNanos, MAX_JOIN_NANOS);
     afterStep(() -> join(ramp, wanted));
   }
@@ -116,14 +130,25 @@ public final class Rejoin implements FeatureInstance {
     if (joins.size() > 0) {
       afterStep(() -> join(ramp, wanted));
     } else {
-      Ramp next = new Ramp(wanted.size(), clock.nanos(), MAX_LEAD_NANOS);
-      afterStep(() -> lead(next, wanted));
+      afterStep(() -> awaitListeners(wanted));
+}}
+
+private void awaitListeners(LeadershipReturn wanted) {
+  List<ListenerProbe> unreached = probes.stream().filter(it -> !it.isReached()).toList();
+  if (!unreached.isEmpty() && wanted.size() > 0) {
+    if (clock.nanos() - startNanos < MAX_PROBE_NANOS) {
+      afterStep(() -> awaitListeners(wanted));
+      return;
     }
+    LOG.warn("This broker cannot reach itself at {}. It takes its leaderships back anyway", unreached);
   }
+  claimingSinceNanos = clock.nanos();
+  lead(new Ramp(wanted.size(), claimingSinceNanos, MAX_LEAD_NANOS), wanted);
+}
 
   private void lead(Ramp ramp, LeadershipReturn wanted) {
     long now = clock.nanos();
-    if (wanted.size() == 0 || now - startNanos >= MAX_CLAIM_NANOS) {
+    if (wanted.size() == 0 || now - claimingSinceNanos >= MAX_CLAIM_NANOS) {
       LOG.info(
           "Rejoined after {} ms; {} leaderships are left to the controller",
           (now - startNanos) / MS,
