@@ -25,7 +25,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
 ///   interval is as long as the shortest one.
 /// - A silent broker has the longest session if a partition would otherwise commit records that one
-///   more failure can destroy.
+///   more failure can destroy, or elect a replica outside its ISR.
 ///
 /// Any thread.
 final class BrokerSessionLengths {

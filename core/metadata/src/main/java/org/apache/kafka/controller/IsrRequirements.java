@@ -26,7 +26,8 @@ public final class IsrRequirements {
   }
 
   /// Finds the silent brokers whose fencing would let a partition commit records without
-  /// [Redundancy]. Any thread; the arguments run in the controller's queue.
+  /// [Redundancy], or elect a replica that lacks acknowledged records.
+  /// Any thread; the arguments run in the controller's queue.
   public void findNeeded(Supplier<Set<Integer>> silentBrokers, Consumer<BrokerRegistration> found) {
     controller.appendControlEvent(
         "findNeededBrokers",
@@ -46,17 +47,27 @@ public final class IsrRequirements {
     for (var all = replication.brokersToIsrs().partitionsWithBrokerInIsr(broker); all.hasNext(); ) {
       TopicIdPartition id = all.next();
       PartitionRegistration partition = replication.getPartition(id.topicId(), id.partitionId());
-      if (partition != null && partition.isr.length > 1) {
+      if (partition != null) {
         int[] responsive =
             Arrays.stream(partition.isr).filter(it -> !silent.contains(it)).toArray();
-        // If all are silent, the first that returns may lead alone.
+        if (responsive.length == 0 && mayElectOutsideIsr(partition, id.topicId())) {
+return true;
+}
+// If all are silent, the first that returns may lead alone.
         int[] rest = responsive.length > 0 ? responsive : new int[] {broker};
-        if (!survivesFailure(rest, partition) && allowsWrites(rest, partition, id.topicId())) {
+        if (partition.isr.length > 1 && !survivesFailure(rest, partition) && allowsWrites(rest, partition, id.topicId())) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  private boolean mayElectOutsideIsr(PartitionRegistration partition, Uuid topicId) {
+    String topic = controller.replicationControl().getTopic(topicId).name();
+    return partition.elr.length > 0
+        || (partition.replicas.length > partition.isr.length
+            && controller.configurationControl().uncleanLeaderElectionEnabledForTopic(topic));
   }
 
   /// Whether these replicas satisfy `min.insync.replicas` and `min.insync.racks`.
