@@ -6,9 +6,11 @@ import io.millrace.metadata.balance.BalancerSettings;
 import io.millrace.metadata.balance.LeaderRegions;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.broker.RestoreCheck;
+import io.millrace.metadata.broker.SessionTracker;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
@@ -132,7 +134,7 @@ public final class QuorumNode {
   ///
   /// @param lifecycle keeps it registered
   /// @param producerIds what it gives to producers
-  private record BrokerRole(BrokerLifecycle lifecycle, ProducerIds producerIds) {}
+  private record BrokerRole(BrokerLifecycle lifecycle, Lease session, ProducerIds producerIds) {}
 
   private static final long CONTROLLER_SILENCE_NANOS = 1_500_000_000L;
 
@@ -323,10 +325,11 @@ public final class QuorumNode {
       long previousBrokerEpoch) {
     Map<Path, Uuid> logDirs = identity.logDirectoryIds();
     boolean hasRegion = Rack.parse(config.getString(ServerConfigs.BROKER_RACK_CONFIG)) != null;
+    var session = new SessionTracker(channel, world.clock(), config);
     BrokerLifecycle lifecycle =
         new BrokerLifecycle(
             controlLoop,
-            channel,
+            session,
             new BrokerIdentity(
                 identity.clusterId(),
                 identity.nodeId(),
@@ -347,6 +350,7 @@ public final class QuorumNode {
             id -> id != nodeId && locator.isVoter(id)));
     return new BrokerRole(
         lifecycle,
+        session.lease(),
         new ProducerIds(controlLoop, channel, identity.nodeId(), lifecycle::brokerEpoch));
   }
 
@@ -515,6 +519,11 @@ public final class QuorumNode {
   /// Only on a broker.
   public BrokerLifecycle lifecycle() {
     return brokerRole().lifecycle();
+  }
+
+  /// See [SessionTracker]. Only on a broker.
+  public Lease sessionLease() {
+    return brokerRole().session();
   }
 
   /// [BrokerLifecycle#retractCleanStop]. Only on a broker.

@@ -6,11 +6,13 @@ import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.hosted.LogStarts;
 import io.millrace.replication.hosted.ReplicaPlacement;
 import io.millrace.replication.hosted.RoleLog;
+import io.millrace.replication.lease.LeaderLease;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;
@@ -55,16 +57,12 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   private final TailCopies tailCopies;
   private final LogStarts logStarts;
   private final RegionLinks links;
+  private final Lease metadataLease;
+  private final LeaderLease lease;
   private final RoleLog roles = new RoleLog();
   private final Queue<Partition> ticking = new ConcurrentLinkedQueue<>();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile TopicsImage topics = TopicsImage.EMPTY;
-
-  /// When the last committed metadata was followed.
-  private volatile long newsNanos;
-
-  /// When metadata last resumed after an interruption; 0 if it never did.
-  private volatile long resumedNanos;
 
   /// @param hosted the partition on this broker, null when there is none
   BrokerServices(
@@ -74,10 +72,11 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
       ReplicationSettings replication,
       Peers peers,
       LongSupplier brokerEpoch,
+      Lease session,
       ControllerReports reports,
       EventLoop reportLoop,
       Function<TopicPartition, @Nullable Partition> hosted,
-      Runnable onUnreachable) {
+      Runnable recheckFollowers) {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
@@ -91,12 +90,10 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
             this, hosted, directories.scrubber().figures(), directories.compactor());
     directories.scrubber().listen(repairs);
     this.tailCopies = new TailCopies(this);
-    this.links =
-        new RegionLinks(
-            this,
-            environment.world().loops().getFirst(),
-            this::hearsOfMetadata,
-            () -> reportLoop.execute(onUnreachable));
+    Runnable recheck = () -> reportLoop.execute(recheckFollowers);
+    this.links = new RegionLinks(this, environment.world().loops().getFirst(), recheck);
+    this.metadataLease = new Lease(replication.metadataPatienceNanos());
+    this.lease = new LeaderLease(this, session, metadataLease, links, recheck);
     this.logStarts = new LogStarts(directories, reportLoop);
   }
 
@@ -108,10 +105,8 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
 
   /// All partitions have followed the metadata.
   void onNews() {
-    if (newsNanos != 0 && !hearsOfMetadata()) {
-      resumedNanos = nanos();
-    }
-    newsNanos = nanos();
+    long now = nanos();
+    metadataLease.renew(now, now);
   }
 
   /// Whether the metadata has the registration of this incarnation.
@@ -203,13 +198,26 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
 
   @Override
   public boolean hearsOfMetadata() {
-    return nanos() - newsNanos <= replication.metadataPatienceNanos();
+    return !metadataLease.isExpired(nanos());
   }
 
   @Override
   public boolean hasCurrentMetadata() {
-    return hearsOfMetadata()
-        && (resumedNanos == 0 || nanos() - resumedNanos > replication.metadataPatienceNanos());
+    return metadataLease.isHeld(nanos());
+  }
+
+  LeaderLease lease() {
+    return lease;
+  }
+
+  @Override
+  public boolean holdsLease() {
+    return lease.isHeld();
+  }
+
+  @Override
+  public boolean mayHaveTakenOver(int follower, long lagNanos) {
+    return lease.mayHaveTakenOver(follower, lagNanos);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.Peers;
@@ -128,6 +129,7 @@ public final class Partitions implements ImageListener {
       ReplicationSettings replication,
       Peers peers,
       LongSupplier brokerEpoch,
+      Lease session,
       ControllerReports reports,
       EventLoop metadataLoop,
       EventLoop reportLoop,
@@ -145,6 +147,7 @@ public final class Partitions implements ImageListener {
             replication,
             peers,
             brokerEpoch,
+            session,
             reports,
             reportLoop,
             partition -> table.partition(partition),
@@ -288,6 +291,7 @@ public final class Partitions implements ImageListener {
     services.onImage(image);
     if (delta.clusterDelta() != null) {
       services.links().onBrokers(image.cluster());
+      services.lease().onBrokers(image.cluster());
       fetchers.onBrokerCount(image.cluster().brokers().size());
     }
     lastImage = image;
@@ -541,6 +545,7 @@ public final class Partitions implements ImageListener {
     services.roles().during(() -> table.partitions().forEach(it -> it.transitions().stopServing()));
     moves.close();
     services.links().close();
+    services.lease().close();
     services.repairs().close();
   }
 

@@ -5,6 +5,7 @@ import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.report.ControllerReports;
@@ -59,6 +60,7 @@ final class InformedBroker {
             ReplicationSettings.DEFAULTS,
             new Peers(node, listener),
             () -> 1,
+            new Lease(Long.MAX_VALUE),
             new ControllerReports(ID, () -> 1, (_, _, _, _) -> {}, loop),
             loop,
             loop,

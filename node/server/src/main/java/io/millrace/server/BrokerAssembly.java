@@ -134,6 +134,7 @@ final class BrokerAssembly {
             ModuleSettings.replication(configs.node().values(), world.loops().size()),
             peers.brokers(),
             quorum.lifecycle()::brokerEpoch,
+            quorum.sessionLease(),
             reports,
             quorum.metadataLoop(),
             dutyLoop,

@@ -199,6 +199,7 @@ final class ClusterRun {
 
   private void onLeader(SimulatedNode node, Partition led) {
     TopicPartition local = led.topicPartition();
+    clients.acksOne.onLeader(local, node.id(), led.leaderEpoch(), led.status().inSync());
     if (sharedTopics.contains(local.topic())) {
       var shared = new TopicPartition(Topology.sharedName(local.topic()), local.partition());
       cluster
@@ -365,9 +366,7 @@ final class ClusterRun {
       durable.check(node, assembly.hosted());
       if (assembly.image() instanceof MetadataImage image) {
         redundancy.check(node, image);
-        if (scenario.spansRegions()) {
-          stalls.observe(node.name(), image, world.nanos());
-        }
+        stalls.observe(node.name(), image, world.nanos());
       }
     }
   }

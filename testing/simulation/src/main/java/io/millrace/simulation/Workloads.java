@@ -24,6 +24,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.GroupsKeepCommits;
 import io.millrace.simulation.model.Model;
+import io.millrace.simulation.model.ReplacedLeadersLoseNothing;
 import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.operator.ClusterReader;
 import io.millrace.simulation.operator.Operator;
@@ -48,6 +49,7 @@ final class Workloads {
   private static final long OPEN_TRANSACTION_NANOS = 30 * SECOND;
 
   final Model model;
+  final ReplacedLeadersLoseNothing acksOne;
   private final Program program;
   private final ClientMachine machine;
   private final SimulatedCluster cluster;
@@ -69,6 +71,7 @@ final class Workloads {
       ClusterAccess site,
       ReadRules rules) {
     this.model = model;
+    this.acksOne = new ReplacedLeadersLoseNothing(model);
     this.program = model.program;
     this.machine = machine;
     this.cluster = cluster;
@@ -210,6 +213,7 @@ final class Workloads {
       try {
         ClusterView view = new ClusterReader(program, site, 0).readRecords();
         model.checkSafety(view);
+        acksOne.check(view, cluster.faultLog().injections());
         isSafe = true;
         check.accept(view);
         return;

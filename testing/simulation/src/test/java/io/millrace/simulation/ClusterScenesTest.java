@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.ErasureScenes;
+import io.millrace.simulation.scene.LeaderLeaseScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
@@ -48,6 +49,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> rejoining() {
     return SharedLoader.scenes(RejoinScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> leaderLeases() {
+    return SharedLoader.scenes(LeaderLeaseScenes.class);
   }
 
   @TestFactory

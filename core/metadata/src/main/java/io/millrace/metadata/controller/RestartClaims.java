@@ -19,7 +19,11 @@ final class RestartClaims {
   private final Map<String, ?> properties;
 
   RestartClaims(AbstractConfig config) {
-    this.enabled = config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG) && !config.originals().containsKey(ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG);
+    this.enabled =
+        config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG)
+            && !config
+                .originals()
+                .containsKey(ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG);
     this.properties = config.originals();
   }
 

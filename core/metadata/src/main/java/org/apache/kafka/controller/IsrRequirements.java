@@ -26,8 +26,8 @@ public final class IsrRequirements {
   }
 
   /// Finds the silent brokers whose fencing would let a partition commit records without
-  /// [Redundancy], or elect a replica that lacks acknowledged records.
-  /// Any thread; the arguments run in the controller's queue.
+  /// [Redundancy], or elect a replica that lacks acknowledged records. Any thread; the arguments
+  /// run in the controller's queue.
   public void findNeeded(Supplier<Set<Integer>> silentBrokers, Consumer<BrokerRegistration> found) {
     controller.appendControlEvent(
         "findNeededBrokers",
@@ -51,11 +51,13 @@ public final class IsrRequirements {
         int[] responsive =
             Arrays.stream(partition.isr).filter(it -> !silent.contains(it)).toArray();
         if (responsive.length == 0 && mayElectOutsideIsr(partition, id.topicId())) {
-return true;
-}
-// If all are silent, the first that returns may lead alone.
+          return true;
+        }
+        // If all are silent, the first that returns may lead alone.
         int[] rest = responsive.length > 0 ? responsive : new int[] {broker};
-        if (partition.isr.length > 1 && !survivesFailure(rest, partition) && allowsWrites(rest, partition, id.topicId())) {
+        if (partition.isr.length > 1
+            && !survivesFailure(rest, partition)
+            && allowsWrites(rest, partition, id.topicId())) {
           return true;
         }
       }

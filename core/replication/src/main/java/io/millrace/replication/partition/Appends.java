@@ -289,7 +289,7 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
     boolean waits =
         switch (requiredAcks) {
           case -1 -> replica.highWatermark() < endOffset;
-          case 1 -> replica.acknowledgedEnd() < endOffset;
+          case 1 -> replica.acksOneEnd() < endOffset;
           default -> false;
         };
     return waits ? endOffset : AppendResult.ACKED;
@@ -320,7 +320,7 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
     if (!replica.roles().hasLedSince(leaderEpoch)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    long reached = all ? replica.highWatermark() : replica.acknowledgedEnd();
+    long reached = all ? replica.highWatermark() : replica.acksOneEnd();
     if (reached >= endOffset) {
       return (all && replica.underMinInSync()) || !replica.policy().mayAcknowledge(replica.view())
           ? Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND

@@ -203,6 +203,22 @@ sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
     return replica.raiseHighWatermark(reached);
   }
 
+  /// The offset below which every possible successor has the records. Unlike the high watermark, it
+  /// also advances below `min.insync.replicas`. No limit while the broker holds its lease.
+  long successorsEnd() {
+    long end = Long.MAX_VALUE;
+    if (followers.length > 0 && !host.holdsLease()) {
+      long now = host.nanos();
+      for (FollowerProgress follower : followers) {
+        if (inMaximalIsr(follower.brokerId())
+            && host.mayHaveTakenOver(follower.brokerId(), follower.nanosSinceCaughtUp(now))) {
+          end = Math.min(end, follower.logEndOffset());
+        }
+      }
+    }
+    return end;
+  }
+
   /// Without this a follower that is nearly there could be left behind by every append.
   private boolean isAboutToJoin(FollowerProgress follower) {
     return !follower.isSilentSinceRemoval()

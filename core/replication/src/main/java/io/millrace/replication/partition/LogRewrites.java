@@ -245,7 +245,13 @@ public final class LogRewrites {
     } else if (target == end) {
       LOG.info("{}: {}", replica, point);
     } else {
-      LOG.info("{}: truncated from {} to {} by {}", replica, end, target, point);
+      LOG.warn(
+          "{}: truncated from {} to {} by {}, which discards {} uncommitted records of a former leader",
+          replica,
+          end,
+          target,
+          point,
+          end - target);
     }
   }
 }

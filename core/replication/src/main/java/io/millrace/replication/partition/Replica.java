@@ -415,7 +415,8 @@ final class Replica {
     if (leader != null) {
       leader.advance();
       failForbiddenAcks();
-      acks.takeReached(highWatermark, acknowledgedEnd(), effects.completedAcks());
+      acks.takeReached(
+          highWatermark, acks.hasAcksOne() ? acksOneEnd() : -1, effects.completedAcks());
     }
   }
 
@@ -466,6 +467,13 @@ final class Replica {
   /// for fsync.
   long acknowledgedEnd() {
     return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : log.logEndOffset());
+  }
+
+  /// The offset up to which `acks=1` writes are acknowledged.
+  long acksOneEnd() {
+    return role instanceof LeaderReplica leader
+        ? Math.min(acknowledgedEnd(), leader.successorsEnd())
+        : acknowledgedEnd();
   }
 
   /// Acknowledges nothing beyond `offset` until [#releaseAcknowledgements].

@@ -45,6 +45,16 @@ public interface ReplicaHost {
     return hearsOfMetadata();
   }
 
+  /// Whether this broker cannot have been replaced without knowing it. May be called under a guard.
+  default boolean holdsLease() {
+    return true;
+  }
+
+  /// Whether an in-sync follower may lead by now, without the lease. May be called under a guard.
+  default boolean mayHaveTakenOver(int follower, long lagNanos) {
+    return true;
+  }
+
   /// A broker's region, or null. May be called under a guard.
   default @Nullable String regionOf(int brokerId) {
     return null;

@@ -13,17 +13,20 @@ import org.slf4j.LoggerFactory;
 public final class Isolation {
   private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
 
-  private static final int SHORT_INTERVAL_TICKS = 1_000 / RegionLink.TICK_MS;
+  /// The interval of [#onTick].
+  public static final int TICK_MS = 250;
 
-  /// Longer than a broker session: after this time, the other regions have new leaders or are down.
-  private static final int LONG_INTERVAL_TICKS = 10_000 / RegionLink.TICK_MS;
+  private static final int SHORT_INTERVAL_TICKS = 1_000 / TICK_MS;
+
+  /// Longer than a broker session: after this time, the other brokers have new leaders or are down.
+  private static final int LONG_INTERVAL_TICKS = 10_000 / TICK_MS;
 
   public enum State {
     NONE,
-    /// No metadata arrives and no other region responds. Either this region is cut off, or all
-    /// others have failed.
+    /// No metadata arrives, and no broker responds (of another region, if there is one). Either
+    /// this broker is cut off, or those have all failed.
     SUSPECTED,
-    /// No metadata arrives, and another region reports this broker as fenced.
+    /// No metadata arrives, and another broker reports this broker as fenced.
     FENCED
   }
 
@@ -45,7 +48,7 @@ public final class Isolation {
     disconnectClients = action;
   }
 
-  void onTick(State observed) {
+  public void onTick(State observed) {
     if (observed != state) {
       log(observed);
       state = observed;
@@ -62,7 +65,7 @@ public final class Isolation {
     String message = "This broker receives no metadata and {}. It disconnects clients periodically";
     switch (next) {
       case NONE -> LOG.info("This broker has stopped disconnecting clients");
-      case SUSPECTED -> LOG.warn(message, "reaches no other region");
+      case SUSPECTED -> LOG.warn(message, "cannot reach the rest of the cluster");
       case FENCED -> LOG.warn(message, "has been fenced");
     }
   }

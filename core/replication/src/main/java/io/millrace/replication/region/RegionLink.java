@@ -11,8 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +45,6 @@ final class RegionLink implements ResponseHandler {
   private volatile boolean sendsHeartbeats;
   private boolean inFlight;
   private int ticksWithoutResponse;
-  private boolean refused;
-  private boolean reportsFenced;
 
   RegionLink(FetcherHost host, EventLoop loop, BrokerRegistration peer) {
     this.host = host;
@@ -83,28 +79,13 @@ final class RegionLink implements ResponseHandler {
     return ticksWithoutResponse < SILENT_TICKS;
   }
 
-  /// Whether the peer's host refuses connections: the link works, and the process is down.
-  boolean isRefused() {
-    return refused;
-  }
-
-  /// Whether this broker is missing from the peer's metadata.
-  boolean reportsFenced() {
-    return reportsFenced && responds();
-  }
-
   /// @param expectsHeartbeats false while the peer may still be starting
-  /// @param staleMetadata if true, also asks the peer whether this broker is fenced
-  void onTick(boolean expectsHeartbeats, boolean staleMetadata) {
+  void onTick(boolean expectsHeartbeats) {
     ticksWithoutResponse++;
-    reportsFenced &= staleMetadata;
     boolean silent = expectsHeartbeats && silentTicks.incrementAndGet() >= maxSilentTicks;
     recoveryTicks = silent ? RECOVERY_TICKS : Math.max(0, recoveryTicks - 1);
     if (connection != null && !inFlight) {
       inFlight = true;
-      if (staleMetadata) {
-        requestBrokers(connection);
-      }
       FetchRequestData heartbeat =
           new FetchRequestData()
               .setReplicaState(
@@ -119,22 +100,9 @@ final class RegionLink implements ResponseHandler {
     }
   }
 
-  private void requestBrokers(PeerConnection peer) {
-    peer.send(
-        PeerRequest.of(new MetadataRequestData()),
-        TIMEOUT_MS,
-        ResponseHandler.parsed(
-            ApiKeys.METADATA,
-            response ->
-                reportsFenced =
-                    ((MetadataResponseData) response).brokers().find(host.brokerId()) == null,
-            _ -> reportsFenced = false));
-  }
-
   @Override
   public void onResponse(short version, ByteBuffer body) {
     inFlight = false;
-    refused = false;
     ticksWithoutResponse = 0;
     if (!sendsHeartbeats) {
       // Kafka and earlier releases send nothing while they follow no partition of this broker.
@@ -145,7 +113,6 @@ final class RegionLink implements ResponseHandler {
   @Override
   public void onFailure(PeerFailure failure) {
     inFlight = false;
-    refused = failure.kind() == PeerFailure.Kind.REFUSED;
   }
 
   void close() {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class RegionLinks {
   private final FetcherHost host;
   private final EventLoop loop;
   private final Runnable onUnreachable;
-  private final BooleanSupplier receivesMetadata;
+
   private final Isolation isolation = new Isolation();
   private final RegionRoutes routes;
   private final Map<Integer, RegionLink> links = new ConcurrentSkipListMap<>();
@@ -40,12 +39,11 @@ public final class RegionLinks {
   private volatile boolean closed;
 
   /// @param onUnreachable runs on `loop` at each tick while an unfenced broker is unreachable
-  public RegionLinks(
-      FetcherHost host, EventLoop loop, BooleanSupplier receivesMetadata, Runnable onUnreachable) {
+  public RegionLinks(FetcherHost host, EventLoop loop, Runnable onUnreachable) {
     this.host = host;
     this.loop = loop;
     this.onUnreachable = onUnreachable;
-    this.receivesMetadata = receivesMetadata;
+
     this.routes = new RegionRoutes(host, broker -> regions.get(broker));
   }
 
@@ -111,7 +109,7 @@ public final class RegionLinks {
     closed = true;
   }
 
-  private boolean isRemote(int broker) {
+  public boolean isRemote(int broker) {
     String own = regionOf(host.brokerId());
     String other = regionOf(broker);
     return own != null && other != null && !own.equals(other);
@@ -130,33 +128,22 @@ public final class RegionLinks {
       return;
     }
     BrokerRegistration self = brokers.broker(host.brokerId());
-    boolean staleMetadata = self != null && !self.fenced() && !receivesMetadata.getAsBoolean();
+
     Map<Integer, RegionLink> unfenced = new TreeMap<>();
     for (int id : regions.keySet()) {
       BrokerRegistration peer = brokers.broker(id);
       if (self != null && peer != null && isRemote(id)) {
         RegionLink link = links.computeIfAbsent(id, _ -> new RegionLink(host, loop, peer));
-        link.onTick(!self.fenced() && !peer.fenced(), staleMetadata);
+        link.onTick(!self.fenced() && !peer.fenced());
         if (!peer.fenced()) {
           unfenced.put(id, link);
         }
       }
     }
-    isolation.onTick(staleMetadata ? isolationBy(unfenced.values()) : Isolation.State.NONE);
+
     routes.update(unfenced);
     reportUnreachable(unfenced.keySet());
     loop.schedule(RegionLink.TICK_MS * 1_000_000L, this::tick);
-  }
-
-  /// Stale metadata alone is no evidence: the quorum may be down for all brokers.
-  private static Isolation.State isolationBy(Collection<RegionLink> peers) {
-    if (peers.stream().anyMatch(RegionLink::reportsFenced)) {
-      return Isolation.State.FENCED;
-    }
-    return peers.stream().anyMatch(RegionLink::responds)
-            || peers.stream().allMatch(RegionLink::isRefused)
-        ? Isolation.State.NONE
-        : Isolation.State.SUSPECTED;
   }
 
   private void reportUnreachable(Collection<Integer> peers) {

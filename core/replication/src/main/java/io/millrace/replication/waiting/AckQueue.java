@@ -8,7 +8,7 @@ public final class AckQueue {
   private final AckList onHighWatermark = new AckList();
   private final AckList onSync = new AckList();
 
-  /// @param all whether it waits for the high watermark, or only for the leader's disk
+  /// @param all whether it waits for the high watermark, or is an `acks=1` append
   public void add(PendingAck ack, long endOffset, boolean all) {
     ack.endOffset = endOffset;
     (all ? onHighWatermark : onSync).addInOrder(ack);
@@ -21,6 +21,10 @@ public final class AckQueue {
   /// Whether an `acks=all` append ends at or below this offset.
   public boolean hasCommitted(long highWatermark) {
     return onHighWatermark.startsAtOrBelow(highWatermark);
+  }
+
+  public boolean hasAcksOne() {
+    return onSync.size() > 0;
   }
 
   public void takeReached(long highWatermark, long synced, AckList completed) {

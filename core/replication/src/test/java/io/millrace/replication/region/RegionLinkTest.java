@@ -35,7 +35,7 @@ class RegionLinkTest {
 
   private Reachability afterResponsesOnly() {
     for (int i = 0; i < 10; i++) {
-      link.onTick(true, false);
+      link.onTick(true);
       link.onResponse((short) 15, ByteBuffer.allocate(0));
     }
     return link.reachability();

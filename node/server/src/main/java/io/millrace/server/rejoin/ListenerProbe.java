@@ -1,11 +1,11 @@
 package io.millrace.server.rejoin;
 
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.World;
-import io.millrace.runtime.Backoff;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
@@ -13,10 +13,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,20 +48,23 @@ final class ListenerProbe {
     this.world = world;
     this.loop = world.loops().getFirst();
     this.endpoint = endpoint;
-    this.tls = switch (endpoint.securityProtocol()) {
-      case SSL, SASL_SSL -> true;
-      case PLAINTEXT, SASL_PLAINTEXT -> false;
-    };
+    this.tls =
+        switch (endpoint.securityProtocol()) {
+          case SSL, SASL_SSL -> true;
+          case PLAINTEXT, SASL_PLAINTEXT -> false;
+        };
   }
 
   void start() {
-    world.workers().execute(() -> {
-      try {
-        connect(tls ? clientHello() : apiVersions());
-      } catch (GeneralSecurityException | SSLException e) {
-        LOG.warn("Cannot probe the advertised listener {}", this, e);
-      }
-    });
+    world
+        .workers()
+        .execute(() -> {
+          try {
+            connect(tls ? clientHello() : apiVersions());
+          } catch (GeneralSecurityException | SSLException e) {
+            LOG.warn("Cannot probe the advertised listener {}", this, e);
+          }
+        });
   }
 
   void stop() {
@@ -76,8 +79,12 @@ final class ListenerProbe {
     short version = 0;
     var header = new RequestHeader(ApiKeys.API_VERSIONS, version, "listener-probe", CORRELATION_ID);
     ByteBuffer request =
-        RequestUtils.serialize(header.data(), header.headerVersion(), new ApiVersionsRequestData(), version);
-    return ByteBuffer.allocate(Integer.BYTES + request.remaining()).putInt(request.remaining()).put(request).flip();
+        RequestUtils.serialize(
+            header.data(), header.headerVersion(), new ApiVersionsRequestData(), version);
+    return ByteBuffer.allocate(Integer.BYTES + request.remaining())
+        .putInt(request.remaining())
+        .put(request)
+        .flip();
   }
 
   /// It includes the host name, by which a proxy may route.
@@ -93,7 +100,9 @@ final class ListenerProbe {
 
   private void connect(ByteBuffer message) {
     if (!stopped && !reached) {
-      world.network().connect(loop, endpoint.host(), endpoint.port(), TIMEOUT_MS, new Attempt(message));
+      world
+          .network()
+          .connect(loop, endpoint.host(), endpoint.port(), TIMEOUT_MS, new Attempt(message));
     }
   }
 
@@ -122,9 +131,10 @@ final class ListenerProbe {
     @Override
     public int onReceive(ReceiveBuffer in) {
       if (connection != null && in.readableBytes() >= HEADER_BYTES) {
-        reached = tls
-            ? in.bytes().get(in.readIndex()) == TLS_HANDSHAKE
-            : in.bytes().getInt(in.readIndex() + Integer.BYTES) == CORRELATION_ID;
+        reached =
+            tls
+                ? in.bytes().get(in.readIndex()) == TLS_HANDSHAKE
+                : in.bytes().getInt(in.readIndex() + Integer.BYTES) == CORRELATION_ID;
         connection.close();
       }
       return 0;

@@ -1,7 +1,5 @@
 package io.millrace.server.rejoin;
 
-import org.apache.kafka.common.Endpoint;
-import java.util.Collection;
 import io.millrace.replication.DeferredJoins;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
@@ -9,7 +7,9 @@ import io.millrace.server.rejoin.Ramp.Load;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.FeatureInstance;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsImage;
@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// leading --it has led them all, or MAX_CLAIM_NANOS-->   done
 /// ```
 ///
-/// Joining and leading are [Ramp]s. The broker keeps up if its loops are prompt, the replicas that it has
-/// released are in sync, and it leads the partitions that it has claimed. Elections by the
+/// Joining and leading are [Ramp]s. The broker keeps up if its loops are prompt, the replicas that
+/// it has released are in sync, and it leads the partitions that it has claimed. Elections by the
 /// controller or by an operator do not wait for this class. Owned by the loop `metadata`.
 public final class Rejoin implements FeatureInstance {
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
@@ -63,8 +63,8 @@ public final class Rejoin implements FeatureInstance {
   private @Nullable LeadershipReturn leaderships;
   private List<TopicIdPartition> claims = List.of();
   private volatile List<ListenerProbe> probes = List.of();
-private long startNanos;
-private long claimingSinceNanos;
+  private long startNanos;
+  private long claimingSinceNanos;
   private long records;
   private volatile boolean stopped;
 
@@ -84,7 +84,7 @@ private long claimingSinceNanos;
   public void stop() {
     stopped = true;
     loopDelay.stop();
-probes.forEach(ListenerProbe::stop);
+    probes.forEach(ListenerProbe::stop);
   }
 
   @Override
@@ -117,10 +117,10 @@ probes.forEach(ListenerProbe::stop);
         .forEach(catchingUp::add);
     records = countRecords();
     loopDelay.start();
-if (wanted.size() > 0) {
-probes = advertised.stream().map(it -> new ListenerProbe(broker.world(), it)).toList();
-probes.forEach(ListenerProbe::start);
-}
+    if (wanted.size() > 0) {
+      probes = advertised.stream().map(it -> new ListenerProbe(broker.world(), it)).toList();
+      probes.forEach(ListenerProbe::start);
+    }
     Ramp ramp = new Ramp(joins.size(), startNanos, MAX_JOIN_NANOS);
     afterStep(() -> join(ramp, wanted));
   }
@@ -131,20 +131,22 @@ probes.forEach(ListenerProbe::start);
       afterStep(() -> join(ramp, wanted));
     } else {
       afterStep(() -> awaitListeners(wanted));
-}}
-
-private void awaitListeners(LeadershipReturn wanted) {
-  List<ListenerProbe> unreached = probes.stream().filter(it -> !it.isReached()).toList();
-  if (!unreached.isEmpty() && wanted.size() > 0) {
-    if (clock.nanos() - startNanos < MAX_PROBE_NANOS) {
-      afterStep(() -> awaitListeners(wanted));
-      return;
     }
-    LOG.warn("This broker cannot reach itself at {}. It takes its leaderships back anyway", unreached);
   }
-  claimingSinceNanos = clock.nanos();
-  lead(new Ramp(wanted.size(), claimingSinceNanos, MAX_LEAD_NANOS), wanted);
-}
+
+  private void awaitListeners(LeadershipReturn wanted) {
+    List<ListenerProbe> unreached = probes.stream().filter(it -> !it.isReached()).toList();
+    if (!unreached.isEmpty() && wanted.size() > 0) {
+      if (clock.nanos() - startNanos < MAX_PROBE_NANOS) {
+        afterStep(() -> awaitListeners(wanted));
+        return;
+      }
+      LOG.warn(
+          "This broker cannot reach itself at {}. It takes its leaderships back anyway", unreached);
+    }
+    claimingSinceNanos = clock.nanos();
+    lead(new Ramp(wanted.size(), claimingSinceNanos, MAX_LEAD_NANOS), wanted);
+  }
 
   private void lead(Ramp ramp, LeadershipReturn wanted) {
     long now = clock.nanos();

@@ -41,8 +41,8 @@ public final class EveryRequestAnswered {
       return 0;
     }
 
-    /// Whether the node is in a cluster with regions and has lacked metadata updates at some time
-    /// since that moment. Only then may it disconnect clients.
+    /// Whether the node has lacked metadata updates at some time since that moment. Only then may
+    /// it disconnect clients.
     default boolean mayBeIsolated(String host, long sinceNanos) {
       return false;
     }

@@ -9,6 +9,7 @@ import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultSchedule;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
@@ -270,6 +271,11 @@ final class StepGenerator {
     // An incident may have to wait until the cluster has recovered from other faults.
     int atMs = kind.isIncident() ? time(random) * 2 / 3 : isolatedMs.orElseGet(() -> time(random));
     int forMs = random.between(100, random.of(List.of(1_000, 3_000, 6_000)));
+    int outage =
+        new Choices(program.seed(), scenario, "outage " + steps.size()).between(0, 999_999);
+    if (FaultSchedule.isMediumOutage(kind, nodes, outage)) {
+      forMs = FaultSchedule.mediumOutageMs(outage);
+    }
     if (kind.isIncident()) {
       // The state must have time to change, for example after a backup.
       forMs += 1_000;

@@ -26,6 +26,7 @@ public final class ClientHistory {
   static final String TOMBSTONE = "-deleted";
 
   final List<Write> writes = new ArrayList<>();
+  final List<ReplacedLeadersLoseNothing.Ack> leaderAcks = new ArrayList<>();
   final Map<String, Write.Item> items = new LinkedHashMap<>();
 
   private final Map<String, List<Write.Item>> itemsByKey = new LinkedHashMap<>();
@@ -144,6 +145,12 @@ public final class ClientHistory {
     } else {
       write.completedNanos = write.acknowledgedNanos;
     }
+  }
+
+  /// With `acks=1`, which promises less than [#acknowledged].
+  public void acknowledgedByLeader(Write write, int broker) {
+    leaderAcks.add(
+        new ReplacedLeadersLoseNothing.Ack(write.items.getLast(), broker - 1, nanos.getAsLong()));
   }
 
   public void committing(Write write) {

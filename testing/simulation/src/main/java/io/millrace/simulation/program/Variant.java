@@ -10,7 +10,7 @@ public enum Variant {
   PIPELINED(ClientKind.PLAIN, ClientKind.IDEMPOTENT),
   /// The same with a fixed client id, which can have a quota.
   LIMITED(ClientKind.IDEMPOTENT),
-  /// Pipelined with `acks=1` and without retries, so no record counts as acknowledged.
+  /// Pipelined with `acks=1` and without retries. Only `ReplacedLeadersLoseNothing` applies.
   ACKS_ONE(ClientKind.PLAIN),
   /// The same with `acks=0`.
   ACKS_ZERO(ClientKind.PLAIN),
@@ -31,7 +31,7 @@ public enum Variant {
     return this == SIMPLE || kinds.contains(kind);
   }
 
-  /// Whether its acknowledgements promise anything.
+  /// Whether its acknowledgements survive a crash.
   public boolean isAcknowledged() {
     return this != ACKS_ONE && this != ACKS_ZERO;
   }

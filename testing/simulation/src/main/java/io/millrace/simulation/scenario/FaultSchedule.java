@@ -1,6 +1,7 @@
 package io.millrace.simulation.scenario;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -33,6 +34,9 @@ public final class FaultSchedule {
 
   /// Among other faults: else nobody would get much done in the whole run.
   private static final long MOST_SLOW_NANOS = 8 * SECOND;
+
+  private static final Set<FaultKind> PAUSES_AND_CUTS =
+      EnumSet.of(FaultKind.PAUSE, FaultKind.CUT, FaultKind.CUT_ONE_WAY, FaultKind.CUT_PAIR);
 
   private record Times(long fromNanos, long toNanos, long leastGapNanos, long mostGapNanos) {}
 
@@ -112,8 +116,20 @@ public final class FaultSchedule {
       if (at >= times.toNanos()) {
         break;
       }
+      if (isMediumOutage(kind, nodes, detail)) {
+        lasts = mediumOutageMs(detail) * 1_000_000L;
+      }
       faults.add(new Fault(faults.size(), at, kind, node, other, lasts, detail));
     }
+  }
+
+  /// One in five pauses and cuts lasts 1 to 10 s. Kafka's session outlasts most of those.
+  public static boolean isMediumOutage(FaultKind kind, int nodes, int random) {
+    return nodes > 1 && random % 5 == 0 && PAUSES_AND_CUTS.contains(kind);
+  }
+
+  public static int mediumOutageMs(int random) {
+    return 1_000 + random % 9_001;
   }
 
   /// Neighbouring seeds would give SplittableRandom streams that overlap.

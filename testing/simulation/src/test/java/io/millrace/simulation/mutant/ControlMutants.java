@@ -13,6 +13,8 @@ final class ControlMutants {
   private static final String STRANGERS =
       "nodes=3 seconds=10 workloads=idempotent,reader,stranger faults=kill";
 
+  private static final String ACKS_ONE = "nodes=3 seconds=12 workloads=idempotent,unsafe faults=";
+
   private ControlMutants() {}
 
   static List<Mutant> all() {
@@ -50,6 +52,16 @@ final class ControlMutants {
                 inKafka("controller.PartitionChangeBuilder", "isValidNewLeader")
                     .takes("List.contains", true))
             .caught(2, Mutant.UNCLEAN),
+        Mutant.of(
+                "a paused leader keeps its lease",
+                ACKS_ONE + "pause",
+                in("replication.lease.LeaderLease", "isHeld").returns(true))
+            .caught(1, Set.of("ReplacedLeadersLoseNothing")),
+        Mutant.of(
+                "a cut-off leader keeps its lease",
+                ACKS_ONE + "cut",
+                in("metadata.broker.Lease", "isExpired").returns(false))
+            .caught(17, Set.of("ReplacedLeadersLoseNothing")),
         Mutant.of(
                 "gives a producer id twice",
                 "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none",

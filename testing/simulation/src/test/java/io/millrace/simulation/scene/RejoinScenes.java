@@ -113,42 +113,42 @@ public final class RejoinScenes {
   }
 
   public static void leadershipWaitsForTheAdvertisedAddress() {
-var scene = idle();
-scene.startUnreachable();
-scene.run(25);
-Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
-Stage.check(scene.leads() == 0, "it leads although it is unreachable");
-scene.dropProbes(false);
-scene.run(5);
-Stage.check(scene.leads() == PREFERRED, "it does not lead");
-}
+    var scene = idle();
+    scene.startUnreachable();
+    scene.run(25);
+    Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
+    Stage.check(scene.leads() == 0, "it leads although it is unreachable");
+    scene.dropProbes(false);
+    scene.run(5);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
 
-public static void theWaitForTheAdvertisedAddressIsBounded() {
-var scene = idle();
-scene.startUnreachable();
-scene.run(122);
-Stage.check(scene.leads() == PREFERRED, "it does not lead");
-}
+  public static void theWaitForTheAdvertisedAddressIsBounded() {
+    var scene = idle();
+    scene.startUnreachable();
+    scene.run(122);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
 
-public static void aConfiguredCheckIntervalIsHonoured() {
-var scene = new RejoinScenes(Map.of("leader.imbalance.check.interval.seconds", "20"), false);
-scene.start();
-scene.run(5);
-Stage.check(scene.leads() == 0, "it leads before the check");
-scene.run(20);
-Stage.check(scene.leads() == PREFERRED, "it does not lead");
-}
+  public static void aConfiguredCheckIntervalIsHonoured() {
+    var scene = new RejoinScenes(Map.of("leader.imbalance.check.interval.seconds", "20"), false);
+    scene.start();
+    scene.run(5);
+    Stage.check(scene.leads() == 0, "it leads before the check");
+    scene.run(20);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
 
-private void startUnreachable() {
-dropProbes(true);
-start();
-}
+  private void startUnreachable() {
+    dropProbes(true);
+    start();
+  }
 
-private void dropProbes(boolean dropped) {
-stage.world.network().link(node.name(), node.name()).dropConnects(dropped);
-}
+  private void dropProbes(boolean dropped) {
+    stage.world.network().link(node.name(), node.name()).dropConnects(dropped);
+  }
 
-private void start() {
+  private void start() {
     node.start();
     stage.await("the start", node::isReady);
   }

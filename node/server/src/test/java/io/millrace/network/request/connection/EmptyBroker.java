@@ -5,6 +5,7 @@ import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.limits.ReplicationSettings;
@@ -42,6 +43,7 @@ final class EmptyBroker {
         ReplicationSettings.DEFAULTS,
         new Peers(node, "PLAINTEXT"),
         () -> 1,
+        new Lease(Long.MAX_VALUE),
         new ControllerReports(1, () -> 1, (_, _, _, _) -> {}, loop),
         loop,
         loop,

@@ -73,6 +73,12 @@ final class PipelinedWriter extends Application {
           }
 
           @Override
+          public void onLeaderAck(int broker, Uuid topicId, long baseOffset) {
+            placement.onStored(topicId, baseOffset);
+            history.acknowledgedByLeader(write, broker);
+          }
+
+          @Override
           public void onStored(Uuid topicId, long baseOffset) {
             placement.onStored(topicId, baseOffset);
             history.stored(write);

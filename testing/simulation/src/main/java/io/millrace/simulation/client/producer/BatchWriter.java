@@ -46,6 +46,9 @@ public final class BatchWriter {
     /// @param topicId zero in protocol versions that name topics
     /// @param baseOffset -1 if the response has none
     default void onStored(Uuid topicId, long baseOffset) {}
+
+    /// A broker has acknowledged the batch with `acks=1`.
+    default void onLeaderAck(int broker, Uuid topicId, long baseOffset) {}
   }
 
   private record Batch(

@@ -66,7 +66,6 @@ public final class ProducerClient {
     return queues.get(partition).canTakeMore();
   }
 
-  /// @param receipt is told only of acknowledgements with `acks=all`
   public void send(
       int partition, BatchWriter.Receipt receipt, List<SimpleRecord> records, boolean compressed) {
     queues.get(partition).add(receipt, records, compressed);
@@ -168,7 +167,7 @@ public final class ProducerClient {
             request,
             answer -> {
               inFlight.merge(broker, -1, Integer::sum);
-              onAnswer(batches, answer instanceof ProduceResponseData data ? data : null);
+              onAnswer(broker, batches, answer instanceof ProduceResponseData data ? data : null);
             });
   }
 
@@ -178,7 +177,8 @@ public final class ProducerClient {
 
   // Answers.
 
-  private void onAnswer(List<ProducerBatch> batches, @Nullable ProduceResponseData answer) {
+  private void onAnswer(
+      int broker, List<ProducerBatch> batches, @Nullable ProduceResponseData answer) {
     boolean again = false;
     for (ProducerBatch batch : batches) {
       ProduceResponseData.PartitionProduceResponse result =
@@ -187,7 +187,7 @@ public final class ProducerClient {
         last = "connection lost";
         again |= failed(batch, null);
       } else {
-        again |= !onResult(batch, result);
+        again |= !onResult(broker, batch, result);
       }
     }
     if (again) {
@@ -211,7 +211,7 @@ public final class ProducerClient {
 
   /// Whether the batch is done.
   private boolean onResult(
-      ProducerBatch batch, ProduceResponseData.PartitionProduceResponse result) {
+      int broker, ProducerBatch batch, ProduceResponseData.PartitionProduceResponse result) {
     Errors error = Errors.forCode(result.errorCode());
     last =
         batch.partition()
@@ -231,6 +231,8 @@ public final class ProducerClient {
         queue.done(batch);
         if (acks == ALL) {
           batch.receipt().onStored(cluster.topicId(topic), offset);
+        } else {
+          batch.receipt().onLeaderAck(broker, cluster.topicId(topic), offset);
         }
         return true;
       }

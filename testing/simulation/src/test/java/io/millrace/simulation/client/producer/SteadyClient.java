@@ -7,7 +7,9 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -34,6 +36,9 @@ public final class SteadyClient {
   private final TopicPartition partition;
   private final ArrayDeque<Integer> waiting = new ArrayDeque<>();
   private int timeoutMs = TIMEOUT_MS;
+  private short acks = -1;
+  private final Set<Long> offsets = new HashSet<>();
+  private int reusedOffsets;
   private int inFlight;
   private int made;
   private boolean refreshing;
@@ -57,6 +62,10 @@ public final class SteadyClient {
     timeoutMs = ms;
   }
 
+  public void acksOne() {
+    acks = 1;
+  }
+
   public void start() {
     lastAckNanos = clock.nanos();
     loop.execute(this::tick);
@@ -70,6 +79,11 @@ public final class SteadyClient {
   /// The highest offset that was acknowledged, -1 for none.
   public long lastOffset() {
     return lastOffset;
+  }
+
+  /// With [#acksOne], the records whose offsets were acknowledged again for other records.
+  public int lostRecords() {
+    return reusedOffsets;
   }
 
   public TopicPartition partition() {
@@ -111,7 +125,7 @@ public final class SteadyClient {
         .send(
             ApiKeys.PRODUCE,
             Requests.produce(cluster, partition, record(number))
-                .setAcks((short) -1)
+                .setAcks(acks)
                 .setTimeoutMs(timeoutMs),
             answer -> {
               inFlight--;
@@ -133,6 +147,9 @@ public final class SteadyClient {
             : answer.responses().iterator().next().partitionResponses().getFirst();
     if (result != null && result.errorCode() == Errors.NONE.code()) {
       lastOffset = Math.max(lastOffset, result.baseOffset());
+      if (acks == 1 && !offsets.add(result.baseOffset())) {
+        reusedOffsets++;
+      }
       onAcknowledged();
       drain();
       return;

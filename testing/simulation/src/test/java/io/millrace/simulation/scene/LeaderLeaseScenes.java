@@ -1,0 +1,107 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.SteadyCluster.SECOND;
+import static io.millrace.simulation.SteadyCluster.TOPIC;
+import static io.millrace.simulation.scene.Stage.check;
+
+import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.producer.SteadyClient;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.metadata.PartitionRegistration;
+
+/// A producer writes 100 records a second with `acks=1`, to a cluster with default timers and
+/// without racks.
+public final class LeaderLeaseScenes {
+
+  private final SteadyCluster stage;
+  private final SteadyClient producer;
+  private final SimulatedNode leader;
+  private final List<SimulatedNode> followers;
+
+  private LeaderLeaseScenes(Map<String, String> settings) {
+    stage = new SteadyCluster(2, 3, settings).start();
+    producer = new SteadyClient(stage.makeTopic(1), stage.cluster.bootstrap(), TOPIC, 0, 30_000);
+    producer.acksOne();
+    producer.timeoutMs(30_000);
+    producer.start();
+    run(5);
+    producer.forgetGaps();
+    leader = stage.cluster.nodes().get(partition().leader - 1);
+    followers = stage.cluster.nodes().stream().filter(it -> it != leader).toList();
+  }
+
+  public static void aPausedLeaderLosesOnlyRecordsInFlight() {
+    var scene = new LeaderLeaseScenes(Map.of());
+    scene.leader.machine().pause(4 * SECOND);
+    scene.run(6);
+    scene.expect(true, 1, 4_500);
+  }
+
+  /// Until its lease ends, it cannot tell the cut from slow followers.
+  public static void anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients() {
+    var scene = new LeaderLeaseScenes(Map.of());
+    scene.followers.forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
+    scene.run(9);
+    scene.expect(true, 100, 5_000);
+  }
+
+  public static void theLastBrokerAcceptsWritesWhenTheOthersCrash() {
+    var scene = new LeaderLeaseScenes(Map.of());
+    scene.followers.forEach(SimulatedNode::kill);
+    scene.run(5);
+    scene.expect(false, 0, 600);
+  }
+
+  public static void aQuorumThatCommitsNothingDelaysNoWrite() {
+    var scene = new LeaderLeaseScenes(Map.of());
+    scene.stage.cluster.nodes().forEach(it -> it.machine().disk().faults().syncNanos(20 * SECOND));
+    scene.run(4);
+    scene.expect(false, 0, 50);
+  }
+
+  public static void aShortPauseCausesNoUncleanElection() {
+    var scene =
+        new LeaderLeaseScenes(
+            Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
+    scene.pauseTheOnlyInSyncReplica();
+  }
+
+  public static void aShortPauseElectsNoEligibleReplica() {
+    new LeaderLeaseScenes(Map.of()).pauseTheOnlyInSyncReplica();
+  }
+
+  private void pauseTheOnlyInSyncReplica() {
+    // Their controllers keep running.
+    followers.forEach(it ->
+        Objects.requireNonNull(it.assembly())
+            .hosted()
+            .partitions()
+            .forEach(replica -> replica.transitions().stopServing()));
+    stage.await("the ISR shrinks", () -> partition().isr.length == 1);
+    leader.machine().pause(6 * SECOND);
+    run(8);
+    expect(false, 0, 6_500);
+  }
+
+  private void expect(boolean replaced, int maxLost, long maxGapMs) {
+    long gapMs = producer.longestGap() / 1_000_000;
+    check(replaced == (partition().leader != leader.id()), "the leader is " + partition().leader);
+    check(producer.lostRecords() <= maxLost, producer.lostRecords() + " records are lost");
+    check(gapMs <= maxGapMs, "no write for " + gapMs + " ms: " + producer.story());
+  }
+
+  private void run(int seconds) {
+    stage.world.runFor(seconds * SECOND);
+  }
+
+  private PartitionRegistration partition() {
+    return Objects.requireNonNull(stage.cluster.image())
+        .topics()
+        .getTopic(TOPIC)
+        .partitions()
+        .get(0);
+  }
+}
