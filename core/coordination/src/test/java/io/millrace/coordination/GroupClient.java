@@ -37,9 +37,15 @@ import org.jspecify.annotations.Nullable;
 /// once.
 final class GroupClient {
   private final TestCluster cluster;
+private final String clientId;
 
   GroupClient(TestCluster cluster) {
-    this.cluster = cluster;
+    this(cluster, "test");
+}
+
+GroupClient(TestCluster cluster, String clientId) {
+this.cluster = cluster;
+this.clientId = clientId;
   }
 
   private GroupCoordinator service() {
@@ -264,7 +270,7 @@ final class GroupClient {
     return new Uuid(1, number).toString();
   }
 
-  static AuthorizableRequestContext context(ApiKeys api) {
+  AuthorizableRequestContext context(ApiKeys api) {
     return new AuthorizableRequestContext() {
       @Override
       public String listenerName() {
@@ -298,7 +304,7 @@ final class GroupClient {
 
       @Override
       public String clientId() {
-        return "test";
+        return clientId;
       }
 
       @Override

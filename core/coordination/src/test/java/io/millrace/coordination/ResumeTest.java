@@ -7,6 +7,7 @@ import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.NoRoutes;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.EventLoop;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
@@ -79,7 +80,7 @@ class ResumeTest {
   /// Another producer's request is always queued, so it runs between the load and the resumption.
   private void beginUntilLoaded() {
     coordinator
-        .begin("other", 60_000, -1, (short) -1)
+        .begin(Application.UNKNOWN, "other", 60_000, -1, (short) -1)
         .thenAccept(response -> {
           if (response.error() == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
             beginUntilLoaded();

@@ -29,6 +29,7 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.management.OperationRegistry;
@@ -252,7 +253,7 @@ public final class Links {
             it.state() == TransactionState.ONGOING && it.partitions().stream().anyMatch(isFenced))
         .thenAccept(open ->
             open.forEach(it ->
-                transactions.begin(
+                transactions.begin(Application.UNKNOWN, 
                     it.transactionalId(),
                     it.timeoutMs(),
                     RecordBatch.NO_PRODUCER_ID,

@@ -2,6 +2,7 @@ package io.millrace.coordination.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
@@ -80,6 +81,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final GroupCoordinatorConfig config;
   private final GroupConfigManager groupConfigs;
   private final ShardHosting hosting;
+  private final CoordinatorBudget budget;
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
   private final GroupCoordinatorService service;
   private final DeletedTopics deletedTopics;
@@ -107,6 +109,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     AbstractConfig config = new LiveConfig(current);
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
+ this.budget = new CoordinatorBudget(world.budgets().heap("groups"));
     ShareGroupConfig shareConfig = new ShareGroupConfig(config);
     this.groupConfigs = new GroupConfigManager(this.config, shareConfig);
     this.hosting =
@@ -135,7 +138,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         hosting.runtime(
             settings,
             () ->
-                new GroupShardBuilder(this.config, groupConfigs, world.clock())
+                new GroupShardBuilder(this.config, groupConfigs, world.clock(), budget)
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),
@@ -347,7 +350,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     newest = image;
     TopicsDelta topics = delta.topicsDelta();
     if (topics != null) {
-      leadership.follow(topics, image, service::onElection, service::onResignation);
+      budget.onImage(leadership, image);
+leadership.follow(topics, image, service::onElection, service::onResignation);
     }
     followGroupConfigs(delta, image);
     List<DeletedTopic> deleted = topics == null ? List.of() : deletedTopics(topics);

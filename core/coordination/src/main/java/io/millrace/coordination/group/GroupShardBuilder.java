@@ -1,28 +1,57 @@
 package io.millrace.coordination.group;
 
+import io.millrace.coordination.group.budget.BudgetedGroupShard;
+import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.Invariant;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorShardBuilder;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.timeline.SnapshotRegistry;
+import org.jspecify.annotations.Nullable;
 
-/// Builds a group shard that expires offsets by [Clock#expiryMs]. Kafka's shard has one clock for
+/// Builds a group shard that has a budget, and expires offsets by [Clock#expiryMs]. Kafka's shard has one clock for
 /// all purposes, so that clock is switched while the expiry timer runs. Confined to the shard's
 /// loop.
 final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private static final String EXPIRY_TIMER = "expire-group-metadata";
 
   private final Clock clock;
+  private final CoordinatorBudget budget;
+  private LogContext logContext = new LogContext();
+  private @Nullable SnapshotRegistry snapshots;
+  private @Nullable BudgetedGroupShard shard;
   private boolean expiring;
 
-  GroupShardBuilder(GroupCoordinatorConfig config, GroupConfigManager groupConfigs, Clock clock) {
+  GroupShardBuilder(GroupCoordinatorConfig config, GroupConfigManager groupConfigs, Clock clock, CoordinatorBudget budget) {
     super(config, groupConfigs);
     this.clock = clock;
+    this.budget = budget;
+  }
+
+  @Override
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withLogContext(LogContext context) {
+    logContext = context;
+    return super.withLogContext(context);
+  }
+
+  @Override
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withSnapshotRegistry(SnapshotRegistry registry) {
+    snapshots = registry;
+    return super.withSnapshotRegistry(registry);
+  }
+
+  @Override
+  public GroupCoordinatorShard build() {
+    shard = new BudgetedGroupShard(super.build(), logContext, Invariant.present(snapshots, "snapshot registry"), budget);
+    return shard;
   }
 
   @Override
@@ -58,8 +87,8 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
     private TimeoutOperation<CoordinatorRecord> wrap(
         String key, TimeoutOperation<CoordinatorRecord> task) {
       if (!key.equals(EXPIRY_TIMER)) {
-        return task;
-      }
+        return Invariant.present(shard, "shard").measuring(task);
+}
       return () -> {
         expiring = true;
         try {

@@ -43,13 +43,23 @@ final class Transaction {
   /// Another field of ours, while the transaction is open or ending: see [#metadataOffset].
   private static final int METADATA_OFFSET_TAG = 10_001;
 
+  private static final long MAX_START_AHEAD_MS = 3_600_000;
+
+  /// The estimated heap of an id without its name, and of each partition in its transaction.
+  static final int HEAP_BYTES = 300;
+
+  static final int PARTITION_BYTES = 150;
+
   private final TransactionLogValue value;
-  private final Set<TopicPartition> partitions = new LinkedHashSet<>();
+  private final Set<TopicPartition> partitions;
 
   /// @param value must not change any more
   Transaction(TransactionLogValue value) {
     this.value = value;
-    if (value.transactionPartitions() != null) {
+    if (value.transactionPartitions() == null || value.transactionPartitions().isEmpty()) {
+      partitions = Set.of();
+    } else {
+      partitions = new LinkedHashSet<>();
       for (PartitionsSchema topic : value.transactionPartitions()) {
         topic
             .partitionIds()
@@ -80,6 +90,10 @@ final class Transaction {
         && epoch() == other.epoch()
         && startMs() == other.startMs()
         && updatedMs() == other.updatedMs();
+  }
+
+  long heapBytes() {
+    return HEAP_BYTES + (long) PARTITION_BYTES * partitions.size();
   }
 
   TransactionState state() {
@@ -130,6 +144,18 @@ final class Transaction {
   /// When an open transaction times out.
   long deadlineMs() {
     return startMs() + timeoutMs();
+  }
+
+  /// A start far in the future comes from a wrong clock, and would block readers until then.
+  boolean isTimedOut(long nowMs) {
+    return deadlineMs() < nowMs || startMs() - nowMs > MAX_START_AHEAD_MS;
+  }
+
+  /// Whether an EndTxn with this identity repeats the one that ended the transaction.
+  boolean isRepetition(long producerId, short epoch) {
+    return producerId() == producerId
+        ? epoch() == epoch + 1
+        : previousProducerId() == producerId && epoch() == 0 && isExhausted(epoch);
   }
 
   long updatedMs() {

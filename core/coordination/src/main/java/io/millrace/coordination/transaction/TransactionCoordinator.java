@@ -1,13 +1,14 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.coordination.shard.LoadTimes;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
-import io.millrace.coordination.transaction.TransactionShard.Decision;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.region.RegionRoutes;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
@@ -77,6 +78,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final TransactionLogConfig logConfig;
   private final Clock clock;
   private final ShardHosting hosting;
+  private final CoordinatorBudget budget;
   private final ShardLeadership leadership;
   private final LongSupplier producerIds;
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
@@ -115,6 +117,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
+ this.budget = new CoordinatorBudget(world.budgets().heap("transactions"));
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
@@ -130,7 +133,7 @@ public final class TransactionCoordinator implements AutoCloseable {
                 "TransactionCoordinator id=" + nodeId,
                 logConfig.transactionLoadBufferSize(),
                 WRITE_TIMEOUT),
-            () -> new TransactionShardBuilder(surroundings),
+            () -> new TransactionShardBuilder(surroundings, budget),
             records,
             records,
             new QuietShardMetrics());
@@ -218,7 +221,8 @@ public final class TransactionCoordinator implements AutoCloseable {
     image = newImage;
     TopicsDelta topics = delta.topicsDelta();
     if (serving && topics != null) {
-      leadership.follow(
+      budget.onImage(leadership, newImage);
+leadership.follow(
           topics,
           newImage,
           (partition, epoch) -> runtime.scheduleLoadOperation(shard(partition), epoch),
@@ -325,8 +329,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   ///
   /// @param producerId that it has, −1 where it begins
   /// @param epoch likewise
-  public CompletableFuture<ProducerIdentity> begin(
-      String transactionalId, int timeoutMs, long producerId, short epoch) {
+  public CompletableFuture<ProducerIdentity> begin(Application application, String transactionalId, int timeoutMs, long producerId, short epoch) {
     if (transactionalId.isEmpty()) {
       return refused(Errors.INVALID_REQUEST);
     }
@@ -342,7 +345,7 @@ public final class TransactionCoordinator implements AutoCloseable {
                 shard ->
                     shard.confirmIfFinal(
                         transactionalId,
-                        shard.begin(transactionalId, timeoutMs, producerId, epoch),
+                        shard.begin(application, transactionalId, timeoutMs, producerId, epoch),
                         ProducerIdentity::error),
                 (error, _) -> ProducerIdentity.refused(error)),
         TransactionCoordinator::isConcurrent);

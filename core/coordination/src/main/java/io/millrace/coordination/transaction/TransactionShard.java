@@ -1,5 +1,8 @@
 package io.millrace.coordination.transaction;
 
+import io.millrace.coordination.shard.CoordinatorBudget;
+import io.millrace.coordination.shard.ShardCharges;
+import io.millrace.runtime.Application;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -30,15 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// Belongs to its loop.
 final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
-  /// What an operation has come to.
-  ///
-  /// @param endings decided with it: their partitions are to be told once it is committed
-  record Decision<T>(T answer, List<Ending> endings) {}
+  
 
-  private static final long MAX_START_AHEAD_MS = 3_600_000;
+  
 
   private final TopicPartition shard;
   private final ShardSurroundings surroundings;
+ private final ShardCharges charges;
   private final TimelineHashMap<String, Transaction> transactions;
 
   /// The start times of the transactions that had timed out at the load, by transactional id. The
@@ -46,10 +47,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final Map<String, Long> timedOutAtLoad = new LinkedHashMap<>();
 
   TransactionShard(
-      TopicPartition shard, SnapshotRegistry snapshots, ShardSurroundings surroundings) {
+      TopicPartition shard, SnapshotRegistry snapshots, ShardSurroundings surroundings, CoordinatorBudget budget) {
     this.shard = shard;
     this.surroundings = surroundings;
     this.transactions = new TimelineHashMap<>(snapshots, 0);
+ this.charges = new ShardCharges(budget, snapshots, id -> find(id) instanceof Transaction known ? known.heapBytes() + id.length() : 0);
   }
 
   @Override
@@ -57,8 +59,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     if (record.key() instanceof TransactionLogKey key) {
       if (record.value() == null) {
         transactions.remove(key.transactionalId());
+charges.update(key.transactionalId());
       } else if (record.value().message() instanceof TransactionLogValue value) {
         transactions.put(key.transactionalId(), new Transaction(value));
+charges.update(key.transactionalId());
+charges.readOwner(key.transactionalId(), value);
       }
     }
   }
@@ -71,12 +76,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         timedOutAtLoad.put(id, transaction.startMs());
       }
     });
-    surroundings.onLoaded(shard);
+    charges.onLoaded();
+surroundings.onLoaded(shard);
   }
 
   @Override
   public void onUnloaded() {
-    surroundings.onUnloaded(shard);
+    charges.close();
+surroundings.onUnloaded(shard);
   }
 
   private @Nullable Transaction find(String transactionalId) {
@@ -85,6 +92,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   // ---- results ----
 
+  private CoordinatorRecord record(String transactionalId, Transaction state) {
+    CoordinatorRecord record = state.record(transactionalId, surroundings.valueVersion());
+    if (record.value().version() > 0) {
+      charges.writeOwner(transactionalId, record.value().message());
+    }
+    return record;
+  }
+
   private static <T> CoordinatorResult<Decision<T>, CoordinatorRecord> answer(T answer) {
     return new CoordinatorResult<>(List.of(), new Decision<>(answer, List.of()));
   }
@@ -92,7 +107,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private <T> CoordinatorResult<Decision<T>, CoordinatorRecord> write(
       String transactionalId, Transaction next, T answer) {
     return new CoordinatorResult<>(
-        List.of(next.record(transactionalId, surroundings.valueVersion())),
+        List.of(record(transactionalId, next)),
         new Decision<>(answer, List.of()));
   }
 
@@ -108,7 +123,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorRecord unchanged =
         known == null
             ? Transaction.tombstone(transactionalId)
-            : known.record(transactionalId, surroundings.valueVersion());
+            : record(transactionalId, known);
     return new CoordinatorResult<>(List.of(unchanged), result.response());
   }
 
@@ -133,7 +148,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       return write(transactionalId, ending.complete(surroundings.nowMs()), answer);
     }
     return new CoordinatorResult<>(
-        List.of(ending.record(transactionalId, surroundings.valueVersion())),
+        List.of(record(transactionalId, ending)),
         new Decision<>(answer, List.of(named(transactionalId, ending))));
   }
 
@@ -147,11 +162,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   ///
   /// @param producerId that the producer has, −1 where it begins
   /// @param epoch likewise
-  CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> begin(
-      String transactionalId, int timeoutMs, long producerId, short epoch) {
+  CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> begin(Application application, String transactionalId, int timeoutMs, long producerId, short epoch) {
+ charges.claim(transactionalId, application);
     Transaction known = find(transactionalId);
     if (known == null) {
-      long id = surroundings.nextProducerId();
+      boolean admitted = charges.admits(transactionalId, Transaction.HEAP_BYTES);
+ long id = admitted ? surroundings.nextProducerId() : Transaction.NO_ID;
       if (id < 0) {
         return answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
       }
@@ -267,7 +283,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             version.featureLevel(),
             surroundings.nowMs(),
             surroundings.metadataOffset());
-    return write(transactionalId, next, Errors.NONE);
+    return charges.admits(transactionalId, next.heapBytes() - known.heapBytes()) ? write(transactionalId, next, Errors.NONE) : answer(Errors.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
   /// Which of the partitions do not take part, and why.
@@ -350,7 +366,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     }
     boolean ended =
         known.state() != TransactionState.ONGOING && known.state() != TransactionState.EMPTY;
-    if (ended && isRepetition(known, producerId, epoch)) {
+    if (ended && known.isRepetition( producerId, epoch)) {
       return answer(
           known.isCommitted() != commit
               ? ProducerIdentity.refused(Errors.INVALID_TXN_STATE)
@@ -408,13 +424,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     return producers;
   }
 
-  private static boolean isRepetition(Transaction known, long producerId, short epoch) {
-    return known.producerId() == producerId
-        ? known.epoch() == epoch + 1
-        : known.previousProducerId() == producerId
-            && known.epoch() == 0
-            && Transaction.isExhausted(epoch);
-  }
+  
 
   /// All partitions have their markers.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> complete(Ending ending) {
@@ -443,10 +453,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     List<CoordinatorRecord> records = new ArrayList<>();
     List<Ending> endings = new ArrayList<>();
     transactions.forEach((id, transaction) -> {
-      if (transaction.state() == TransactionState.ONGOING && isTimedOut(transaction, nowMs)) {
+      if (transaction.state() == TransactionState.ONGOING && transaction.isTimedOut( nowMs)) {
         Transaction fenced = fence(transaction);
         if (fenced != null) {
-          records.add(fenced.record(id, surroundings.valueVersion()));
+          records.add(record(id, fenced));
           endings.add(named(id, fenced));
         }
       }
@@ -455,10 +465,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         records, new Decision<>(Errors.NONE, endings), null, true, false);
   }
 
-  /// A start far in the future comes from a wrong clock, and would block readers until then.
-  private static boolean isTimedOut(Transaction open, long nowMs) {
-    return open.deadlineMs() < nowMs || open.startMs() - nowMs > MAX_START_AHEAD_MS;
-  }
+  
 
   /// Forgets ids that nobody has used for `transactional.id.expiration.ms`.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> removeExpired(long expirationMs) {

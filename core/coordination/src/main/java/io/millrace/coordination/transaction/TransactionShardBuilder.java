@@ -1,5 +1,6 @@
 package io.millrace.coordination.transaction;
 
+import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Invariant;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
@@ -17,11 +18,13 @@ final class TransactionShardBuilder
     implements CoordinatorShardBuilder<TransactionShard, CoordinatorRecord> {
 
   private final ShardSurroundings surroundings;
+ private final CoordinatorBudget budget;
   private @Nullable SnapshotRegistry snapshots;
   private @Nullable TopicPartition shard;
 
-  TransactionShardBuilder(ShardSurroundings surroundings) {
+  TransactionShardBuilder(ShardSurroundings surroundings, CoordinatorBudget budget) {
     this.surroundings = surroundings;
+this.budget = budget;
   }
 
   @Override
@@ -66,6 +69,6 @@ final class TransactionShardBuilder
     return new TransactionShard(
         Invariant.present(shard, "partition"),
         Invariant.present(snapshots, "snapshot registry"),
-        surroundings);
-  }
+        surroundings, budget);
+}
 }

@@ -2,7 +2,9 @@ package io.millrace.coordination.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.transaction.TransactionShard.Decision;
+import io.millrace.coordination.shard.CoordinatorBudget;
+import io.millrace.runtime.Application;
+import io.millrace.runtime.budget.Budget;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// One shard's decisions, each applied through the bytes of its records.
 class TransactionShardTest implements ShardSurroundings {
 
+  
   private static final TopicPartition SHARD = new TopicPartition("__transaction_state", 4);
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final TopicPartition PAYMENTS = new TopicPartition("payments", 1);
@@ -29,6 +32,7 @@ class TransactionShardTest implements ShardSurroundings {
 
   private final TransactionCoordinatorRecordSerde serde = new TransactionCoordinatorRecordSerde();
   private final List<CoordinatorRecord> log = new ArrayList<>();
+  private final Budget budget = new Budget("transactions", Budget.BYTES, 100_000);
   private TransactionShard shard = empty();
   private TransactionVersion version = TransactionVersion.TV_2;
   private long nowMs = 1_000_000;
@@ -37,7 +41,7 @@ class TransactionShardTest implements ShardSurroundings {
   private long deletionOffset = -1;
 
   private TransactionShard empty() {
-    return new TransactionShard(SHARD, new SnapshotRegistry(new LogContext()), this);
+    return new TransactionShard(SHARD, new SnapshotRegistry(new LogContext()), this, new CoordinatorBudget(budget));
   }
 
   @Override
@@ -96,6 +100,7 @@ class TransactionShardTest implements ShardSurroundings {
 
   /// Another node takes over.
   private void reload() {
+shard.onUnloaded();
     shard = empty();
     for (int i = 0; i < log.size(); i++) {
       shard.replay(i, -1, NONE, log.get(i));
@@ -104,11 +109,11 @@ class TransactionShardTest implements ShardSurroundings {
   }
 
   private ProducerIdentity begins() {
-    return apply(shard.begin("id", 60_000, -1, NONE)).answer();
+    return apply(shard.begin(Application.UNKNOWN, "id", 60_000, -1, NONE)).answer();
   }
 
   private ProducerIdentity goesOn(ProducerIdentity had) {
-    return apply(shard.begin("id", 60_000, had.producerId(), had.epoch())).answer();
+    return apply(shard.begin(Application.UNKNOWN, "id", 60_000, had.producerId(), had.epoch())).answer();
   }
 
   private Errors adds(ProducerIdentity by, TopicPartition... partitions) {
@@ -136,6 +141,33 @@ class TransactionShardTest implements ShardSurroundings {
     Decision<ProducerIdentity> decision = apply(shard.end("id", by.producerId(), by.epoch(), true));
     complete(decision);
     return decision.answer().error();
+  }
+
+  @Test
+  void madeUpIdsAreRefusedAlsoAfterAReloadWhileOthersContinue() {
+    ProducerIdentity existing = begins();
+    int ids = 0;
+    while (begins("leaking", "made-up-" + ids) == Errors.NONE) {
+      assertThat(++ids).isLessThan(400);
+    }
+    long used = budget.used();
+    reload();
+    assertThat(budget.used()).isEqualTo(used).isGreaterThan(90_000);
+    assertThat(begins("checkout", "new")).isEqualTo(Errors.NONE);
+    // Its first ids, from before it was large, have no recorded owner.
+    begins("leaking", "last");
+    assertThat(begins("leaking", "another")).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(begins("leaking", "made-up-100")).isEqualTo(Errors.NONE);
+    assertThat(adds(existing, ORDERS)).isEqualTo(Errors.NONE);
+
+    complete(ends(existing, true));
+    apply(shard.removeExpired(0));
+    assertThat(budget.used()).isZero();
+  }
+
+  private Errors begins(String clientId, String id) {
+    var application = new Application("User:shop", clientId, "");
+    return apply(shard.begin(application, id, 60_000, -1, NONE)).answer().error();
   }
 
   @Test
@@ -250,7 +282,7 @@ class TransactionShardTest implements ShardSurroundings {
     ProducerIdentity former = begins();
     adds(former, ORDERS);
 
-    Decision<ProducerIdentity> fence = apply(shard.begin("id", 60_000, -1, NONE));
+    Decision<ProducerIdentity> fence = apply(shard.begin(Application.UNKNOWN, "id", 60_000, -1, NONE));
     assertThat(fence.answer().error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(fence.endings().getFirst().transaction().isCommitted()).isFalse();
     assertThat(begins().error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);

@@ -49,5 +49,8 @@ public final class WireTags {
   /// Records in `__transaction_state`.
   public static final int LAST_PRODUCER_EPOCH = 10_000;
 
+  /// Records in `__consumer_offsets` and `__transaction_state`.
+  public static final int STATE_OWNER = 10_020;
+
   private WireTags() {}
 }

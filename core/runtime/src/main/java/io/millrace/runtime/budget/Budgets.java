@@ -3,6 +3,7 @@ package io.millrace.runtime.budget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /// All budgets of a node. Thread-safe.
 ///
@@ -17,7 +18,7 @@ public final class Budgets {
   private static final int GUARANTEED_PART = 32;
 
   private final Map<String, Budget> byName = new ConcurrentSkipListMap<>();
-  private final Map<String, Budget> ofHeap = new ConcurrentSkipListMap<>();
+  private volatile Budget[] ofHeap = {};
   private volatile long maxBytes;
 
   /// The rest of the heap is left to replicas, requests, compaction and the garbage collector.
@@ -42,17 +43,18 @@ public final class Budgets {
   }
 
   /// The same, with bounds on its limit.
-  public Budget heap(String name, int freeMultiple, long minLimit, long maxLimit) {
+  public synchronized Budget heap(String name, int freeMultiple, long minLimit, long maxLimit) {
     var budget =
         new Budget(
             name, Budget.BYTES, freeMultiple, () -> Math.clamp(leftFor(name), minLimit, maxLimit));
-    ofHeap.put(name, budget);
+    Stream<Budget> others = Stream.of(ofHeap).filter(it -> !it.name().equals(name));
+ ofHeap = Stream.concat(others, Stream.of(budget)).toArray(Budget[]::new);
     return register(budget);
   }
 
   private long leftFor(String name) {
     long left = maxBytes;
-    for (Budget other : ofHeap.values()) {
+    for (Budget other : ofHeap) {
       left -= other.name().equals(name) ? 0 : other.reserved();
     }
     return Math.max(left, maxBytes / GUARANTEED_PART);

@@ -45,7 +45,7 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
     } else {
       transactions
           .coordinator()
-          .begin(
+          .begin(request.application(), 
               transactionalId, body.transactionTimeoutMs(), body.producerId(), body.producerEpoch())
           .thenAccept(identity -> out.respond(answer(request, identity)));
     }

@@ -1,0 +1,202 @@
+package io.millrace.coordination.group.budget;
+
+import io.millrace.coordination.shard.CoordinatorBudget;
+import io.millrace.runtime.Application;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer.TimeoutOperation;
+import org.apache.kafka.coordinator.group.Group;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.OffsetAndMetadata;
+import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
+import org.apache.kafka.timeline.SnapshotRegistry;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses the groups, members and offsets that the budget does not admit, before Kafka's shard
+/// sees their requests. The error is COORDINATOR_LOAD_IN_PROGRESS, which clients retry after a
+/// backoff without looking for another coordinator. Confined to the shard's loop.
+public final class BudgetedGroupShard extends MeasuredGroupShard {
+  /// An existing offset can always be committed with this much metadata.
+  private static final int GUARANTEED_METADATA_BYTES = 128;
+
+  /// Measuring a larger classic group at each join would make its rebalance quadratic.
+  private static final int MAX_MEASURED_MEMBERS = 100;
+
+  /// The group whose JoinGroup request is being handled.
+  private @Nullable String joining;
+
+  public BudgetedGroupShard(
+      GroupCoordinatorShard built, LogContext context, SnapshotRegistry snapshots, CoordinatorBudget budget) {
+    super(built, context, snapshots, budget);
+  }
+
+  private void admit(AuthorizableRequestContext context, String group, long growth) {
+    if (!charges.hasOwner(group)) {
+      charges.claim(group, Application.of(context.principal().toString(), context.clientId(), context.clientAddress()));
+    }
+    admit(group, growth);
+  }
+
+  private void admit(String group, long growth) {
+    if (growth > 0 && !charges.admits(group, growth + (findGroup(group) == null ? GroupSizes.GROUP_BYTES : 0))) {
+      throw new CoordinatorLoadInProgressException(
+          "This application has used its part of the broker's memory for groups. See: millrace health");
+    }
+  }
+
+  private void admitMember(AuthorizableRequestContext context, String id, String member, int epoch) {
+    boolean joins = epoch == 0 && !(findGroup(id) instanceof Group group && group.hasMember(member));
+    admit(context, id, joins ? RecordSize.MEMBER_BYTES : 0);
+  }
+
+  @Override
+  public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord> consumerGroupHeartbeat(AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
+    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
+    return owned(request.groupId(), super.consumerGroupHeartbeat(context, request));
+  }
+
+  @Override
+  public CoordinatorResult<StreamsGroupHeartbeatResult, CoordinatorRecord> streamsGroupHeartbeat(AuthorizableRequestContext context, StreamsGroupHeartbeatRequestData request) {
+    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
+    return owned(request.groupId(), super.streamsGroupHeartbeat(context, request));
+  }
+
+  @Override
+  public CoordinatorResult<Map.Entry<ShareGroupHeartbeatResponseData, Optional<InitializeShareGroupStateParameters>>, CoordinatorRecord> shareGroupHeartbeat(AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
+    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
+    return owned(request.groupId(), super.shareGroupHeartbeat(context, request));
+  }
+
+  @Override
+  public CoordinatorResult<Map.Entry<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateParameters>, CoordinatorRecord> alterShareGroupOffsets(String group, AlterShareGroupOffsetsRequestData request) {
+    if (findGroup(group) == null) {
+      // Kafka does not pass the caller on.
+      charges.claim(group, Application.UNKNOWN);
+      admit(group, GroupSizes.OFFSET_BYTES);
+    }
+    return owned(group, super.alterShareGroupOffsets(group, request));
+  }
+
+  @Override
+  public CoordinatorResult<Boolean, CoordinatorRecord> classicGroupJoin(
+      AuthorizableRequestContext context, JoinGroupRequestData request, CompletableFuture<JoinGroupResponseData> response, boolean topologyDeleted) {
+    String id = request.groupId();
+    long growth = joinGrowth(request);
+    admit(context, id, growth);
+    int before = members(id);
+    joining = id;
+    try {
+      return measured(super.classicGroupJoin(context, request, response, topologyDeleted));
+    } finally {
+      joining = null;
+      if (before > MAX_MEASURED_MEMBERS) {
+        charges.add(id, members(id) > before ? growth : 0);
+      } else {
+        charges.update(id);
+      }
+    }
+  }
+
+  private int members(String id) {
+    return findGroup(id) instanceof ClassicGroup group ? group.numMembers() + group.numPendingJoinMembers() : 0;
+  }
+
+  private long joinGrowth(JoinGroupRequestData request) {
+    Group group = findGroup(request.groupId());
+    long bytes = GroupSizes.ofProtocols(request.protocols());
+    if (group == null || !group.hasMember(request.memberId())) {
+      return GroupSizes.CLASSIC_MEMBER_BYTES + bytes;
+    }
+    return group instanceof ClassicGroup classic
+        ? bytes - GroupSizes.ofProtocols(classic.member(request.memberId()).supportedProtocols())
+        : 0;
+  }
+
+  @Override
+  public CoordinatorResult<Void, CoordinatorRecord> classicGroupSync(
+      AuthorizableRequestContext context, SyncGroupRequestData request, CompletableFuture<SyncGroupResponseData> response) {
+    var result = measured(super.classicGroupSync(context, request, response));
+    if (!result.records().isEmpty()) {
+      // The members get their assignments only when the record is committed.
+      charges.add(request.groupId(), request.assignments().stream().mapToLong(it -> it.assignment().length).sum());
+    }
+    return result;
+  }
+
+  @Override
+  public CoordinatorResult<LeaveGroupResponseData, CoordinatorRecord> classicGroupLeave(
+      AuthorizableRequestContext context, LeaveGroupRequestData request) {
+    var result = measured(super.classicGroupLeave(context, request));
+    charges.update(request.groupId());
+    return result;
+  }
+
+  /// Wraps a timer of this shard. One that a join has set can remove a member without a record.
+  public TimeoutOperation<CoordinatorRecord> measuring(TimeoutOperation<CoordinatorRecord> task) {
+    String group = joining;
+    return () -> {
+      var result = measured(task.generateRecords());
+      if (group != null) {
+        charges.update(group);
+      }
+      return result;
+    };
+  }
+
+  @Override
+  public CoordinatorResult<OffsetCommitResponseData, CoordinatorRecord> commitOffset(
+      AuthorizableRequestContext context, OffsetCommitRequestData request) {
+    long growth = 0;
+    for (var topic : request.topics()) {
+      for (var partition : topic.partitions()) {
+        long metadata = GroupSizes.ofMetadata(partition.committedMetadata());
+        OffsetAndMetadata stored = offset(request.groupId(), topic.name(), partition.partitionIndex());
+        if (stored == null) {
+          growth += GroupSizes.OFFSET_BYTES + metadata;
+        } else if (metadata > GUARANTEED_METADATA_BYTES) {
+          growth += metadata - GroupSizes.ofMetadata(stored.metadata);
+        }
+      }
+    }
+    admit(context, request.groupId(), growth);
+    return owned(request.groupId(), super.commitOffset(context, request));
+  }
+
+  @Override
+  public CoordinatorResult<TxnOffsetCommitResponseData, CoordinatorRecord> commitTransactionalOffset(
+      AuthorizableRequestContext context, TxnOffsetCommitRequestData request) {
+    long growth = 0;
+    for (var topic : request.topics()) {
+      for (var partition : topic.partitions()) {
+        growth += GroupSizes.OFFSET_BYTES + GroupSizes.ofMetadata(partition.committedMetadata());
+      }
+    }
+    admit(context, request.groupId(), growth);
+    return owned(request.groupId(), super.commitTransactionalOffset(context, request));
+  }
+}

@@ -1,0 +1,61 @@
+package org.apache.kafka.coordinator.group;
+
+import java.lang.reflect.Field;
+import java.util.Map;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Makes Kafka's shard extensible from other packages, and reads its latest state.
+@NullMarked
+public abstract class GroupShardBridge extends GroupCoordinatorShard {
+  private final OffsetMetadataManager offsets;
+  private final Map<String, Group> groups;
+  private final Map<String, Map<String, ?>> offsetsByGroup;
+
+  /// Takes the place of a shard from Kafka's builder.
+  protected GroupShardBridge(GroupCoordinatorShard built, LogContext logContext) {
+    GroupMetadataManager groupManager = field(built, "groupMetadataManager");
+    OffsetMetadataManager offsetManager = field(built, "offsetMetadataManager");
+    super(
+        logContext,
+        groupManager,
+        offsetManager,
+        field(built, "time"),
+        field(built, "timer"),
+        field(built, "config"),
+        field(built, "coordinatorMetrics"),
+        field(built, "metricsShard"));
+    offsets = offsetManager;
+    groups = field(groupManager, "groups");
+    offsetsByGroup = field(field(offsetManager, "offsets"), "offsetsByGroup");
+  }
+
+  public final @Nullable Group findGroup(String id) {
+    return groups.get(id);
+  }
+
+  public final @Nullable OffsetAndMetadata offset(String group, String topic, int partition) {
+    return offsets.offset(group, topic, partition);
+  }
+
+  public final @Nullable OffsetAndMetadata pendingOffset(
+      long producerId, String group, String topic, int partition) {
+    return offsets.pendingTransactionalOffset(producerId, group, topic, partition);
+  }
+
+  public final int topicsWithOffsets(String group) {
+    return offsetsByGroup.getOrDefault(group, Map.of()).size();
+  }
+
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private static <T> T field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return (T) field.get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Unsupported version of kafka-group-coordinator", e);
+    }
+  }
+}
