@@ -23,12 +23,21 @@ class GroupBudgetTest {
   private static final int LIMIT = 400_000;
   private static final Errors REFUSED = Errors.COORDINATOR_LOAD_IN_PROGRESS;
 
-  private final TestCluster cluster = new TestCluster().with("offsets.retention.minutes", 10).start();
+  private final TestCluster cluster =
+      new TestCluster().with("offsets.retention.minutes", 10).start();
   private final GroupClient leaking = new GroupClient(cluster, "leaking-1");
   private final GroupClient checkout = new GroupClient(cluster, "checkout");
   private int created;
 
-  private enum State { OFFSETS, CLASSIC_GROUPS, CLASSIC_MEMBERS, CONSUMER_GROUPS, CONSUMER_MEMBERS, SHARE_GROUPS, STREAMS_GROUPS }
+  private enum State {
+    OFFSETS,
+    CLASSIC_GROUPS,
+    CLASSIC_MEMBERS,
+    CONSUMER_GROUPS,
+    CONSUMER_MEMBERS,
+    SHARE_GROUPS,
+    STREAMS_GROUPS
+  }
 
   GroupBudgetTest() {
     cluster.node.budgets().limitHeap(LIMIT);
@@ -42,22 +51,49 @@ class GroupBudgetTest {
     String group = state.name().endsWith("MEMBERS") ? "one" : "made-up-" + created;
     String member = GroupClient.memberId(++created);
     var service = cluster.host().service();
-    return Errors.forCode(switch (state) {
-      case OFFSETS -> leaking.now(leaking.commit(group, 0, 1)).code();
-      case CLASSIC_GROUPS, CLASSIC_MEMBERS -> leaking.now(leaking.join(group, "")).errorCode();
-      case CONSUMER_GROUPS, CONSUMER_MEMBERS -> leaking.now(leaking.consumerHeartbeat(group, member, 0, List.of())).errorCode();
-      case SHARE_GROUPS -> {
-        var join = new ShareGroupHeartbeatRequestData().setGroupId(group).setMemberId(member).setSubscribedTopicNames(List.of("orders"));
-        yield leaking.now(service.shareGroupHeartbeat(leaking.context(ApiKeys.SHARE_GROUP_HEARTBEAT), join)).errorCode();
-      }
-      case STREAMS_GROUPS -> {
-        var input = new StreamsGroupHeartbeatRequestData.Subtopology().setSubtopologyId("0").setSourceTopics(List.of("orders"));
-        var join = new StreamsGroupHeartbeatRequestData().setGroupId(group).setMemberId(member).setProcessId(member).setRebalanceTimeoutMs(5_000)
-            .setActiveTasks(List.of()).setStandbyTasks(List.of()).setWarmupTasks(List.of())
-            .setTopology(new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(input)));
-        yield leaking.now(service.streamsGroupHeartbeat(leaking.context(ApiKeys.STREAMS_GROUP_HEARTBEAT), join)).data().errorCode();
-      }
-    });
+    return Errors.forCode(
+        switch (state) {
+          case OFFSETS -> leaking.now(leaking.commit(group, 0, 1)).code();
+          case CLASSIC_GROUPS, CLASSIC_MEMBERS -> leaking.now(leaking.join(group, "")).errorCode();
+          case CONSUMER_GROUPS, CONSUMER_MEMBERS ->
+              leaking.now(leaking.consumerHeartbeat(group, member, 0, List.of())).errorCode();
+          case SHARE_GROUPS -> {
+            var join =
+                new ShareGroupHeartbeatRequestData()
+                    .setGroupId(group)
+                    .setMemberId(member)
+                    .setSubscribedTopicNames(List.of("orders"));
+            yield leaking
+                .now(
+                    service.shareGroupHeartbeat(
+                        leaking.context(ApiKeys.SHARE_GROUP_HEARTBEAT), join))
+                .errorCode();
+          }
+          case STREAMS_GROUPS -> {
+            var input =
+                new StreamsGroupHeartbeatRequestData.Subtopology()
+                    .setSubtopologyId("0")
+                    .setSourceTopics(List.of("orders"));
+            var join =
+                new StreamsGroupHeartbeatRequestData()
+                    .setGroupId(group)
+                    .setMemberId(member)
+                    .setProcessId(member)
+                    .setRebalanceTimeoutMs(5_000)
+                    .setActiveTasks(List.of())
+                    .setStandbyTasks(List.of())
+                    .setWarmupTasks(List.of())
+                    .setTopology(
+                        new StreamsGroupHeartbeatRequestData.Topology()
+                            .setSubtopologies(List.of(input)));
+            yield leaking
+                .now(
+                    service.streamsGroupHeartbeat(
+                        leaking.context(ApiKeys.STREAMS_GROUP_HEARTBEAT), join))
+                .data()
+                .errorCode();
+          }
+        });
   }
 
   private void fill(State state) {
@@ -137,11 +173,18 @@ class GroupBudgetTest {
     var service = cluster.host().service();
     var offset = new TxnOffsetCommitRequestPartition().setCommittedMetadata("at 20");
     var topic = new TxnOffsetCommitRequestTopic().setName("orders").setPartitions(List.of(offset));
-    var request = new TxnOffsetCommitRequestData().setGroupId("checkout").setProducerId(5).setTopics(List.of(topic));
-    checkout.now(service.commitTransactionalOffsets(checkout.context(ApiKeys.TXN_OFFSET_COMMIT), request, BufferSupplier.NO_CACHING));
+    var request =
+        new TxnOffsetCommitRequestData()
+            .setGroupId("checkout")
+            .setProducerId(5)
+            .setTopics(List.of(topic));
+    checkout.now(
+        service.commitTransactionalOffsets(
+            checkout.context(ApiKeys.TXN_OFFSET_COMMIT), request, BufferSupplier.NO_CACHING));
     assertThat(usage().used()).isGreaterThan(used + 100);
 
-    var shard = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor("checkout"));
+    var shard =
+        new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, service.partitionFor("checkout"));
     checkout.now(service.completeTransaction(shard, 5, (short) 1, 0, result, (short) 2));
     assertThat(usage().used()).isEqualTo(used + (result == TransactionResult.COMMIT ? 1 : 0));
   }

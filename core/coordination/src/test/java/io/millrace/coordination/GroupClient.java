@@ -37,15 +37,15 @@ import org.jspecify.annotations.Nullable;
 /// once.
 final class GroupClient {
   private final TestCluster cluster;
-private final String clientId;
+  private final String clientId;
 
   GroupClient(TestCluster cluster) {
     this(cluster, "test");
-}
+  }
 
-GroupClient(TestCluster cluster, String clientId) {
-this.cluster = cluster;
-this.clientId = clientId;
+  GroupClient(TestCluster cluster, String clientId) {
+    this.cluster = cluster;
+    this.clientId = clientId;
   }
 
   private GroupCoordinator service() {

@@ -253,7 +253,8 @@ public final class Links {
             it.state() == TransactionState.ONGOING && it.partitions().stream().anyMatch(isFenced))
         .thenAccept(open ->
             open.forEach(it ->
-                transactions.begin(Application.UNKNOWN, 
+                transactions.begin(
+                    Application.UNKNOWN,
                     it.transactionalId(),
                     it.timeoutMs(),
                     RecordBatch.NO_PRODUCER_ID,

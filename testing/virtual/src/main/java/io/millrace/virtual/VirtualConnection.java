@@ -165,7 +165,9 @@ final class VirtualConnection implements Connection {
 
   @Override
   public void commit() {
+    long before = output.queuedBytes();
     output.commit();
+    node.work(1, output.queuedBytes() - before);
     if (closed || draining) {
       output.drop();
     }
@@ -334,6 +336,7 @@ final class VirtualConnection implements Connection {
   }
 
   private void offer(int newBytes) {
+    node.work(0, newBytes);
     VirtualConnection other = peer;
     if (newBytes > 0 && other != null) {
       wire.send("credit", 0, newBytes, () -> other.onCredit(newBytes));

@@ -35,6 +35,8 @@ public final class VirtualNode implements World {
   private long starvedSince;
   private long runNanos;
   private long periodNanos;
+  private long messageNanos;
+  private long byteNanos;
 
   VirtualNode(Machine machine, int number, int loopCount) {
     this.machine = machine;
@@ -186,6 +188,17 @@ public final class VirtualNode implements World {
     starvedSince = scheduler.now();
     this.runNanos = runNanos;
     this.periodNanos = periodNanos;
+  }
+
+  /// From now on, encoding a message and reading its bytes occupy their loop, and advance the clock
+  /// within the step. Bytes that are sent from a file cost nothing. Both costs start at 0.
+  public void setWorkTime(long messageNanos, long byteNanos) {
+    this.messageNanos = messageNanos;
+    this.byteNanos = byteNanos;
+  }
+
+  void work(int messages, long bytes) {
+    scheduler.elapse(messages * messageNanos + bytes * byteNanos);
   }
 
   /// When what is due at that time can happen.

@@ -109,7 +109,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     AbstractConfig config = new LiveConfig(current);
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
- this.budget = new CoordinatorBudget(world.budgets().heap("groups"));
+    this.budget = new CoordinatorBudget(world.budgets().heap("groups"));
     ShareGroupConfig shareConfig = new ShareGroupConfig(config);
     this.groupConfigs = new GroupConfigManager(this.config, shareConfig);
     this.hosting =
@@ -351,7 +351,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     TopicsDelta topics = delta.topicsDelta();
     if (topics != null) {
       budget.onImage(leadership, image);
-leadership.follow(topics, image, service::onElection, service::onResignation);
+      leadership.follow(topics, image, service::onElection, service::onResignation);
     }
     followGroupConfigs(delta, image);
     List<DeletedTopic> deleted = topics == null ? List.of() : deletedTopics(topics);

@@ -17,9 +17,9 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a group shard that has a budget, and expires offsets by [Clock#expiryMs]. Kafka's shard has one clock for
-/// all purposes, so that clock is switched while the expiry timer runs. Confined to the shard's
-/// loop.
+/// Builds a group shard that has a budget, and expires offsets by [Clock#expiryMs]. Kafka's shard
+/// has one clock for all purposes, so that clock is switched while the expiry timer runs. Confined
+/// to the shard's loop.
 final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private static final String EXPIRY_TIMER = "expire-group-metadata";
 
@@ -30,27 +30,35 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private @Nullable BudgetedGroupShard shard;
   private boolean expiring;
 
-  GroupShardBuilder(GroupCoordinatorConfig config, GroupConfigManager groupConfigs, Clock clock, CoordinatorBudget budget) {
+  GroupShardBuilder(
+      GroupCoordinatorConfig config,
+      GroupConfigManager groupConfigs,
+      Clock clock,
+      CoordinatorBudget budget) {
     super(config, groupConfigs);
     this.clock = clock;
     this.budget = budget;
   }
 
   @Override
-  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withLogContext(LogContext context) {
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withLogContext(
+      LogContext context) {
     logContext = context;
     return super.withLogContext(context);
   }
 
   @Override
-  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withSnapshotRegistry(SnapshotRegistry registry) {
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withSnapshotRegistry(
+      SnapshotRegistry registry) {
     snapshots = registry;
     return super.withSnapshotRegistry(registry);
   }
 
   @Override
   public GroupCoordinatorShard build() {
-    shard = new BudgetedGroupShard(super.build(), logContext, Invariant.present(snapshots, "snapshot registry"), budget);
+    shard =
+        new BudgetedGroupShard(
+            super.build(), logContext, Invariant.present(snapshots, "snapshot registry"), budget);
     return shard;
   }
 
@@ -88,7 +96,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
         String key, TimeoutOperation<CoordinatorRecord> task) {
       if (!key.equals(EXPIRY_TIMER)) {
         return Invariant.present(shard, "shard").measuring(task);
-}
+      }
       return () -> {
         expiring = true;
         try {

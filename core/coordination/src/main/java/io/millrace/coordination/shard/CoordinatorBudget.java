@@ -23,18 +23,18 @@ public final class CoordinatorBudget {
     int node = leadership.nodeId();
     int replicated = 0;
     int led = 0;
-    
+
     int replicas = 1;
     if (image.topics().getTopic(leadership.topic()) instanceof TopicImage topic) {
       for (PartitionRegistration shard : topic.partitions().values()) {
         replicated += Replicas.contains(shard.replicas, node) ? 1 : 0;
         led += shard.leader == node ? 1 : 0;
-        
+
         replicas = Math.max(replicas, shard.replicas.length);
       }
     }
     // A few shards, as after a restart, are too small a sample: one may hold the largest group.
-    
+
     takeoverFactor = Math.min((double) replicated / Math.max(1, led), 2.0 * replicas);
     reserve();
   }

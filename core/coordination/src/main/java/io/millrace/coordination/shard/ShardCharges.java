@@ -29,7 +29,7 @@ public final class ShardCharges {
   private static final String UNKNOWN = Application.UNKNOWN.toString();
 
   private final CoordinatorBudget coordinator;
-private final Budget budget;
+  private final Budget budget;
   private final SnapshotRegistry snapshots;
   private final ToLongFunction<String> heapBytes;
   private final Map<String, Charge> charges = new HashMap<>();
@@ -48,12 +48,13 @@ private final Budget budget;
   private @Nullable String admitted;
 
   private boolean loaded;
-private boolean closed;
+  private boolean closed;
 
   /// @param heapBytes the current size of an entry; 0 if it does not exist
-  public ShardCharges(CoordinatorBudget coordinator, SnapshotRegistry snapshots, ToLongFunction<String> heapBytes) {
+  public ShardCharges(
+      CoordinatorBudget coordinator, SnapshotRegistry snapshots, ToLongFunction<String> heapBytes) {
     this.coordinator = coordinator;
-this.budget = coordinator.budget;
+    this.budget = coordinator.budget;
     this.snapshots = snapshots;
     this.heapBytes = heapBytes;
     this.keptChanges = new TimelineLong(snapshots);
@@ -62,7 +63,7 @@ this.budget = coordinator.budget;
 
   /// A group shard is also told this after a failed append.
   public void onLoaded() {
-followRollback();
+    followRollback();
     if (!loaded && !closed) {
       loaded = true;
       coordinator.countShards(-1, 1);
@@ -125,9 +126,9 @@ followRollback();
 
   private void set(String id, long bytes) {
     if (closed || (bytes == charged(id) && keptChanges.get() == changes)) {
-return;
-}
-followRollback();
+      return;
+    }
+    followRollback();
     List<Long> offsets = snapshots.epochsList();
     if (!offsets.isEmpty() && offsets.getLast() != writtenOffset) {
       writtenOffset = offsets.getLast();
@@ -186,9 +187,9 @@ followRollback();
   /// The shard is unloaded. An abandoned load may still replay records.
   public void close() {
     if (!closed) {
-coordinator.countShards(loaded ? 0 : -1, loaded ? -1 : 0);
-}
-closed = true;
+      coordinator.countShards(loaded ? 0 : -1, loaded ? -1 : 0);
+    }
+    closed = true;
     charges.values().forEach(Charge::close);
     charges.clear();
     unwritten.clear();

@@ -117,7 +117,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
- this.budget = new CoordinatorBudget(world.budgets().heap("transactions"));
+    this.budget = new CoordinatorBudget(world.budgets().heap("transactions"));
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
@@ -222,7 +222,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     TopicsDelta topics = delta.topicsDelta();
     if (serving && topics != null) {
       budget.onImage(leadership, newImage);
-leadership.follow(
+      leadership.follow(
           topics,
           newImage,
           (partition, epoch) -> runtime.scheduleLoadOperation(shard(partition), epoch),
@@ -329,7 +329,12 @@ leadership.follow(
   ///
   /// @param producerId that it has, −1 where it begins
   /// @param epoch likewise
-  public CompletableFuture<ProducerIdentity> begin(Application application, String transactionalId, int timeoutMs, long producerId, short epoch) {
+  public CompletableFuture<ProducerIdentity> begin(
+      Application application,
+      String transactionalId,
+      int timeoutMs,
+      long producerId,
+      short epoch) {
     if (transactionalId.isEmpty()) {
       return refused(Errors.INVALID_REQUEST);
     }

@@ -33,13 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Belongs to its loop.
 final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
-  
-
-  
-
   private final TopicPartition shard;
   private final ShardSurroundings surroundings;
- private final ShardCharges charges;
+  private final ShardCharges charges;
   private final TimelineHashMap<String, Transaction> transactions;
 
   /// The start times of the transactions that had timed out at the load, by transactional id. The
@@ -47,11 +43,18 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final Map<String, Long> timedOutAtLoad = new LinkedHashMap<>();
 
   TransactionShard(
-      TopicPartition shard, SnapshotRegistry snapshots, ShardSurroundings surroundings, CoordinatorBudget budget) {
+      TopicPartition shard,
+      SnapshotRegistry snapshots,
+      ShardSurroundings surroundings,
+      CoordinatorBudget budget) {
     this.shard = shard;
     this.surroundings = surroundings;
     this.transactions = new TimelineHashMap<>(snapshots, 0);
- this.charges = new ShardCharges(budget, snapshots, id -> find(id) instanceof Transaction known ? known.heapBytes() + id.length() : 0);
+    this.charges =
+        new ShardCharges(
+            budget,
+            snapshots,
+            id -> find(id) instanceof Transaction known ? known.heapBytes() + id.length() : 0);
   }
 
   @Override
@@ -59,11 +62,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     if (record.key() instanceof TransactionLogKey key) {
       if (record.value() == null) {
         transactions.remove(key.transactionalId());
-charges.update(key.transactionalId());
+        charges.update(key.transactionalId());
       } else if (record.value().message() instanceof TransactionLogValue value) {
         transactions.put(key.transactionalId(), new Transaction(value));
-charges.update(key.transactionalId());
-charges.readOwner(key.transactionalId(), value);
+        charges.update(key.transactionalId());
+        charges.readOwner(key.transactionalId(), value);
       }
     }
   }
@@ -77,13 +80,13 @@ charges.readOwner(key.transactionalId(), value);
       }
     });
     charges.onLoaded();
-surroundings.onLoaded(shard);
+    surroundings.onLoaded(shard);
   }
 
   @Override
   public void onUnloaded() {
     charges.close();
-surroundings.onUnloaded(shard);
+    surroundings.onUnloaded(shard);
   }
 
   private @Nullable Transaction find(String transactionalId) {
@@ -107,8 +110,7 @@ surroundings.onUnloaded(shard);
   private <T> CoordinatorResult<Decision<T>, CoordinatorRecord> write(
       String transactionalId, Transaction next, T answer) {
     return new CoordinatorResult<>(
-        List.of(record(transactionalId, next)),
-        new Decision<>(answer, List.of()));
+        List.of(record(transactionalId, next)), new Decision<>(answer, List.of()));
   }
 
   /// Makes the response wait for a commit, by writing the id's state again if nothing else is
@@ -121,9 +123,7 @@ surroundings.onUnloaded(shard);
     }
     Transaction known = find(transactionalId);
     CoordinatorRecord unchanged =
-        known == null
-            ? Transaction.tombstone(transactionalId)
-            : record(transactionalId, known);
+        known == null ? Transaction.tombstone(transactionalId) : record(transactionalId, known);
     return new CoordinatorResult<>(List.of(unchanged), result.response());
   }
 
@@ -162,12 +162,17 @@ surroundings.onUnloaded(shard);
   ///
   /// @param producerId that the producer has, −1 where it begins
   /// @param epoch likewise
-  CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> begin(Application application, String transactionalId, int timeoutMs, long producerId, short epoch) {
- charges.claim(transactionalId, application);
+  CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> begin(
+      Application application,
+      String transactionalId,
+      int timeoutMs,
+      long producerId,
+      short epoch) {
+    charges.claim(transactionalId, application);
     Transaction known = find(transactionalId);
     if (known == null) {
       boolean admitted = charges.admits(transactionalId, Transaction.HEAP_BYTES);
- long id = admitted ? surroundings.nextProducerId() : Transaction.NO_ID;
+      long id = admitted ? surroundings.nextProducerId() : Transaction.NO_ID;
       if (id < 0) {
         return answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
       }
@@ -283,7 +288,9 @@ surroundings.onUnloaded(shard);
             version.featureLevel(),
             surroundings.nowMs(),
             surroundings.metadataOffset());
-    return charges.admits(transactionalId, next.heapBytes() - known.heapBytes()) ? write(transactionalId, next, Errors.NONE) : answer(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    return charges.admits(transactionalId, next.heapBytes() - known.heapBytes())
+        ? write(transactionalId, next, Errors.NONE)
+        : answer(Errors.COORDINATOR_LOAD_IN_PROGRESS);
   }
 
   /// Which of the partitions do not take part, and why.
@@ -366,7 +373,7 @@ surroundings.onUnloaded(shard);
     }
     boolean ended =
         known.state() != TransactionState.ONGOING && known.state() != TransactionState.EMPTY;
-    if (ended && known.isRepetition( producerId, epoch)) {
+    if (ended && known.isRepetition(producerId, epoch)) {
       return answer(
           known.isCommitted() != commit
               ? ProducerIdentity.refused(Errors.INVALID_TXN_STATE)
@@ -424,8 +431,6 @@ surroundings.onUnloaded(shard);
     return producers;
   }
 
-  
-
   /// All partitions have their markers.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> complete(Ending ending) {
     Transaction known = find(ending.transactionalId());
@@ -453,7 +458,7 @@ surroundings.onUnloaded(shard);
     List<CoordinatorRecord> records = new ArrayList<>();
     List<Ending> endings = new ArrayList<>();
     transactions.forEach((id, transaction) -> {
-      if (transaction.state() == TransactionState.ONGOING && transaction.isTimedOut( nowMs)) {
+      if (transaction.state() == TransactionState.ONGOING && transaction.isTimedOut(nowMs)) {
         Transaction fenced = fence(transaction);
         if (fenced != null) {
           records.add(record(id, fenced));
@@ -464,8 +469,6 @@ surroundings.onUnloaded(shard);
     return new CoordinatorResult<>(
         records, new Decision<>(Errors.NONE, endings), null, true, false);
   }
-
-  
 
   /// Forgets ids that nobody has used for `transactional.id.expiration.ms`.
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> removeExpired(long expirationMs) {

@@ -18,13 +18,13 @@ final class TransactionShardBuilder
     implements CoordinatorShardBuilder<TransactionShard, CoordinatorRecord> {
 
   private final ShardSurroundings surroundings;
- private final CoordinatorBudget budget;
+  private final CoordinatorBudget budget;
   private @Nullable SnapshotRegistry snapshots;
   private @Nullable TopicPartition shard;
 
   TransactionShardBuilder(ShardSurroundings surroundings, CoordinatorBudget budget) {
     this.surroundings = surroundings;
-this.budget = budget;
+    this.budget = budget;
   }
 
   @Override
@@ -69,6 +69,7 @@ this.budget = budget;
     return new TransactionShard(
         Invariant.present(shard, "partition"),
         Invariant.present(snapshots, "snapshot registry"),
-        surroundings, budget);
-}
+        surroundings,
+        budget);
+  }
 }

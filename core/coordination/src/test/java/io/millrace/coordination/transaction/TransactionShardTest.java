@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /// One shard's decisions, each applied through the bytes of its records.
 class TransactionShardTest implements ShardSurroundings {
 
-  
   private static final TopicPartition SHARD = new TopicPartition("__transaction_state", 4);
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final TopicPartition PAYMENTS = new TopicPartition("payments", 1);
@@ -41,7 +40,8 @@ class TransactionShardTest implements ShardSurroundings {
   private long deletionOffset = -1;
 
   private TransactionShard empty() {
-    return new TransactionShard(SHARD, new SnapshotRegistry(new LogContext()), this, new CoordinatorBudget(budget));
+    return new TransactionShard(
+        SHARD, new SnapshotRegistry(new LogContext()), this, new CoordinatorBudget(budget));
   }
 
   @Override
@@ -100,7 +100,7 @@ class TransactionShardTest implements ShardSurroundings {
 
   /// Another node takes over.
   private void reload() {
-shard.onUnloaded();
+    shard.onUnloaded();
     shard = empty();
     for (int i = 0; i < log.size(); i++) {
       shard.replay(i, -1, NONE, log.get(i));
@@ -113,7 +113,8 @@ shard.onUnloaded();
   }
 
   private ProducerIdentity goesOn(ProducerIdentity had) {
-    return apply(shard.begin(Application.UNKNOWN, "id", 60_000, had.producerId(), had.epoch())).answer();
+    return apply(shard.begin(Application.UNKNOWN, "id", 60_000, had.producerId(), had.epoch()))
+        .answer();
   }
 
   private Errors adds(ProducerIdentity by, TopicPartition... partitions) {
@@ -282,7 +283,8 @@ shard.onUnloaded();
     ProducerIdentity former = begins();
     adds(former, ORDERS);
 
-    Decision<ProducerIdentity> fence = apply(shard.begin(Application.UNKNOWN, "id", 60_000, -1, NONE));
+    Decision<ProducerIdentity> fence =
+        apply(shard.begin(Application.UNKNOWN, "id", 60_000, -1, NONE));
     assertThat(fence.answer().error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(fence.endings().getFirst().transaction().isCommitted()).isFalse();
     assertThat(begins().error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);

@@ -48,7 +48,7 @@ public final class Budgets {
         new Budget(
             name, Budget.BYTES, freeMultiple, () -> Math.clamp(leftFor(name), minLimit, maxLimit));
     Stream<Budget> others = Stream.of(ofHeap).filter(it -> !it.name().equals(name));
- ofHeap = Stream.concat(others, Stream.of(budget)).toArray(Budget[]::new);
+    ofHeap = Stream.concat(others, Stream.of(budget)).toArray(Budget[]::new);
     return register(budget);
   }
 

@@ -51,49 +51,69 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   private @Nullable String joining;
 
   public BudgetedGroupShard(
-      GroupCoordinatorShard built, LogContext context, SnapshotRegistry snapshots, CoordinatorBudget budget) {
+      GroupCoordinatorShard built,
+      LogContext context,
+      SnapshotRegistry snapshots,
+      CoordinatorBudget budget) {
     super(built, context, snapshots, budget);
   }
 
   private void admit(AuthorizableRequestContext context, String group, long growth) {
     if (!charges.hasOwner(group)) {
-      charges.claim(group, Application.of(context.principal().toString(), context.clientId(), context.clientAddress()));
+      charges.claim(
+          group,
+          Application.of(
+              context.principal().toString(), context.clientId(), context.clientAddress()));
     }
     admit(group, growth);
   }
 
   private void admit(String group, long growth) {
-    if (growth > 0 && !charges.admits(group, growth + (findGroup(group) == null ? GroupSizes.GROUP_BYTES : 0))) {
+    if (growth > 0
+        && !charges.admits(
+            group, growth + (findGroup(group) == null ? GroupSizes.GROUP_BYTES : 0))) {
       throw new CoordinatorLoadInProgressException(
           "This application has used its part of the broker's memory for groups. See: millrace health");
     }
   }
 
-  private void admitMember(AuthorizableRequestContext context, String id, String member, int epoch) {
-    boolean joins = epoch == 0 && !(findGroup(id) instanceof Group group && group.hasMember(member));
+  private void admitMember(
+      AuthorizableRequestContext context, String id, String member, int epoch) {
+    boolean joins =
+        epoch == 0 && !(findGroup(id) instanceof Group group && group.hasMember(member));
     admit(context, id, joins ? RecordSize.MEMBER_BYTES : 0);
   }
 
   @Override
-  public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord> consumerGroupHeartbeat(AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
+  public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord>
+      consumerGroupHeartbeat(
+          AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
     admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
     return owned(request.groupId(), super.consumerGroupHeartbeat(context, request));
   }
 
   @Override
-  public CoordinatorResult<StreamsGroupHeartbeatResult, CoordinatorRecord> streamsGroupHeartbeat(AuthorizableRequestContext context, StreamsGroupHeartbeatRequestData request) {
+  public CoordinatorResult<StreamsGroupHeartbeatResult, CoordinatorRecord> streamsGroupHeartbeat(
+      AuthorizableRequestContext context, StreamsGroupHeartbeatRequestData request) {
     admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
     return owned(request.groupId(), super.streamsGroupHeartbeat(context, request));
   }
 
   @Override
-  public CoordinatorResult<Map.Entry<ShareGroupHeartbeatResponseData, Optional<InitializeShareGroupStateParameters>>, CoordinatorRecord> shareGroupHeartbeat(AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
+  public CoordinatorResult<
+          Map.Entry<ShareGroupHeartbeatResponseData, Optional<InitializeShareGroupStateParameters>>,
+          CoordinatorRecord>
+      shareGroupHeartbeat(
+          AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
     admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
     return owned(request.groupId(), super.shareGroupHeartbeat(context, request));
   }
 
   @Override
-  public CoordinatorResult<Map.Entry<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateParameters>, CoordinatorRecord> alterShareGroupOffsets(String group, AlterShareGroupOffsetsRequestData request) {
+  public CoordinatorResult<
+          Map.Entry<AlterShareGroupOffsetsResponseData, InitializeShareGroupStateParameters>,
+          CoordinatorRecord>
+      alterShareGroupOffsets(String group, AlterShareGroupOffsetsRequestData request) {
     if (findGroup(group) == null) {
       // Kafka does not pass the caller on.
       charges.claim(group, Application.UNKNOWN);
@@ -104,7 +124,10 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
 
   @Override
   public CoordinatorResult<Boolean, CoordinatorRecord> classicGroupJoin(
-      AuthorizableRequestContext context, JoinGroupRequestData request, CompletableFuture<JoinGroupResponseData> response, boolean topologyDeleted) {
+      AuthorizableRequestContext context,
+      JoinGroupRequestData request,
+      CompletableFuture<JoinGroupResponseData> response,
+      boolean topologyDeleted) {
     String id = request.groupId();
     long growth = joinGrowth(request);
     admit(context, id, growth);
@@ -123,7 +146,9 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   }
 
   private int members(String id) {
-    return findGroup(id) instanceof ClassicGroup group ? group.numMembers() + group.numPendingJoinMembers() : 0;
+    return findGroup(id) instanceof ClassicGroup group
+        ? group.numMembers() + group.numPendingJoinMembers()
+        : 0;
   }
 
   private long joinGrowth(JoinGroupRequestData request) {
@@ -139,11 +164,15 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
 
   @Override
   public CoordinatorResult<Void, CoordinatorRecord> classicGroupSync(
-      AuthorizableRequestContext context, SyncGroupRequestData request, CompletableFuture<SyncGroupResponseData> response) {
+      AuthorizableRequestContext context,
+      SyncGroupRequestData request,
+      CompletableFuture<SyncGroupResponseData> response) {
     var result = measured(super.classicGroupSync(context, request, response));
     if (!result.records().isEmpty()) {
       // The members get their assignments only when the record is committed.
-      charges.add(request.groupId(), request.assignments().stream().mapToLong(it -> it.assignment().length).sum());
+      charges.add(
+          request.groupId(),
+          request.assignments().stream().mapToLong(it -> it.assignment().length).sum());
     }
     return result;
   }
@@ -175,7 +204,8 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
     for (var topic : request.topics()) {
       for (var partition : topic.partitions()) {
         long metadata = GroupSizes.ofMetadata(partition.committedMetadata());
-        OffsetAndMetadata stored = offset(request.groupId(), topic.name(), partition.partitionIndex());
+        OffsetAndMetadata stored =
+            offset(request.groupId(), topic.name(), partition.partitionIndex());
         if (stored == null) {
           growth += GroupSizes.OFFSET_BYTES + metadata;
         } else if (metadata > GUARANTEED_METADATA_BYTES) {
@@ -188,8 +218,9 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   }
 
   @Override
-  public CoordinatorResult<TxnOffsetCommitResponseData, CoordinatorRecord> commitTransactionalOffset(
-      AuthorizableRequestContext context, TxnOffsetCommitRequestData request) {
+  public CoordinatorResult<TxnOffsetCommitResponseData, CoordinatorRecord>
+      commitTransactionalOffset(
+          AuthorizableRequestContext context, TxnOffsetCommitRequestData request) {
     long growth = 0;
     for (var topic : request.topics()) {
       for (var partition : topic.partitions()) {

@@ -32,7 +32,10 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   private final Map<Uuid, Uuid> topicIds = new HashMap<>();
 
   MeasuredGroupShard(
-      GroupCoordinatorShard built, LogContext context, SnapshotRegistry snapshots, CoordinatorBudget budget) {
+      GroupCoordinatorShard built,
+      LogContext context,
+      SnapshotRegistry snapshots,
+      CoordinatorBudget budget) {
     super(built, context);
     sizes = new GroupSizes(this, snapshots);
     charges = new ShardCharges(budget, snapshots, sizes::of);
@@ -74,7 +77,10 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
     return switch (record.key()) {
       case OffsetCommitKey key -> key;
       case LegacyOffsetCommitKey key ->
-          new OffsetCommitKey().setGroup(key.group()).setTopic(key.topic()).setPartition(key.partition());
+          new OffsetCommitKey()
+              .setGroup(key.group())
+              .setTopic(key.topic())
+              .setPartition(key.partition());
       default -> null;
     };
   }
@@ -90,7 +96,8 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   }
 
   /// Measures the records that Kafka has applied without a replay, as it does for classic groups.
-  final <T> CoordinatorResult<T, CoordinatorRecord> measured(CoordinatorResult<T, CoordinatorRecord> result) {
+  final <T> CoordinatorResult<T, CoordinatorRecord> measured(
+      CoordinatorResult<T, CoordinatorRecord> result) {
     if (!result.replayRecords()) {
       result.records().forEach(this::measure);
     }
@@ -99,7 +106,8 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
 
   /// Also stores the group's owner: with the first offset of a commit, or with all other records,
   /// since most of those are deleted before their group.
-  final <T> CoordinatorResult<T, CoordinatorRecord> owned(String group, CoordinatorResult<T, CoordinatorRecord> result) {
+  final <T> CoordinatorResult<T, CoordinatorRecord> owned(
+      String group, CoordinatorResult<T, CoordinatorRecord> result) {
     for (CoordinatorRecord record : measured(result).records()) {
       if (record.value() instanceof ApiMessageAndVersion value) {
         boolean commit = value.message() instanceof OffsetCommitValue;
@@ -122,17 +130,18 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   @Override
   public void replayEndTransactionMarker(long producerId, short epoch, TransactionResult result) {
     sizes
-        .endTransaction(producerId, () -> super.replayEndTransactionMarker(producerId, epoch, result))
+        .endTransaction(
+            producerId, () -> super.replayEndTransactionMarker(producerId, epoch, result))
         .forEach(charges::update);
   }
 
   @Override
-public void onLoaded(CoordinatorMetadataImage image) {
-charges.onLoaded();
-super.onLoaded(image);
-}
+  public void onLoaded(CoordinatorMetadataImage image) {
+    charges.onLoaded();
+    super.onLoaded(image);
+  }
 
-@Override
+  @Override
   public void onUnloaded() {
     charges.close();
     super.onUnloaded();

@@ -53,16 +53,20 @@ record RecordSize(String group, long bytes) {
       case GroupMetadataKey key -> of(key.group(), value, Content.CLASSIC);
       case ConsumerGroupMetadataKey key -> of(key.groupId(), value, Content.GROUP);
       case ConsumerGroupMemberMetadataKey key -> of(key.groupId(), value, Content.NAMES);
-      case ConsumerGroupTargetAssignmentMemberKey key -> of(key.groupId(), value, Content.PARTITIONS);
-      case ConsumerGroupCurrentMemberAssignmentKey key -> of(key.groupId(), value, Content.PARTITIONS);
+      case ConsumerGroupTargetAssignmentMemberKey key ->
+          of(key.groupId(), value, Content.PARTITIONS);
+      case ConsumerGroupCurrentMemberAssignmentKey key ->
+          of(key.groupId(), value, Content.PARTITIONS);
       case ShareGroupMetadataKey key -> of(key.groupId(), value, Content.GROUP);
       case ShareGroupMemberMetadataKey key -> of(key.groupId(), value, Content.NAMES);
       case ShareGroupTargetAssignmentMemberKey key -> of(key.groupId(), value, Content.PARTITIONS);
       case ShareGroupCurrentMemberAssignmentKey key -> of(key.groupId(), value, Content.PARTITIONS);
       case StreamsGroupMetadataKey key -> of(key.groupId(), value, Content.GROUP);
       case StreamsGroupMemberMetadataKey key -> of(key.groupId(), value, Content.NAMES);
-      case StreamsGroupTargetAssignmentMemberKey key -> of(key.groupId(), value, Content.PARTITIONS);
-      case StreamsGroupCurrentMemberAssignmentKey key -> of(key.groupId(), value, Content.PARTITIONS);
+      case StreamsGroupTargetAssignmentMemberKey key ->
+          of(key.groupId(), value, Content.PARTITIONS);
+      case StreamsGroupCurrentMemberAssignmentKey key ->
+          of(key.groupId(), value, Content.PARTITIONS);
       case ConsumerGroupRegularExpressionKey key -> of(key.groupId(), value, Content.NAMES);
       case StreamsGroupTopologyKey key -> of(key.groupId(), value, Content.PARTITIONS);
       case ShareGroupStatePartitionMetadataKey key -> of(key.groupId(), value, Content.SHARE_STATE);
@@ -70,11 +74,13 @@ record RecordSize(String group, long bytes) {
     };
   }
 
-  private static RecordSize of(String group, @Nullable ApiMessageAndVersion value, Content content) {
+  private static RecordSize of(
+      String group, @Nullable ApiMessageAndVersion value, Content content) {
     if (value == null || content == Content.CLASSIC) {
       return new RecordSize(group, 0);
     }
     long serialized = value.message().size(new ObjectSerializationCache(), value.version());
-    return new RecordSize(group, content.fixedBytes + group.length() + content.expansion * serialized);
+    return new RecordSize(
+        group, content.fixedBytes + group.length() + content.expansion * serialized);
   }
 }

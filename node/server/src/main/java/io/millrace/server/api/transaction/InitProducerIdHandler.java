@@ -45,8 +45,12 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
     } else {
       transactions
           .coordinator()
-          .begin(request.application(), 
-              transactionalId, body.transactionTimeoutMs(), body.producerId(), body.producerEpoch())
+          .begin(
+              request.application(),
+              transactionalId,
+              body.transactionTimeoutMs(),
+              body.producerId(),
+              body.producerEpoch())
           .thenAccept(identity -> out.respond(answer(request, identity)));
     }
   }
