@@ -1,5 +1,6 @@
 package io.millrace.runtime;
 
+import io.millrace.runtime.budget.Budget;
 import java.net.InetAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param principal as `User:name`
 /// @param clientId with `*` for numbers and generated parts, as in `consumer-orders-*`
 /// @param address empty unless it is needed to tell applications apart
-public record Application(String principal, String clientId, String address) {
+public record Application(String principal, String clientId, String address)
+    implements Budget.Creator {
 
   /// Owns state whose creator is not recorded, such as state loaded from a log.
   public static final Application UNKNOWN = new Application("", "", "");
@@ -97,6 +99,14 @@ public record Application(String principal, String clientId, String address) {
     boolean generated =
         afterWildcard ? hex || firstDigit < end : hex && end - start >= MIN_HASH_LENGTH;
     return generated ? start : firstDigit;
+  }
+
+  @Override
+  public String name(int clientIdLength) {
+    return clientId.length() <= clientIdLength
+        ? toString()
+        : new Application(principal, clientId.substring(0, clientIdLength) + "*", address)
+            .toString();
   }
 
   @Override

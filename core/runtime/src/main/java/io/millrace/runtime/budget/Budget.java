@@ -1,6 +1,5 @@
 package io.millrace.runtime.budget;
 
-import io.millrace.runtime.Application;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +44,12 @@ public final class Budget {
 
   /// Updated when an account changes, so it may be outdated after the largest one has shrunk.
   private Account largest = new Account("");
+
+  /// An application, whose name its clients choose.
+  public interface Creator {
+    /// Equal for applications that differ only after so many characters of their client ids.
+    String name(int clientIdLength);
+  }
 
   static final class Account {
     final String owner;
@@ -95,12 +100,10 @@ public final class Budget {
   }
 
   /// Opens an empty charge.
-  public synchronized Charge open(Application owner) {
-    String id = owner.clientId();
+  public synchronized Charge open(Creator owner) {
+
     for (int level = 0; level < CLIENT_ID_PREFIXES.length; level++) {
-      int length = CLIENT_ID_PREFIXES[level];
-      String prefix = id.length() <= length ? id : id.substring(0, length) + "*";
-      String account = new Application(owner.principal(), prefix, owner.address()).toString();
+      String account = owner.name(CLIENT_ID_PREFIXES[level]);
       if (accounts.containsKey(account) || accounts.size() < (level + 1) * ACCOUNTS_PER_LEVEL) {
         return open(account);
       }
@@ -116,7 +119,7 @@ public final class Budget {
   }
 
   /// Charges new state to its creator; null if that is refused.
-  public synchronized @Nullable Charge tryOpen(Application owner, long amount) {
+  public synchronized @Nullable Charge tryOpen(Creator owner, long amount) {
     Charge charge = open(owner);
     if (charge.tryAdd(amount)) {
       return charge;

@@ -1,7 +1,5 @@
 package io.millrace.runtime.budget;
 
-import io.millrace.runtime.Invariant;
-
 /// The part of a [Budget] that one object holds, such as a group or a session. Thread-safe.
 public final class Charge {
   private final Budget budget;
@@ -64,7 +62,9 @@ public final class Charge {
   public void add(long change) {
     synchronized (budget) {
       if (!closed) {
-        Invariant.check(amount + change >= 0, "more is released than was charged");
+        if (amount + change < 0) {
+          throw new IllegalStateException("more is released than was charged");
+        }
         amount = amount + change;
         peak = Math.max(peak, amount);
         budget.add(account, change);
