@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 ///    begin at zero leaves the shard at its end, so that the first write is not taken for a gap.
 /// 7. The replica may lead later than the metadata says. The load waits for that, since nobody
 ///    would ask for another.
+/// 8. Groups of the newer protocols are replayed last, in their final state ([DeferredGroups]).
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
@@ -61,7 +62,8 @@ final class LogReplay {
   private final ReplayLoader loader;
   private final TopicPartition shard;
   private final CoordinatorPlayback<CoordinatorRecord> playback;
-  private final EventLoop loop;
+  private final DeferredGroups groups;
+ private final EventLoop loop;
   private final CompletableFuture<LoadSummary> future = new CompletableFuture<>();
   private final long queuedAtMs;
 
@@ -111,6 +113,7 @@ final class LogReplay {
     this.loader = loader;
     this.shard = shard;
     this.playback = playback;
+this.groups = new DeferredGroups(playback);
     this.loop = loader.loopOf(shard);
     this.reading = new LogWindow(loader.readBytes());
     this.replaying = new LogWindow(loader.readBytes());
@@ -325,7 +328,7 @@ final class LogReplay {
   private void begin(ScannedWindow window) {
     current =
         new WindowReplay(
-            shard, window, replayedBelow, loader.deserializer(), playback, this::onBatch);
+            shard, window, replayedBelow, loader.deserializer(), playback, groups, this::onBatch);
     LogWindow free = replaying;
     replaying = reading;
     reading = free;
@@ -362,7 +365,8 @@ final class LogReplay {
       setBlockedAt(-1);
     }
     if (nextOffset - reached >= COMMIT_INTERVAL_OFFSETS) {
-      advanceTo(nextOffset);
+      // The snapshot at the log end offset must include the deferred groups.
+      advanceTo(nextOffset - 1);
     }
   }
 
@@ -387,13 +391,18 @@ final class LogReplay {
     }
   }
 
-  /// All is replayed.
+  /// The whole log has been read.
   private void finish() {
+if (ended) {
+return;
+}
     setBlockedAt(-1);
     CoordinatorLog log = loader.leading(shard);
     if (log == null) {
       fail(notLeading());
-    } else if (log.highWatermark() >= logEndOffset) {
+    } else if (!groups.step()) {
+loop.execute(this::finish);
+} else if (log.highWatermark() >= logEndOffset) {
       succeed();
     } else {
       awaitCommit(log);

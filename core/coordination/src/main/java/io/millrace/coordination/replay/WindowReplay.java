@@ -43,6 +43,7 @@ final class WindowReplay {
   private final ScannedWindow window;
   private final Deserializer<CoordinatorRecord> deserializer;
   private final CoordinatorPlayback<CoordinatorRecord> playback;
+  private final DeferredGroups groups;
   private final Progress progress;
   private final Iterator<? extends RecordBatch> batches;
   private final RecordCursor cursor;
@@ -67,14 +68,16 @@ final class WindowReplay {
       long fromOffset,
       Deserializer<CoordinatorRecord> deserializer,
       CoordinatorPlayback<CoordinatorRecord> playback,
-      Progress progress) {
+      DeferredGroups groups,
+ Progress progress) {
     this.shard = shard;
     this.window = window;
     this.fromOffset = fromOffset;
     this.nextOffset = fromOffset;
     this.deserializer = deserializer;
     this.playback = playback;
-    this.progress = progress;
+    this.groups = groups;
+ this.progress = progress;
     this.batches = window.batches().iterator();
     this.cursor = new RecordCursor(window.bytes());
     this.batchAt = window.bytes().position();
@@ -227,7 +230,9 @@ final class WindowReplay {
           shard);
       return;
     }
-    playback.replay(offset, batch.producerId(), batch.producerEpoch(), record);
+    if (!groups.defer(offset, record)) {
+playback.replay(offset, batch.producerId(), batch.producerEpoch(), record);
+}
     nextOffset = offset + 1;
   }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -32,7 +31,6 @@ public final class CompactionPass {
 
   private final TopicPartition partition;
   private final KeyOffsets latest;
-  private final Predicate<ByteBuffer> separate;
   private final List<AbortedTransaction> aborted;
   private final TransactionFates fates;
   private final long dirtyFrom;
@@ -50,7 +48,6 @@ public final class CompactionPass {
       KeyTables tables) {
     this.partition = partition;
     this.latest = new KeyOffsets(tables);
-    this.separate = SeparateKeys.of(partition.topic());
     this.aborted = aborted;
     this.fates = new TransactionFates(aborted);
     this.dirtyFrom = dirtyFrom;
@@ -140,7 +137,7 @@ public final class CompactionPass {
   }
 
   private boolean mapKey(ByteBuffer key, long offset) {
-    if (separate.test(key) && !latest.put(key, offset)) {
+    if ( !latest.put(key, offset)) {
       mappedBelow = Math.max(mappedBelow, offset);
       return false;
     }
@@ -163,7 +160,7 @@ public final class CompactionPass {
     TransactionFates anew = new TransactionFates(aborted);
     return new Rewriter(
         partition,
-        new Survivors(nowMs, tombstoneMs, latest, separate, mappedBelow, anew, lastBatches),
+        new Survivors(nowMs, tombstoneMs, latest, mappedBelow, anew, lastBatches),
         anew);
   }
 

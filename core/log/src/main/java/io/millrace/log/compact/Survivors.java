@@ -6,7 +6,6 @@ import io.millrace.log.codec.UnreadableBatchException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class Survivors extends MemoryRecords.RecordFilter {
 
   private final KeyOffsets latest;
-  private final Predicate<ByteBuffer> separate;
   private final long knownBelow;
   private final TransactionFates fates;
   private final Map<Long, LastBatch> lastBatches;
@@ -39,20 +37,18 @@ final class Survivors extends MemoryRecords.RecordFilter {
   }
 
   /// @param latest of the keys that are written below `knownBelow`
-  /// @param separate whether a key stands for itself; records of others stay
   /// @param lastBatches by producer id
   Survivors(
       long nowMs,
       long tombstoneMs,
       KeyOffsets latest,
-      Predicate<ByteBuffer> separate,
+      
       long knownBelow,
       TransactionFates fates,
       Map<Long, LastBatch> lastBatches) {
     super(nowMs, tombstoneMs);
     this.tombstoneMs = tombstoneMs;
     this.latest = latest;
-    this.separate = separate;
     this.knownBelow = knownBelow;
     this.fates = fates;
     this.lastBatches = lastBatches;
@@ -112,8 +108,8 @@ final class Survivors extends MemoryRecords.RecordFilter {
   private boolean stays(
       RecordBatch batch, @Nullable ByteBuffer key, long offset, boolean hasValue) {
     // Without a key nothing would ever drive it out.
-    if (key == null || !separate.test(key)) {
-      return key != null;
+    if (key == null ) {
+return false;
     }
     long last = latest.get(key);
     if (offset < last) {
