@@ -37,7 +37,7 @@ public record BrokerContext(
     QuorumNode quorum,
     Peers brokers,
     Partitions partitions,
-    GroupCoordinatorHost groups,
+    GroupCoordinatorHost groups, TopicGrowth growth,
     TransactionCoordinator transactions,
     ShareCoordinatorHost shares,
     Supplier<MetadataImage> clientImage,

@@ -8,6 +8,7 @@ import io.millrace.log.config.OwnProperties;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.http.UrlAuthority;
+import io.millrace.spi.TopicGrowth;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -53,6 +54,10 @@ public final class ModuleKeys {
   /// Whether the setting may change while the node runs. None of these holds a secret.
   public static boolean isDynamic(String key) {
     return RebootstrapSettings.KEYS.contains(key) || key.equals(MetadataRestores.CONFIRMED);
+  }
+
+  public static boolean initializesAddedPartitions(Map<String, String> properties) {
+    return Boolean.parseBoolean(properties.getOrDefault(TopicGrowth.ENABLE, "true").strip());
   }
 
   static BudgetSettings budgets(Map<String, ?> properties) {
@@ -114,7 +119,9 @@ public final class ModuleKeys {
         true,
         Importance.LOW,
         "Whether this broker's followers request pipelined fetches and replication in frames.");
-    all.define(
+    all.define(TopicGrowth.ENABLE, Type.BOOLEAN, true, Importance.LOW,
+ "Whether groups that read a topic start its added partitions at offset 0, regardless of `auto.offset.reset`.");
+all.define(
         LOG_FILES,
         Type.INT,
         10,

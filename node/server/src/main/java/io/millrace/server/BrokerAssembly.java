@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.config.ConfigView;
 import io.millrace.config.EffectiveConfig;
+import io.millrace.config.ModuleKeys;
 import io.millrace.config.ModuleSettings;
 import io.millrace.config.builtin.Features;
 import io.millrace.directories.LogDirectories;
@@ -29,6 +30,7 @@ import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.rejoin.Rejoin;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.TopicGrowth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +66,8 @@ final class BrokerAssembly {
   private final Partitions partitions;
   private final Coordinators coordinators;
   private final CoordinatorFollower coordinatorImages = new CoordinatorFollower();
-  private final HotPartitions hot;
+  private final TopicGrowth growth;
+private final HotPartitions hot;
   private final List<FeatureInstance> features = new ArrayList<>();
 
   // On the duty loop.
@@ -156,7 +159,8 @@ final class BrokerAssembly {
             quorum.producerIds()::next,
             authorization);
     coordinatorImages.follow(coordinators);
-    BrokerContext context =
+    growth = new TopicGrowth(ModuleKeys.initializesAddedPartitions(configs.node().properties()), nodeId, quorum, peers.brokers(), coordinators.groups(), dutyLoop);
+BrokerContext context =
         new BrokerContext(
             world,
             nodeId,
@@ -166,7 +170,7 @@ final class BrokerAssembly {
             quorum,
             peers.brokers(),
             partitions,
-            coordinators.groups(),
+            coordinators.groups(), growth,
             coordinators.transactions(),
             coordinators.shares(),
             clients::image,
@@ -201,7 +205,7 @@ final class BrokerAssembly {
 
   /// The APIs that clients may ask this broker for.
   ApiTable apis(NodeApis apis) {
-    return apis.broker(partitions, coordinators, features);
+    return apis.broker(partitions, coordinators, growth, features);
   }
 
   /// What this broker hosts. Any thread.
@@ -226,7 +230,9 @@ final class BrokerAssembly {
     return features;
   }
 
-  ClockCheck clocks() {
+  TopicGrowth growth() {return growth;}
+
+ClockCheck clocks() {
     return clocks;
   }
 
@@ -394,7 +400,7 @@ final class BrokerAssembly {
 
   /// Serves nothing any more. On the duty loop.
   void close() {
-    hot.close();
+    hot.close(); growth.close();
     features.reversed().forEach(FeatureInstance::stop);
     coordinatorImages.close();
     coordinators.close();

@@ -17,6 +17,7 @@ import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.Forwarder;
+import io.millrace.server.api.GrowthForwarder;
 import io.millrace.server.api.ReplicaAdmission;
 import io.millrace.server.api.TopicCreation;
 import io.millrace.server.api.config.BrokerLoggers;
@@ -43,6 +44,7 @@ import io.millrace.server.api.offload.RequestOffload;
 import io.millrace.server.api.transaction.TransactionApis;
 import io.millrace.server.api.transaction.Transactions;
 import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.TopicGrowth;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -170,11 +172,10 @@ final class NodeApis {
 
   /// The APIs of broker listeners.
   ApiTable broker(
-      Partitions partitions, Coordinators coordinators, List<FeatureInstance> features) {
+      Partitions partitions, Coordinators coordinators, TopicGrowth growth, List<FeatureInstance> features) {
 
     Forwarder forwarder =
-        new ReplicaAdmission(
-            forwarder(),
+        new ReplicaAdmission(new GrowthForwarder(forwarder(), growth),
             config.nodeId(),
             cluster,
             authorization,

@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.ErasureScenes;
+import io.millrace.simulation.scene.GrowthScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
@@ -36,6 +37,9 @@ class ClusterScenesTest {
   }
 
   @TestFactory
+ Stream<DynamicTest> growth() {return SharedLoader.scenes(GrowthScenes.class);}
+
+@TestFactory
   Stream<DynamicTest> throttles() {
     return SharedLoader.scenes(ThrottleScenes.class);
   }

@@ -75,10 +75,10 @@ public final class TopicHot extends AdminCommand {
       if (hot.isEmpty() && !json.wanted()) {
         console.note("no partition gets over 1.5 times its share");
       }
-      hot.forEach(this::print);
+      hot.forEach(it -> print(it.withCleanupPolicy(admin)));
       return ExitCode.OK;
     }
-    HotReport report = await("topic " + name, HotReport.of(admin, name));
+    HotReport report = await("topic " + name, HotReport.of(admin, name)).withCleanupPolicy(admin);
     if (plan == null) {
       print(report);
     } else {

@@ -170,7 +170,13 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   /// All groups that this node coordinates, without those of shards that are not loaded. Any
   /// thread.
   public CompletableFuture<List<GroupView>> groups() {
-    return concat(runtime.scheduleReadAllOperation("look-at-groups", GroupView::of));
+    return concat(runtime.scheduleReadAllOperation("look-at-groups", this::views));
+  }
+
+  private List<GroupView> views(GroupCoordinatorShard shard, long committedOffset) {
+    List<GroupView> views = GroupView.of(shard, committedOffset);
+    views.forEach(view -> InitialOffsets.removeUnused(newest.topics(), view.offsets()));
+    return views;
   }
 
   /// Omits the shards that fail.
@@ -183,7 +189,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
 
   /// The groups of one partition of the offsets topic; fails if it is not loaded here. Any thread.
   public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    return runtime.scheduleReadOperation("look-at-groups", shard, GroupView::of);
+    return runtime.scheduleReadOperation("look-at-groups", shard, this::views);
   }
 
   /// Fails if the shard is not loaded here. Any thread.
@@ -256,6 +262,12 @@ public final class GroupCoordinatorHost implements AutoCloseable {
             decide.apply(GroupActivity.of(state, copies)).stream()
                 .map(offset -> offset.toCopyRecord(nowMs))
                 .toList());
+  }
+
+  /// @param counts the future partition count of each topic
+  /// @param asCopies whether to mark the offsets as a link's copies
+  public InitialOffsets initialOffsets(Map<String, Integer> counts, boolean asCopies) {
+    return new InitialOffsets(runtime, hosting.time(), newest.topics(), counts, asCopies);
   }
 
   private boolean replacesCopy(GroupCoordinatorShard state, ImportedOffset offset) {

@@ -26,6 +26,7 @@ public enum Capability {
   LINKS("A cluster link"),
   CONSENT("change.consent.required"),
   TIER_STORE("Tiering to tier.store", false),
+  INITIAL_OFFSETS("Starting groups at offset 0 of added partitions"),
   REASSIGNMENT_THROTTLES(ReassignmentThrottles.KEY);
 
   private static final String PREFIX = "millrace.";

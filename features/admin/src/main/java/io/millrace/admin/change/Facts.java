@@ -36,6 +36,11 @@ public interface Facts {
   /// 0 if the cluster has no trash.
   long trashRetentionMs();
 
+  /// Whether groups are known to start added partitions at offset 0.
+  default boolean initializesAddedPartitions() {
+    return false;
+  }
+
   /// The fenced brokers; empty if they are unknown.
   default List<Integer> stoppedBrokers() {
     return List.of();

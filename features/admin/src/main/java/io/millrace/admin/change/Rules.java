@@ -75,6 +75,10 @@ public interface Rules {
   /// Decided by the settings before the change, so disabling the protection requires consent too.
   private static boolean isProtected(Change change, Facts facts, Usage usage) {
     ConfigResource resource = change.resource();
+    if (change instanceof AddPartitions) {
+      // It removes no data, and existing scripts expand protected topics without consent.
+      return false;
+    }
     if (change instanceof Trim trim && RecordRules.isRoutine(trim)) {
       return AddedTopicSettings.requiresConsent(facts.overrides(resource));
     }

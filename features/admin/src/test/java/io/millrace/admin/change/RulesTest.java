@@ -69,7 +69,7 @@ class RulesTest {
       strings = {
         "reassign t 0=4,2,3",
         "elect-unclean t 0",
-        "add-partitions t 9",
+        "add-partitions t 1",
         "remove-broker 4",
         "reset-offsets new t-0=5",
         "configure-topic t retention.ms=soon"
@@ -163,7 +163,7 @@ class RulesTest {
 
     assertThat(review("add-partitions __share_group_state 99").refusals()).isNotEmpty();
     assertThat(review("add-partitions __consumer_offsets 99").requiredConsent()).isNotEmpty();
-    assertThat(review("add-partitions t 99")).isEqualTo(Review.SAFE);
+    assertThat(review("add-partitions t 99").requiredConsent()).isEmpty();
   }
 
   private Review review(String words) {

@@ -26,6 +26,7 @@ import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.spi.TopicGrowth;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -201,18 +202,20 @@ final class Switchover {
         .thenCompose(result ->
             result.waitingFor() instanceof String condition
                 ? waitFor(condition)
-                : host.update(link, cover(result)).thenCompose(_ -> complete(announced)));
+                : cover(result).thenCompose(_ -> complete(announced)));
   }
 
   /// The former primary finds its divergence only in partitions that exist here with a higher
   /// epoch.
-  private List<LinkUpdate> cover(NoticeResult result) {
+  private CompletableFuture<?> cover(NoticeResult result) {
+List<TopicGrowth.Target> targets = new ArrayList<>();
     List<LinkUpdate> updates = new ArrayList<>();
     result
         .topics()
         .forEach((id, remote) -> {
           if (host.image().topics().getTopic(Uuid.fromString(id)) instanceof TopicImage topic) {
-            int lowest = LeaderEpochSteps.of(topic).getMin();
+            if (topic.partitions().size() < remote.partitions()) {targets.add(new TopicGrowth.Target(topic.name(), remote.partitions()));}
+int lowest = LeaderEpochSteps.of(topic).getMin();
             if (lowest < remote.leaderEpoch() || topic.partitions().size() < remote.partitions()) {
               updates.add(
                   LinkUpdate.of(
@@ -221,8 +224,8 @@ final class Switchover {
             }
           }
         });
-    return updates;
-  }
+return host.prepareGrowth(targets).thenCompose(_ -> host.update(link, updates));
+}
 
   /// DEMOTED. Transactions end first, so that the log shows which of them were acknowledged.
   CompletableFuture<?> becomeMirror() {

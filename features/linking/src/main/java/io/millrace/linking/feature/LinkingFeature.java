@@ -75,7 +75,7 @@ public final class LinkingFeature implements Feature {
             broker.quorum(),
             broker.brokers(),
             broker.partitions(),
-            broker.groups(),
+            broker.groups(), broker.growth(),
             broker.transactions(),
             broker.leases(),
             () -> broker.settings().get().topicDefaults(),

@@ -26,6 +26,7 @@ import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.runtime.EventLoop;
+import io.millrace.spi.TopicGrowth;
 import io.millrace.spi.management.Deadlines;
 import java.util.Collection;
 import java.util.List;
@@ -44,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// The environment of all links on one broker. Call it on its loop, where its futures also
 /// complete.
 public final class LinkHost {
-  private final LocalBroker broker;
+  private static final int GROWTH_TIMEOUT_MS = 3_000;
+
+private final LocalBroker broker;
   private final LinkSettings settings;
   private final EventLoop loop;
   private final MetadataWriter writer;
@@ -307,6 +310,13 @@ public final class LinkHost {
     LinkUpdate unchanged = LinkUpdate.of(link.replace(image, link));
     return Requests.forAll(
         updates, update -> writer.write(LinkUpdate.merge(List.of(unchanged, update))));
+  }
+
+  /// Must complete before a link adds partitions.
+  public CompletableFuture<Void> prepareGrowth(List<TopicGrowth.Target> targets) {
+    return targets.isEmpty() || !broker.growth().checkEnabled()
+        ? completedFuture(null)
+        : broker.growth().prepare(targets, true, GROWTH_TIMEOUT_MS).whenCompleteAsync((_, _) -> {}, loop);
   }
 
   /// For work that blocks.

@@ -7,6 +7,7 @@ import io.millrace.metadata.link.CommitLeases;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.World;
+import io.millrace.spi.TopicGrowth;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,7 +24,7 @@ public record LocalBroker(
     QuorumNode quorum,
     Peers brokers,
     Partitions partitions,
-    GroupCoordinatorHost groups,
+    GroupCoordinatorHost groups, TopicGrowth growth,
     TransactionCoordinator transactions,
     CommitLeases leases,
     Supplier<Map<String, String>> topicDefaults,

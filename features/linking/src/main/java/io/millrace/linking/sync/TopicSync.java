@@ -17,6 +17,7 @@ import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.spi.TopicGrowth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,16 +63,17 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   public CompletableFuture<?> addPartitions(TopicSelection selection) {
-    List<LinkUpdate> updates = new ArrayList<>();
+    List<LinkUpdate> updates = new ArrayList<>(); List<TopicGrowth.Target> targets = new ArrayList<>();
     selection
         .mirrored()
         .forEach((name, remote) -> {
           if (host.image().topics().getTopic(remote.topicId()) instanceof TopicImage local
               && local.partitions().size() < remote.partitions().size()) {
-            updates.add(LinkUpdate.of(TopicChange.atLeast(local, remote.partitions().size(), 0)));
+            targets.add(new TopicGrowth.Target(name, remote.partitions().size()));
+updates.add(LinkUpdate.of(TopicChange.atLeast(local, remote.partitions().size(), 0)));
           }
         });
-    return host.update(link, updates);
+    return host.prepareGrowth(targets).thenCompose(_ -> host.update(link, updates));
   }
 
   public CompletableFuture<?> copySettings(TopicSelection selection) {

@@ -5,10 +5,12 @@ import io.millrace.admin.change.Facts;
 import io.millrace.admin.change.Resources;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.config.ModuleKeys;
 import io.millrace.config.NodeConfig;
 import io.millrace.config.builtin.Features;
 import io.millrace.metadata.balance.Layout.Placement;
 import io.millrace.metadata.config.AddedTopicSettings;
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.link.LinkStore;
@@ -137,6 +139,12 @@ public final class MetadataFacts implements Facts {
     return feature.equals(MetadataVersion.FEATURE_NAME)
         ? image.features().metadataVersion().map(MetadataVersion::featureLevel).orElse((short) 0)
         : image.features().finalizedVersions().getOrDefault(feature, (short) 0);
+  }
+
+  @Override
+  public boolean initializesAddedPartitions() {
+    return ModuleKeys.initializesAddedPartitions(node.properties())
+        && Capability.INITIAL_OFFSETS.refusal(image, _ -> true).isEmpty();
   }
 
   @Override

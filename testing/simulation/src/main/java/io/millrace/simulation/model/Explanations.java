@@ -93,6 +93,10 @@ public record Explanations(Model model, String cluster) {
         || model.operator.any(it -> it.has("group", group.name()));
   }
 
+  boolean mayHaveGrown(String topic) {
+    return model.operator.all("create-partitions").anyMatch(it -> it.has("topic", topic));
+  }
+
   private boolean wasReplaced(String name) {
     return model.operator.replacementNanos(name) != Write.NEVER;
   }

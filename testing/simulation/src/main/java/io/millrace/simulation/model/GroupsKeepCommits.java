@@ -20,6 +20,7 @@ import org.apache.kafka.common.record.internal.Record;
 /// 2. A new owner finds the last acknowledged commit, or one that has had no response. It never
 ///    finds an offset that no member has reached.
 /// 3. In the end, consumers have committed every record.
+/// 4. A group that had committed before its topic grew skips no record of an added partition.
 ///
 /// An owner is identified by the generation in which it was assigned the partition.
 public final class GroupsKeepCommits {
@@ -28,6 +29,7 @@ public final class GroupsKeepCommits {
   private final Map<TopicPartition, Offsets> partitions = new LinkedHashMap<>();
   private final Set<Integer> generations = new TreeSet<>();
   private long commits;
+private boolean committedBeforeGrowth;
 
   private record Commit(int generation, long offset) {}
 
@@ -80,6 +82,21 @@ public final class GroupsKeepCommits {
     }
   }
 
+  /// Consumers reset to the latest offset, as clients do by default. The initial partitions are
+  /// exempt, because a group may start after their producers, and other rules expect all records.
+  public boolean resetsToLatest(TopicPartition partition) {
+    return group.kind() == ClientKind.CONSUMER
+        && explanations.model().program.topics().stream()
+            .anyMatch(it -> it.name().equals(group.topic()) && partition.partition() >= it.partitions());
+  }
+
+  /// An owner has found no committed offset, and starts at this one.
+  public void onReset(TopicPartition partition, long offset) {
+    if (committedBeforeGrowth && offset > 0) {
+      failUnlessChanged(partition, "skipped the offsets below " + offset + " of an added partition");
+    }
+  }
+
   /// The commit of a former owner must have no effect.
   public void onCommitting(int generation, TopicPartition partition, long offset) {
     Offsets known = of(partition);
@@ -94,7 +111,7 @@ public final class GroupsKeepCommits {
     Offsets known = of(partition);
     known.unanswered.remove(new Commit(generation, offset));
     if (accepted) {
-      commits++;
+      commits++; committedBeforeGrowth = committedBeforeGrowth || !explanations.mayHaveGrown(group.topic());
       if (generation >= known.generation) {
         known.committed = offset;
       }

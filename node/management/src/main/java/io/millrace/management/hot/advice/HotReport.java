@@ -1,5 +1,6 @@
 package io.millrace.management.hot.advice;
 
+import io.millrace.admin.client.Futures;
 import io.millrace.management.hot.KeyTraffic;
 import io.millrace.management.hot.PartitionTraffic;
 import io.millrace.management.hot.RecordKey;
@@ -15,10 +16,15 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /// How even a topic's partitions are, why one is hot, and what helps.
-public record HotReport(TopicTraffic traffic) {
+///
+/// @param compacted whether the topic is known to be compacted
+public record HotReport(TopicTraffic traffic, boolean compacted) {
 
   /// A plan with more keys is hard to keep, and moves next to nothing.
   public static final int MOST_PINNED = 20;
@@ -31,6 +37,9 @@ public record HotReport(TopicTraffic traffic) {
 
   private static final List<String> NUMBERS = List.of("", "one", "two", "three");
   private static final int LONGEST_NAME = 40;
+private static final String STALE_VALUES = "order breaks, and compaction keeps old values of these keys";
+
+  public HotReport(TopicTraffic traffic) {this(traffic, false);}
 
   /// Asks any broker for a topic. It fails with `InvalidTopicException` where the cluster is not
   /// Millrace's.
@@ -40,6 +49,20 @@ public record HotReport(TopicTraffic traffic) {
           TopicTraffic found = topics.get(topic);
           return new HotReport(found == null ? new TopicTraffic(topic, 0, List.of()) : found);
         });
+  }
+
+  /// Reads the cleanup policy, which [#cures] depends on, if the caller may describe it. Blocks.
+  public HotReport withCleanupPolicy(Admin admin) {
+    if (traffic.hot().isEmpty()) {
+      return this;
+    }
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, traffic.topic());
+    try {
+      Config config = Futures.get(admin.describeConfigs(List.of(topic)).values(), topic);
+      return new HotReport(traffic, config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+    } catch (TopicAuthorizationException | UnknownTopicOrPartitionException _) {
+      return this;
+    }
   }
 
   /// Asks any broker for all topics that have a hot partition and that the caller may read.
@@ -207,7 +230,7 @@ public record HotReport(TopicTraffic traffic) {
           new Cure(
               "pin the " + (pinned == 1 ? "busiest key" : pinned + " busiest keys"),
               loads.afterPinning(pinned).fullest(),
-              "order within a key breaks once",
+              compacted ? STALE_VALUES : "order within a key breaks once",
               "millrace topic hot "
                   + traffic.topic()
                   + " --plan "
@@ -225,10 +248,11 @@ public record HotReport(TopicTraffic traffic) {
           new Cure(
               "salt " + listed(names.stream().map(HotReport::name).toList()) + " over 2 partitions",
               loads.afterSalting(salted).fullest(),
-              "order within these keys is lost",
+              compacted ? STALE_VALUES : "order within these keys is lost",
               ""));
     }
-    int doubled = 2 * traffic.partitions();
+    if (compacted) {return cures;}
+int doubled = 2 * traffic.partitions();
     cures.add(
         new Cure(
             doubled + " partitions",

@@ -44,6 +44,13 @@ class HotReportTest {
   }
 
   @Test
+  void aCompactedTopicIsNotOfferedMorePartitions() {
+    assertThat(new HotReport(new TopicTraffic("flights", 6, FLIGHTS), true).cures())
+        .extracting(Cure::toString).isNotEmpty()
+        .allMatch(it -> it.contains("compaction") && !it.contains("--partitions"));
+  }
+
+  @Test
   void saysTheReasonInOneSentence() {
     assertThat(new HotReport(new TopicTraffic("flights", 6, FLIGHTS)).sentence())
         .isEqualTo(

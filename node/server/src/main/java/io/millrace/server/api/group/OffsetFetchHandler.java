@@ -1,5 +1,6 @@
 package io.millrace.server.api.group;
 
+import io.millrace.coordination.group.InitialOffsets;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
@@ -124,7 +125,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
         }
         topic.setTopicId(known.id());
       }
-      visible.add(topic);
+      topic.partitions().removeIf(it -> InitialOffsets.isUnused(topics, topic.name(), it.partitionIndex(), it.committedOffset()));
+ if (!topic.partitions().isEmpty()) {visible.add(topic);}
     }
     return fetched.setTopics(visible);
   }

@@ -23,6 +23,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Reads with `read_committed`, from the committed offsets of the group of its name: one partition
@@ -164,8 +165,30 @@ abstract class GroupReader extends Application implements GroupMember.Listener {
               if (member != null && !claim.revoked) {
                 commits.onFound(claim.generation, claim.partition, offset, committed);
               }
-              poll(claim, Math.max(0, offset), processor);
+              if (offset < 0 && member != null && commits.resetsToLatest(claim.partition)) {
+                resetToLatest(claim, processor);
+              } else {
+                poll(claim, Math.max(0, offset), processor);
+              }
             });
+  }
+
+  private void resetToLatest(Claim claim, Processor processor) {
+    TopicPartition input = claim.partition;
+    int leader = cluster.leader(input);
+    if (leader < 0) {
+      retry(claim, () -> consume(claim, processor));
+      return;
+    }
+    cluster.at(leader, input).offset(cluster.leaderEpoch(input), ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED,
+        found -> {
+          if (claim.revoked || found.offset() < 0) {
+            retry(claim, () -> consume(claim, processor));
+          } else {
+            commits.onReset(input, found.offset());
+            poll(claim, found.offset(), processor);
+          }
+        });
   }
 
   private void poll(Claim claim, long offset, Processor processor) {
