@@ -34,7 +34,8 @@ final class CompactedGroupsTest {
 
   private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
   private final TestCluster cluster = new TestCluster();
-  private final MemoryLog log = cluster.log(Utils.abs(GROUP.hashCode()) % TestCluster.OFFSETS_PARTITIONS);
+  private final MemoryLog log =
+      cluster.log(Utils.abs(GROUP.hashCode()) % TestCluster.OFFSETS_PARTITIONS);
 
   @Test
   void loadsAnAssignmentWhoseRevocationWasCompacted() {
@@ -66,8 +67,12 @@ final class CompactedGroupsTest {
 
   @Test
   void aGroupHasTheTypeOfItsLatestRecordAndKeepsItsOffsets() {
-    store(new GroupMetadataKey().setGroup(GROUP), new GroupMetadataValue().setProtocolType("consumer"));
-    store(new OffsetCommitKey().setGroup(GROUP).setTopic("orders"), new OffsetCommitValue().setOffset(7));
+    store(
+        new GroupMetadataKey().setGroup(GROUP),
+        new GroupMetadataValue().setProtocolType("consumer"));
+    store(
+        new OffsetCommitKey().setGroup(GROUP).setTopic("orders"),
+        new OffsetCommitValue().setOffset(7));
     store(new StreamsGroupMetadataKey().setGroupId(GROUP), new StreamsGroupMetadataValue());
     assign("a", 0);
 
@@ -99,16 +104,23 @@ final class CompactedGroupsTest {
         new ConsumerGroupCurrentMemberAssignmentKey().setGroupId(GROUP).setMemberId(member),
         new ConsumerGroupCurrentMemberAssignmentValue()
             .setMemberEpoch(5)
-            .setAssignedPartitions(List.of(new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions()
-                .setTopicId(new Uuid(1, 1)).setPartitions(List.of(partitions)))));
+            .setAssignedPartitions(
+                List.of(
+                    new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions()
+                        .setTopicId(new Uuid(1, 1))
+                        .setPartitions(List.of(partitions)))));
   }
 
   private void store(ApiMessage key, ApiMessage value) {
-    store(CoordinatorRecord.record(key, new ApiMessageAndVersion(value, value.highestSupportedVersion())));
+    store(
+        CoordinatorRecord.record(
+            key, new ApiMessageAndVersion(value, value.highestSupportedVersion())));
   }
 
   private void store(CoordinatorRecord record) {
-    log.store(MemoryRecords.withRecords(Compression.NONE,
-        new SimpleRecord(1, serde.serializeKey(record), serde.serializeValue(record))));
+    log.store(
+        MemoryRecords.withRecords(
+            Compression.NONE,
+            new SimpleRecord(1, serde.serializeKey(record), serde.serializeValue(record))));
   }
 }

@@ -53,7 +53,7 @@ final class CompactionDuty implements CompactionHost {
         entry.guarded(log ->
             clean[0] =
                 !log.config().compact()
-                    || log.compactable().compactedBelow() >= log.activeSegmentBaseOffset());
+                    || log.compactable().firstDirtyOffset() >= log.activeSegmentBaseOffset());
       }
     } catch (IOException e) {
       failed(entry.hosted.directory(), e);

@@ -478,6 +478,10 @@ final class DirectoryLoad {
     long compacted = owner.checkpoints().compactedAtLoad(directory, partition);
     // One that ends below it is another log, or has lost what was compacted.
     log.compactable().compactedBelow(compacted > log.logEndOffset() ? 0 : compacted);
+    if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+      // Releases up to 0.5 kept all member records, and one of them may have run last.
+      log.compactable().recompact();
+    }
     HostedLog hosted = new HostedLog(partition, topicId, directory, log);
     HostedLog twin = owner.log(partition);
     if (twin != null) {

@@ -60,6 +60,9 @@ public final class Compactable {
   private final RecordRemoval removal;
   private long compactionLimit = Long.MAX_VALUE;
 
+  /// The progress of [#recompact].
+  private long recompactedBelow = Long.MAX_VALUE;
+
   Compactable(StoredLog log, FlushProgress progress, CleanupBounds bounds, RecordRemoval removal) {
     this.log = log;
     this.progress = progress;
@@ -73,7 +76,7 @@ public final class Compactable {
     long limit = Math.min(highWatermark, compactionLimit);
     limit = Math.min(limit, progress.settledPoint());
     return CompactionRange.of(
-        log, nowMs, compactedBelow(), unstable < 0 ? limit : Math.min(unstable, limit));
+        log, nowMs, firstDirtyOffset(), unstable < 0 ? limit : Math.min(unstable, limit));
   }
 
   /// Excludes the records from this offset on. The limit is not stored.
@@ -89,6 +92,26 @@ public final class Compactable {
   public void compactedBelow(long offset) {
     bounds.onCompacted(offset);
     log.usage.markActive();
+  }
+
+  /// Treats the whole log as dirty. [#compactedBelow] stays, because recovery needs it to explain
+  /// gaps.
+  public void recompact() {
+    recompactedBelow = 0;
+  }
+
+  public long firstDirtyOffset() {
+    return Math.min(recompactedBelow, compactedBelow());
+  }
+
+  /// A pass has compacted all records below this offset.
+  public void onPassCompleted(long offset) {
+    if (recompactedBelow < compactedBelow() && offset < compactedBelow()) {
+      recompactedBelow = offset;
+    } else {
+      recompactedBelow = Long.MAX_VALUE;
+      compactedBelow(offset);
+    }
   }
 
   /// The segments of a range, in order.

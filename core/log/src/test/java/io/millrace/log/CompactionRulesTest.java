@@ -93,22 +93,23 @@ class CompactionRulesTest {
     assertThat(on.log().searchTimestamp(StagedWorld.START_MS + 1).offset()).isEqualTo(-1);
   }
 
-  /// One takes what another has let go of: see `SeparateKeys`.
   @Test
-  void whatIsWrittenOfMembersOfAGroupStays() throws Exception {
-    String commit = "\0\1";
-    String member = "\0\10";
-    set(commit, "1");
-    set(member, "1");
-    set(commit, "2");
-    set(member, null);
-    set(member, "2");
+  void aRecompactionRemovesMemberRecordsThatAnEarlierReleaseKept() throws Exception {
+    String staying = "\0\10a";
+    String leaving = "\0\10b";
+    set(staying, "1");
+    set(leaving, "1");
+    set(staying, "2");
+    set(leaving, null);
     endSegment();
-    on.compact("__consumer_offsets", 0);
-    endSegment();
-    on.compact("__consumer_offsets", TOMBSTONE_MS);
+    on.log().compactable().compactedBelow(4);
 
-    assertThat(offsets()).startsWith(1L, 2L, 3L, 4L);
+    on.log().compactable().recompact();
+    assertThat(on.log().compactable().compactedBelow()).isEqualTo(4);
+    on.compact("__consumer_offsets", 0);
+
+    assertThat(offsets()).containsExactly(2L, 3L, 4L);
+    assertThat(on.log().compactable().firstDirtyOffset()).isEqualTo(4);
   }
 
   @Test

@@ -56,7 +56,13 @@ public final class TopicGrowth {
   private final EventLoop loop;
   private final BrokerFanOut brokers;
 
-  public TopicGrowth(boolean enabled, int nodeId, QuorumNode quorum, Peers peers, GroupCoordinatorHost groups, EventLoop loop) {
+  public TopicGrowth(
+      boolean enabled,
+      int nodeId,
+      QuorumNode quorum,
+      Peers peers,
+      GroupCoordinatorHost groups,
+      EventLoop loop) {
     this.enabled = enabled;
     this.quorum = quorum;
     this.groups = groups;
@@ -74,7 +80,8 @@ public final class TopicGrowth {
       return false;
     }
     Optional<String> refusal = quorum.refusal(Capability.INITIAL_OFFSETS);
-    refusal.ifPresent(reason -> LOG.warn("Groups may skip records of added partitions. {}", reason));
+    refusal.ifPresent(
+        reason -> LOG.warn("Groups may skip records of added partitions. {}", reason));
     return refusal.isEmpty();
   }
 
@@ -88,7 +95,8 @@ public final class TopicGrowth {
           run.done.cancel(false);
           throw new CoordinatorNotAvailableException(
               "No partitions were added, because groups could skip their first records: the coordinators for partitions %s of %s are unavailable."
-                  .formatted(run.pending, Topic.GROUP_METADATA_TOPIC_NAME), failure);
+                  .formatted(run.pending, Topic.GROUP_METADATA_TOPIC_NAME),
+              failure);
         });
   }
 
@@ -112,36 +120,45 @@ public final class TopicGrowth {
 
     private void attempt(int retries) {
       Map<Integer, List<Integer>> byLeader = new TreeMap<>();
-      Leaders.coordinators(quorum.image()).forEach((shard, leader) -> {
-        if (leader != Leaders.NONE && pending.contains(shard)) {
-          byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(shard);
-        }
-      });
-      var calls = byLeader.entrySet().stream()
-          .map(it -> call(it.getKey(), new Commit(targets, asCopies, it.getValue())))
-          .map(call -> call.thenAccept(pending::removeAll));
-      var _ = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-          .whenComplete((_, _) -> {
-            if (pending.isEmpty()) {
-              done.complete(null);
-            } else if (!done.isDone()) {
-              loop.schedule(BACKOFF.delayNanos(retries), () -> attempt(retries + 1));
+      Leaders.coordinators(quorum.image())
+          .forEach((shard, leader) -> {
+            if (leader != Leaders.NONE && pending.contains(shard)) {
+              byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(shard);
             }
           });
+      var calls =
+          byLeader.entrySet().stream()
+              .map(it -> call(it.getKey(), new Commit(targets, asCopies, it.getValue())))
+              .map(call -> call.thenAccept(pending::removeAll));
+      var _ =
+          CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+              .whenComplete((_, _) -> {
+                if (pending.isEmpty()) {
+                  done.complete(null);
+                } else if (!done.isDone()) {
+                  loop.schedule(BACKOFF.delayNanos(retries), () -> attempt(retries + 1));
+                }
+              });
     }
   }
 
   private CompletableFuture<List<Integer>> call(int broker, Commit request) {
-    return Deadlines.run(loop, CALL_TIMEOUT_MS,
+    return Deadlines.run(
+        loop,
+        CALL_TIMEOUT_MS,
         () -> brokers.isSelf(broker) ? commitHere(request) : brokers.call(broker, COMMIT, request));
   }
 
   private CompletableFuture<List<Integer>> commitHere(Commit request) {
-    InitialOffsets offsets = groups.initialOffsets(
-        request.targets.stream().collect(Collectors.toMap(Target::topic, Target::partitions, Math::max)), request.asCopies);
+    InitialOffsets offsets =
+        groups.initialOffsets(
+            request.targets.stream()
+                .collect(Collectors.toMap(Target::topic, Target::partitions, Math::max)),
+            request.asCopies);
     Set<Integer> committed = new ConcurrentSkipListSet<>();
     return CompletableFuture.allOf(
-            request.shards.stream().distinct()
+            request.shards.stream()
+                .distinct()
                 .filter(Leaders.coordinators(quorum.image())::containsKey)
                 .map(shard -> offsets.commit(shard).thenRun(() -> committed.add(shard)))
                 .toArray(CompletableFuture<?>[]::new))

@@ -119,9 +119,13 @@ public final class ModuleKeys {
         true,
         Importance.LOW,
         "Whether this broker's followers request pipelined fetches and replication in frames.");
-    all.define(TopicGrowth.ENABLE, Type.BOOLEAN, true, Importance.LOW,
- "Whether groups that read a topic start its added partitions at offset 0, regardless of `auto.offset.reset`.");
-all.define(
+    all.define(
+        TopicGrowth.ENABLE,
+        Type.BOOLEAN,
+        true,
+        Importance.LOW,
+        "Whether groups that read a topic start its added partitions at offset 0, regardless of `auto.offset.reset`.");
+    all.define(
         LOG_FILES,
         Type.INT,
         10,

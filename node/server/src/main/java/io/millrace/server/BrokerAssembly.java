@@ -67,7 +67,7 @@ final class BrokerAssembly {
   private final Coordinators coordinators;
   private final CoordinatorFollower coordinatorImages = new CoordinatorFollower();
   private final TopicGrowth growth;
-private final HotPartitions hot;
+  private final HotPartitions hot;
   private final List<FeatureInstance> features = new ArrayList<>();
 
   // On the duty loop.
@@ -159,8 +159,15 @@ private final HotPartitions hot;
             quorum.producerIds()::next,
             authorization);
     coordinatorImages.follow(coordinators);
-    growth = new TopicGrowth(ModuleKeys.initializesAddedPartitions(configs.node().properties()), nodeId, quorum, peers.brokers(), coordinators.groups(), dutyLoop);
-BrokerContext context =
+    growth =
+        new TopicGrowth(
+            ModuleKeys.initializesAddedPartitions(configs.node().properties()),
+            nodeId,
+            quorum,
+            peers.brokers(),
+            coordinators.groups(),
+            dutyLoop);
+    BrokerContext context =
         new BrokerContext(
             world,
             nodeId,
@@ -170,7 +177,8 @@ BrokerContext context =
             quorum,
             peers.brokers(),
             partitions,
-            coordinators.groups(), growth,
+            coordinators.groups(),
+            growth,
             coordinators.transactions(),
             coordinators.shares(),
             clients::image,
@@ -230,9 +238,11 @@ BrokerContext context =
     return features;
   }
 
-  TopicGrowth growth() {return growth;}
+  TopicGrowth growth() {
+    return growth;
+  }
 
-ClockCheck clocks() {
+  ClockCheck clocks() {
     return clocks;
   }
 
@@ -400,7 +410,8 @@ ClockCheck clocks() {
 
   /// Serves nothing any more. On the duty loop.
   void close() {
-    hot.close(); growth.close();
+    hot.close();
+    growth.close();
     features.reversed().forEach(FeatureInstance::stop);
     coordinatorImages.close();
     coordinators.close();

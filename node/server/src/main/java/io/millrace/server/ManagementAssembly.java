@@ -202,7 +202,8 @@ final class ManagementAssembly {
     var warnings = broker.features().stream().flatMap(it -> it.settingWarnings().stream()).toList();
     new SettingReports(configs, declared, image, world.memory(), audit::lostEvents, warnings)
         .register(registry);
-    health.register(registry); broker.growth().register(registry);
+    health.register(registry);
+    broker.growth().register(registry);
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);
     var groups = new GroupReports(partitions, broker.coordinators().groups()::groups, loop);

@@ -172,10 +172,14 @@ final class NodeApis {
 
   /// The APIs of broker listeners.
   ApiTable broker(
-      Partitions partitions, Coordinators coordinators, TopicGrowth growth, List<FeatureInstance> features) {
+      Partitions partitions,
+      Coordinators coordinators,
+      TopicGrowth growth,
+      List<FeatureInstance> features) {
 
     Forwarder forwarder =
-        new ReplicaAdmission(new GrowthForwarder(forwarder(), growth),
+        new ReplicaAdmission(
+            new GrowthForwarder(forwarder(), growth),
             config.nodeId(),
             cluster,
             authorization,

@@ -37,9 +37,11 @@ class ClusterScenesTest {
   }
 
   @TestFactory
- Stream<DynamicTest> growth() {return SharedLoader.scenes(GrowthScenes.class);}
+  Stream<DynamicTest> growth() {
+    return SharedLoader.scenes(GrowthScenes.class);
+  }
 
-@TestFactory
+  @TestFactory
   Stream<DynamicTest> throttles() {
     return SharedLoader.scenes(ThrottleScenes.class);
   }

@@ -28,7 +28,8 @@ final class SettingsReference {
               "Replication and regions", "min.insync|preferred|replica", "operate/regions.md"),
           new Section("Cluster links", "link", "operate/links.md"),
           new Section("Moving clients", "rebootstrap", "operate/links.md#moving-clients"),
-          new Section("Adding partitions", "group.initialize", "use/hot-partitions.md#adding-partitions"),
+          new Section(
+              "Adding partitions", "group.initialize", "use/hot-partitions.md#adding-partitions"),
           new Section("Balancer", "balancer", "operate/balance.md"),
           new Section("Queues", "share|errors", "use/queues.md#group-settings"),
           new Section("Metrics", "metrics", "operate/monitoring.md"),

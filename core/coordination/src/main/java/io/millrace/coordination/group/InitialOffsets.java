@@ -41,8 +41,12 @@ public final class InitialOffsets {
   private final Map<String, Integer> counts;
   private final boolean asCopies;
 
-  InitialOffsets(CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime, Time time,
-      TopicsImage topics, Map<String, Integer> counts, boolean asCopies) {
+  InitialOffsets(
+      CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime,
+      Time time,
+      TopicsImage topics,
+      Map<String, Integer> counts,
+      boolean asCopies) {
     this.runtime = runtime;
     this.time = time;
     this.topics = topics;
@@ -59,25 +63,40 @@ public final class InitialOffsets {
   }
 
   static void removeUnused(TopicsImage topics, Map<TopicPartition, Long> offsets) {
-    offsets.entrySet().removeIf(it -> isUnused(topics, it.getKey().topic(), it.getKey().partition(), it.getValue()));
+    offsets
+        .entrySet()
+        .removeIf(
+            it -> isUnused(topics, it.getKey().topic(), it.getKey().partition(), it.getValue()));
   }
 
   /// Fails if the shard is not loaded here. Any thread.
   public CompletableFuture<Void> commit(int index) {
     var shard = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, index);
     return runtime
-        .scheduleReadOperation("list-groups", shard, (state, _) -> state.listGroups(List.of(), List.of(), Long.MAX_VALUE))
+        .scheduleReadOperation(
+            "list-groups",
+            shard,
+            (state, _) -> state.listGroups(List.of(), List.of(), Long.MAX_VALUE))
         .thenCompose(groups -> commit(shard, groups.iterator()));
   }
 
   private CompletableFuture<Void> commit(TopicPartition shard, Iterator<ListedGroup> groups) {
     CompletableFuture<Void> step =
-        runtime.scheduleWriteOperation("commit-initial-offsets", shard,
-            state -> new CoordinatorResult<>(nextRecords(state, groups), null, null, /* replayRecords= */ true, /* isAtomic= */ false));
+        runtime.scheduleWriteOperation(
+            "commit-initial-offsets",
+            shard,
+            state ->
+                new CoordinatorResult<>(
+                    nextRecords(state, groups),
+                    null,
+                    null,
+                    /* replayRecords= */ true,
+                    /* isAtomic= */ false));
     return step.thenCompose(_ -> groups.hasNext() ? commit(shard, groups) : step);
   }
 
-  private List<CoordinatorRecord> nextRecords(GroupCoordinatorShard state, Iterator<ListedGroup> groups) {
+  private List<CoordinatorRecord> nextRecords(
+      GroupCoordinatorShard state, Iterator<ListedGroup> groups) {
     List<CoordinatorRecord> records = new ArrayList<>();
     for (int visited = 0; groups.hasNext() && visited + records.size() < STEP_COST; visited++) {
       ListedGroup group = groups.next();
@@ -86,7 +105,8 @@ public final class InitialOffsets {
             if (counts.get(name) instanceof Integer count
                 && topics.getTopic(name) instanceof TopicImage topic
                 && reads(group, topic, stored)) {
-              IntStream.range(topic.partitions().size(), count).limit(MAX_ADDED)
+              IntStream.range(topic.partitions().size(), count)
+                  .limit(MAX_ADDED)
                   .filter(index -> !hasOffset(topic, stored.get(index)))
                   .forEach(index -> records.add(record(group, topic, index)));
             }
@@ -96,14 +116,21 @@ public final class InitialOffsets {
   }
 
   private CoordinatorRecord record(ListedGroup group, TopicImage topic, int index) {
-    var offset = new ImportedOffset(group.groupId(), new TopicIdPartition(topic.id(), index, topic.name()), 0, -1, "");
-    return asCopies ? offset.toCopyRecord(time.milliseconds()) : offset.toRecord(time.milliseconds());
+    var offset =
+        new ImportedOffset(
+            group.groupId(), new TopicIdPartition(topic.id(), index, topic.name()), 0, -1, "");
+    return asCopies
+        ? offset.toCopyRecord(time.milliseconds())
+        : offset.toRecord(time.milliseconds());
   }
 
-  private static boolean reads(ListedGroup group, TopicImage topic, Map<Integer, OffsetAndMetadata> stored) {
+  private static boolean reads(
+      ListedGroup group, TopicImage topic, Map<Integer, OffsetAndMetadata> stored) {
     IntStream existing = IntStream.range(0, topic.partitions().size());
     IntPredicate committed = index -> hasOffset(topic, stored.get(index));
-    return group.protocolType().isEmpty() ? existing.allMatch(committed) : existing.anyMatch(committed);
+    return group.protocolType().isEmpty()
+        ? existing.allMatch(committed)
+        : existing.anyMatch(committed);
   }
 
   /// An offset may be left from a deleted topic of the same name.

@@ -98,8 +98,10 @@ final class DeferredGroups {
   private void prepare(String group, SequencedMap<ApiMessage, Entry> latest) {
     for (String member : replacedMembers(latest)) {
       latest.remove(new ConsumerGroupMemberMetadataKey().setGroupId(group).setMemberId(member));
-      latest.remove(new ConsumerGroupTargetAssignmentMemberKey().setGroupId(group).setMemberId(member));
-      latest.remove(new ConsumerGroupCurrentMemberAssignmentKey().setGroupId(group).setMemberId(member));
+      latest.remove(
+          new ConsumerGroupTargetAssignmentMemberKey().setGroupId(group).setMemberId(member));
+      latest.remove(
+          new ConsumerGroupCurrentMemberAssignmentKey().setGroupId(group).setMemberId(member));
     }
     latest.values().stream()
         .sorted(Comparator.comparingInt(it -> it.record.key().apiKey()))
@@ -117,8 +119,12 @@ final class DeferredGroups {
       if (entry.record.key() instanceof ConsumerGroupCurrentMemberAssignmentKey key) {
         var value = (ConsumerGroupCurrentMemberAssignmentValue) entry.record.value().message();
         List<TopicIdPartition> partitions =
-            Stream.concat(value.assignedPartitions().stream(), value.partitionsPendingRevocation().stream())
-                .flatMap(it -> it.partitions().stream().map(index -> new TopicIdPartition(it.topicId(), index)))
+            Stream.concat(
+                    value.assignedPartitions().stream(),
+                    value.partitionsPendingRevocation().stream())
+                .flatMap(it ->
+                    it.partitions().stream()
+                        .map(index -> new TopicIdPartition(it.topicId(), index)))
                 .toList();
         if (!Collections.disjoint(owned, partitions)) {
           replaced.add(key.memberId());
@@ -137,7 +143,8 @@ final class DeferredGroups {
   /// A member without its record joins again, whereas a failed load stops all groups of the shard.
   private void replay(Entry entry) {
     try {
-      playback.replay(entry.offset, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, entry.record);
+      playback.replay(
+          entry.offset, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, entry.record);
     } catch (RuntimeException e) {
       LOG.error("Skipping the invalid record {} at offset {}", entry.record.key(), entry.offset, e);
     }

@@ -41,9 +41,11 @@ record GroupKey(GroupType type, String group, boolean isGroupEpoch) {
       case GroupMetadataKey it -> new GroupKey(CLASSIC, it.group(), true);
       case ConsumerGroupMetadataKey it -> new GroupKey(CONSUMER, it.groupId(), true);
       case ConsumerGroupMemberMetadataKey it -> new GroupKey(CONSUMER, it.groupId(), false);
-      case ConsumerGroupTargetAssignmentMetadataKey it -> new GroupKey(CONSUMER, it.groupId(), false);
+      case ConsumerGroupTargetAssignmentMetadataKey it ->
+          new GroupKey(CONSUMER, it.groupId(), false);
       case ConsumerGroupTargetAssignmentMemberKey it -> new GroupKey(CONSUMER, it.groupId(), false);
-      case ConsumerGroupCurrentMemberAssignmentKey it -> new GroupKey(CONSUMER, it.groupId(), false);
+      case ConsumerGroupCurrentMemberAssignmentKey it ->
+          new GroupKey(CONSUMER, it.groupId(), false);
       case ConsumerGroupPartitionMetadataKey it -> new GroupKey(CONSUMER, it.groupId(), false);
       case ConsumerGroupRegularExpressionKey it -> new GroupKey(CONSUMER, it.groupId(), false);
       case ShareGroupMetadataKey it -> new GroupKey(SHARE, it.groupId(), true);

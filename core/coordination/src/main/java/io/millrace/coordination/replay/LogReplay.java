@@ -63,7 +63,7 @@ final class LogReplay {
   private final TopicPartition shard;
   private final CoordinatorPlayback<CoordinatorRecord> playback;
   private final DeferredGroups groups;
- private final EventLoop loop;
+  private final EventLoop loop;
   private final CompletableFuture<LoadSummary> future = new CompletableFuture<>();
   private final long queuedAtMs;
 
@@ -113,7 +113,7 @@ final class LogReplay {
     this.loader = loader;
     this.shard = shard;
     this.playback = playback;
-this.groups = new DeferredGroups(playback);
+    this.groups = new DeferredGroups(playback);
     this.loop = loader.loopOf(shard);
     this.reading = new LogWindow(loader.readBytes());
     this.replaying = new LogWindow(loader.readBytes());
@@ -393,16 +393,16 @@ this.groups = new DeferredGroups(playback);
 
   /// The whole log has been read.
   private void finish() {
-if (ended) {
-return;
-}
+    if (ended) {
+      return;
+    }
     setBlockedAt(-1);
     CoordinatorLog log = loader.leading(shard);
     if (log == null) {
       fail(notLeading());
     } else if (!groups.step()) {
-loop.execute(this::finish);
-} else if (log.highWatermark() >= logEndOffset) {
+      loop.execute(this::finish);
+    } else if (log.highWatermark() >= logEndOffset) {
       succeed();
     } else {
       awaitCommit(log);

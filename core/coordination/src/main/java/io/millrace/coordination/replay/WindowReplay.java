@@ -69,7 +69,7 @@ final class WindowReplay {
       Deserializer<CoordinatorRecord> deserializer,
       CoordinatorPlayback<CoordinatorRecord> playback,
       DeferredGroups groups,
- Progress progress) {
+      Progress progress) {
     this.shard = shard;
     this.window = window;
     this.fromOffset = fromOffset;
@@ -77,7 +77,7 @@ final class WindowReplay {
     this.deserializer = deserializer;
     this.playback = playback;
     this.groups = groups;
- this.progress = progress;
+    this.progress = progress;
     this.batches = window.batches().iterator();
     this.cursor = new RecordCursor(window.bytes());
     this.batchAt = window.bytes().position();
@@ -231,8 +231,8 @@ final class WindowReplay {
       return;
     }
     if (!groups.defer(offset, record)) {
-playback.replay(offset, batch.producerId(), batch.producerEpoch(), record);
-}
+      playback.replay(offset, batch.producerId(), batch.producerEpoch(), record);
+    }
     nextOffset = offset + 1;
   }
 }

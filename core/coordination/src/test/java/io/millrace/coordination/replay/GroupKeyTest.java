@@ -11,6 +11,7 @@ final class GroupKeyTest {
   void everyRecordTypeExceptOffsetsBelongsToAGroup() {
     assertThat(CoordinatorRecordType.values())
         .filteredOn(type -> GroupKey.of(type.newRecordKey()) == null)
-        .containsExactly(CoordinatorRecordType.LEGACY_OFFSET_COMMIT, CoordinatorRecordType.OFFSET_COMMIT);
+        .containsExactly(
+            CoordinatorRecordType.LEGACY_OFFSET_COMMIT, CoordinatorRecordType.OFFSET_COMMIT);
   }
 }

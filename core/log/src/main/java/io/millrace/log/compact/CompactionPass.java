@@ -137,7 +137,7 @@ public final class CompactionPass {
   }
 
   private boolean mapKey(ByteBuffer key, long offset) {
-    if ( !latest.put(key, offset)) {
+    if (!latest.put(key, offset)) {
       mappedBelow = Math.max(mappedBelow, offset);
       return false;
     }
@@ -159,9 +159,7 @@ public final class CompactionPass {
   public Rewriter rewriter(long tombstoneMs, Map<Long, LastBatch> lastBatches) {
     TransactionFates anew = new TransactionFates(aborted);
     return new Rewriter(
-        partition,
-        new Survivors(nowMs, tombstoneMs, latest, mappedBelow, anew, lastBatches),
-        anew);
+        partition, new Survivors(nowMs, tombstoneMs, latest, mappedBelow, anew, lastBatches), anew);
   }
 
   /// The second half of a pass.

@@ -279,8 +279,8 @@ final class LogCompaction {
     if (phase == Phase.WRITING) {
       target.guarded(log -> {
         if (log.truncations() == cuts) {
-          progressed = pass().mappedBelow() != log.compactable().compactedBelow();
-          log.compactable().compactedBelow(pass().mappedBelow());
+          progressed = pass().mappedBelow() != log.compactable().firstDirtyOffset();
+          log.compactable().onPassCompleted(pass().mappedBelow());
         }
       });
     }

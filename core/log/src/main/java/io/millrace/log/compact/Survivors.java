@@ -42,7 +42,6 @@ final class Survivors extends MemoryRecords.RecordFilter {
       long nowMs,
       long tombstoneMs,
       KeyOffsets latest,
-      
       long knownBelow,
       TransactionFates fates,
       Map<Long, LastBatch> lastBatches) {
@@ -108,8 +107,8 @@ final class Survivors extends MemoryRecords.RecordFilter {
   private boolean stays(
       RecordBatch batch, @Nullable ByteBuffer key, long offset, boolean hasValue) {
     // Without a key nothing would ever drive it out.
-    if (key == null ) {
-return false;
+    if (key == null) {
+      return false;
     }
     long last = latest.get(key);
     if (offset < last) {

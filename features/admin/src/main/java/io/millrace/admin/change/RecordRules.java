@@ -57,22 +57,28 @@ final class RecordRules {
   /// Coordinators find their state by a hash modulo the partition count. [QueueRules] covers share
   /// state.
   static Review addPartitions(AddPartitions change, Facts facts) {
-    if (change.count() <= facts.partitions(change.topic()).size() || change.topic().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
+    if (change.count() <= facts.partitions(change.topic()).size()
+        || change.topic().equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
       return Review.SAFE;
     }
     if (Topic.isInternal(change.topic())) {
       return Review.of(coordinatorState(change));
     }
     String policy = facts.setting(change.resource(), TopicConfig.CLEANUP_POLICY_CONFIG);
-    String detail = "Keys move to other partitions, so consumers can receive a key's new records before its old ones.";
+    String detail =
+        "Keys move to other partitions, so consumers can receive a key's new records before its old ones.";
     if (SettingChange.includes(policy, TopicConfig.CLEANUP_POLICY_COMPACT)) {
-      detail += " The topic is compacted: new values and tombstones of a moved key no longer replace its old value.";
+      detail +=
+          " The topic is compacted: new values and tombstones of a moved key no longer replace its old value.";
     }
     Risk keys = Undo.impossible(change.risk(Kind.WEAKENS_GUARANTEE, detail));
     return facts.initializesAddedPartitions()
         ? Review.of(keys)
-        : Review.of(keys, change.risk(Kind.SKIPS_RECORDS,
-            "In this cluster, groups with auto.offset.reset=latest can skip the first records of the added partitions."));
+        : Review.of(
+            keys,
+            change.risk(
+                Kind.SKIPS_RECORDS,
+                "In this cluster, groups with auto.offset.reset=latest can skip the first records of the added partitions."));
   }
 
   /// Kafka Streams trims its repartition topics continuously.

@@ -208,14 +208,16 @@ final class Switchover {
   /// The former primary finds its divergence only in partitions that exist here with a higher
   /// epoch.
   private CompletableFuture<?> cover(NoticeResult result) {
-List<TopicGrowth.Target> targets = new ArrayList<>();
+    List<TopicGrowth.Target> targets = new ArrayList<>();
     List<LinkUpdate> updates = new ArrayList<>();
     result
         .topics()
         .forEach((id, remote) -> {
           if (host.image().topics().getTopic(Uuid.fromString(id)) instanceof TopicImage topic) {
-            if (topic.partitions().size() < remote.partitions()) {targets.add(new TopicGrowth.Target(topic.name(), remote.partitions()));}
-int lowest = LeaderEpochSteps.of(topic).getMin();
+            if (topic.partitions().size() < remote.partitions()) {
+              targets.add(new TopicGrowth.Target(topic.name(), remote.partitions()));
+            }
+            int lowest = LeaderEpochSteps.of(topic).getMin();
             if (lowest < remote.leaderEpoch() || topic.partitions().size() < remote.partitions()) {
               updates.add(
                   LinkUpdate.of(
@@ -224,8 +226,8 @@ int lowest = LeaderEpochSteps.of(topic).getMin();
             }
           }
         });
-return host.prepareGrowth(targets).thenCompose(_ -> host.update(link, updates));
-}
+    return host.prepareGrowth(targets).thenCompose(_ -> host.update(link, updates));
+  }
 
   /// DEMOTED. Transactions end first, so that the log shows which of them were acknowledged.
   CompletableFuture<?> becomeMirror() {

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinkHost {
   private static final int GROWTH_TIMEOUT_MS = 3_000;
 
-private final LocalBroker broker;
+  private final LocalBroker broker;
   private final LinkSettings settings;
   private final EventLoop loop;
   private final MetadataWriter writer;
@@ -316,7 +316,10 @@ private final LocalBroker broker;
   public CompletableFuture<Void> prepareGrowth(List<TopicGrowth.Target> targets) {
     return targets.isEmpty() || !broker.growth().checkEnabled()
         ? completedFuture(null)
-        : broker.growth().prepare(targets, true, GROWTH_TIMEOUT_MS).whenCompleteAsync((_, _) -> {}, loop);
+        : broker
+            .growth()
+            .prepare(targets, true, GROWTH_TIMEOUT_MS)
+            .whenCompleteAsync((_, _) -> {}, loop);
   }
 
   /// For work that blocks.

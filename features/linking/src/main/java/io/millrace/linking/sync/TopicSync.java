@@ -63,14 +63,15 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   public CompletableFuture<?> addPartitions(TopicSelection selection) {
-    List<LinkUpdate> updates = new ArrayList<>(); List<TopicGrowth.Target> targets = new ArrayList<>();
+    List<LinkUpdate> updates = new ArrayList<>();
+    List<TopicGrowth.Target> targets = new ArrayList<>();
     selection
         .mirrored()
         .forEach((name, remote) -> {
           if (host.image().topics().getTopic(remote.topicId()) instanceof TopicImage local
               && local.partitions().size() < remote.partitions().size()) {
             targets.add(new TopicGrowth.Target(name, remote.partitions().size()));
-updates.add(LinkUpdate.of(TopicChange.atLeast(local, remote.partitions().size(), 0)));
+            updates.add(LinkUpdate.of(TopicChange.atLeast(local, remote.partitions().size(), 0)));
           }
         });
     return host.prepareGrowth(targets).thenCompose(_ -> host.update(link, updates));

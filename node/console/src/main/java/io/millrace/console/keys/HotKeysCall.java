@@ -70,7 +70,9 @@ public final class HotKeysCall implements CallHandler {
 
   private HotReport ask(String topic) throws CallFailure, InterruptedException {
     try {
-      return HotReport.of(clients.admin(), topic).get(PATIENCE_SECONDS, TimeUnit.SECONDS).withCleanupPolicy(clients.admin());
+      return HotReport.of(clients.admin(), topic)
+          .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .withCleanupPolicy(clients.admin());
     } catch (ExecutionException | TimeoutException e) {
       throw new CallFailure(503, "The partition leaders did not report their traffic in time");
     }

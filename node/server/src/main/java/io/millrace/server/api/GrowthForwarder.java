@@ -24,14 +24,17 @@ public record GrowthForwarder(Forwarder next, TopicGrowth growth) implements For
 
   @Override
   public CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {
-    if (!(body instanceof CreatePartitionsRequestData data) || data.validateOnly() || !growth.checkEnabled()) {
+    if (!(body instanceof CreatePartitionsRequestData data)
+        || data.validateOnly()
+        || !growth.checkEnabled()) {
       return next.forward(request, body);
     }
     return next.forward(request, data.duplicate().setValidateOnly(true))
         .thenCompose(validated -> grow(request, data, (CreatePartitionsResponseData) validated));
   }
 
-  private CompletionStage<ApiMessage> grow(Request request, CreatePartitionsRequestData body, CreatePartitionsResponseData validated) {
+  private CompletionStage<ApiMessage> grow(
+      Request request, CreatePartitionsRequestData body, CreatePartitionsResponseData validated) {
     List<CreatePartitionsTopicResult> refused = new ArrayList<>();
     List<CreatePartitionsTopicResult> accepted = new ArrayList<>();
     var valid = new CreatePartitionsRequestData().setTimeoutMs(body.timeoutMs());
@@ -47,16 +50,20 @@ public record GrowthForwarder(Forwarder next, TopicGrowth growth) implements For
       return CompletableFuture.completedFuture(validated);
     }
     return prepare(request, valid)
-        .thenComposeAsync(error -> {
-          if (error.isFailure()) {
-            accepted.forEach(it -> it.setErrorCode(error.error().code()).setErrorMessage(error.message()));
-            return CompletableFuture.completedFuture(validated);
-          }
-          return next.forward(request, valid).thenApply(response -> {
-            ((CreatePartitionsResponseData) response).results().addAll(refused);
-            return response;
-          });
-        }, request.connection().loop());
+        .thenComposeAsync(
+            error -> {
+              if (error.isFailure()) {
+                accepted.forEach(
+                    it -> it.setErrorCode(error.error().code()).setErrorMessage(error.message()));
+                return CompletableFuture.completedFuture(validated);
+              }
+              return next.forward(request, valid)
+                  .thenApply(response -> {
+                    ((CreatePartitionsResponseData) response).results().addAll(refused);
+                    return response;
+                  });
+            },
+            request.connection().loop());
   }
 
   /// Waits for half of the request's timeout, so that the client still receives the response.
@@ -64,14 +71,21 @@ public record GrowthForwarder(Forwarder next, TopicGrowth growth) implements For
     String risk = Risk.Kind.SKIPS_RECORDS.toString();
     return growth
         .prepare(
-            body.topics().stream().map(it -> new TopicGrowth.Target(it.name(), it.count())).toList(),
+            body.topics().stream()
+                .map(it -> new TopicGrowth.Target(it.name(), it.count()))
+                .toList(),
             false,
             Math.clamp(body.timeoutMs() / 2, MIN_WAIT_MS, MAX_WAIT_MS))
         .handle((_, failure) ->
-            failure == null || ClientConsent.accepted(String.valueOf(request.clientId())).contains(risk)
+            failure == null
+                    || ClientConsent.accepted(String.valueOf(request.clientId())).contains(risk)
                 ? ApiError.NONE
-                : new ApiError(Errors.COORDINATOR_NOT_AVAILABLE,
+                : new ApiError(
+                    Errors.COORDINATOR_NOT_AVAILABLE,
                     "%s Try again, or proceed with --accept %s or the client property client.id=%s"
-                        .formatted(ErrorResponses.unwrap(failure).getMessage(), risk, ClientConsent.accepting("", List.of(risk)))));
+                        .formatted(
+                            ErrorResponses.unwrap(failure).getMessage(),
+                            risk,
+                            ClientConsent.accepting("", List.of(risk)))));
   }
 }

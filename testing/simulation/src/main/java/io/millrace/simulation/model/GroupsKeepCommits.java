@@ -29,7 +29,7 @@ public final class GroupsKeepCommits {
   private final Map<TopicPartition, Offsets> partitions = new LinkedHashMap<>();
   private final Set<Integer> generations = new TreeSet<>();
   private long commits;
-private boolean committedBeforeGrowth;
+  private boolean committedBeforeGrowth;
 
   private record Commit(int generation, long offset) {}
 
@@ -87,13 +87,15 @@ private boolean committedBeforeGrowth;
   public boolean resetsToLatest(TopicPartition partition) {
     return group.kind() == ClientKind.CONSUMER
         && explanations.model().program.topics().stream()
-            .anyMatch(it -> it.name().equals(group.topic()) && partition.partition() >= it.partitions());
+            .anyMatch(
+                it -> it.name().equals(group.topic()) && partition.partition() >= it.partitions());
   }
 
   /// An owner has found no committed offset, and starts at this one.
   public void onReset(TopicPartition partition, long offset) {
     if (committedBeforeGrowth && offset > 0) {
-      failUnlessChanged(partition, "skipped the offsets below " + offset + " of an added partition");
+      failUnlessChanged(
+          partition, "skipped the offsets below " + offset + " of an added partition");
     }
   }
 
@@ -111,7 +113,8 @@ private boolean committedBeforeGrowth;
     Offsets known = of(partition);
     known.unanswered.remove(new Commit(generation, offset));
     if (accepted) {
-      commits++; committedBeforeGrowth = committedBeforeGrowth || !explanations.mayHaveGrown(group.topic());
+      commits++;
+      committedBeforeGrowth = committedBeforeGrowth || !explanations.mayHaveGrown(group.topic());
       if (generation >= known.generation) {
         known.committed = offset;
       }

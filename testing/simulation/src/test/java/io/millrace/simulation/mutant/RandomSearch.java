@@ -30,9 +30,12 @@ record RandomSearch(String bug, String options, List<String> needs) {
           single("trusts a quorum of empty voters", "faults=empty-voters"),
           single("an impaired replica leaves a single copy in sync", "faults=second-failure"),
           single("an impaired replica leaves all copies in one zone", "faults=second-failure"),
-          single("groups get no offsets for added partitions", "nodes=1 seconds=16 faults=none workloads=mixed,operator,classic-group",
- "east create-partitions", "client consumer events classic-group"),
-single("trusts a clone", "faults=clone"),
+          single(
+              "groups get no offsets for added partitions",
+              "nodes=1 seconds=16 faults=none workloads=mixed,operator,classic-group",
+              "east create-partitions",
+              "client consumer events classic-group"),
+          single("trusts a clone", "faults=clone"),
           single(
               "trusts a log with a missing segment",
               "seconds=16 faults=missing-file",

@@ -28,9 +28,11 @@ final class SceneMutants {
             in("replication.fetcher.ReplicaFetchers", "unfollow").isEmpty(),
             // In frames, an offline replica gives up its slot without the fetchers.
             in("replication.limits.ReplicationSettings", "usesFrames").returns(false)),
-        of("groups get no offsets for added partitions", "GrowthScenes.groupsThatReadTheTopicStartAddedPartitionsAtZero",
- in("spi.TopicGrowth", "checkEnabled").returns(false)),
-of(
+        of(
+            "groups get no offsets for added partitions",
+            "GrowthScenes.groupsThatReadTheTopicStartAddedPartitionsAtZero",
+            in("spi.TopicGrowth", "checkEnabled").returns(false)),
+        of(
             "a missing log is created empty",
             "DiskScenes.theOnlyCopyReturnsWithItsDisk",
             in("replication.MissingReplicas", "check").isEmpty()),

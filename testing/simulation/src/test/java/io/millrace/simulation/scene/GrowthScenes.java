@@ -77,21 +77,32 @@ public final class GrowthScenes {
   }
 
   public static void aProtectedCompactedTopicGrowsWithAWarning() {
-    var c = new TrashCluster(1, Map.of(), Map.of("cleanup.policy", "compact", "change.consent.required", "true"));
+    var c =
+        new TrashCluster(
+            1, Map.of(), Map.of("cleanup.policy", "compact", "change.consent.required", "true"));
 
     assertThat(risks(c)).singleElement().asString().contains("Keys move", "tombstones");
     assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.NONE);
   }
 
   public static void anUnavailableCoordinatorPreventsTheGrowthUnlessTheRiskIsAccepted() {
-    var c = withReader(3, Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "1"));
+    var c =
+        withReader(
+            3,
+            Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "1"));
     c.stop(Leaders.coordinator(c.site.cluster.image(), "billing") == 3 ? 2 : 3);
 
     assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
 
     assertThat(c.site.cluster.image().topics().getTopic("orders").partitions()).hasSize(2);
     assertThat(fetch(c.site, "billing", null)).containsExactlyInAnyOrder(7L, 8L);
-    assertThat(c.site.read(LagReport.OPERATION, new LagReport.Request(List.of("billing"))).groups().getFirst().partitions()).hasSize(2);
+    assertThat(
+            c.site
+                .read(LagReport.OPERATION, new LagReport.Request(List.of("billing")))
+                .groups()
+                .getFirst()
+                .partitions())
+        .hasSize(2);
 
     c.site.apply(ChangePlan.OPERATION, change("&accept=skips-records"));
     c.run(1);
@@ -108,7 +119,8 @@ public final class GrowthScenes {
     pair.await(() -> west.committed("billing") == 0);
 
     east.addPartitions("orders", 2).maybeThrow();
-    pair.await(() -> pair.west.cluster.image().topics().getTopic("orders").partitions().size() == 2);
+    pair.await(
+        () -> pair.west.cluster.image().topics().getTopic("orders").partitions().size() == 2);
 
     assertThat(offsets(pair.west, "billing")).startsWith(0L, 0L);
     assertThat(offsets(pair.west, "regional")).startsWith(1L, 0L);
@@ -123,14 +135,16 @@ public final class GrowthScenes {
     c.site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("billing")));
     c.run(2);
     for (TopicPartition id : List.of(ORDERS, SECOND)) {
-      var commit = Requests.commit("billing", c.site.topicId("orders"), id.partition(), 7L + id.partition());
+      var commit =
+          Requests.commit("billing", c.site.topicId("orders"), id.partition(), 7L + id.partition());
       Requests.error(c.site.send(coordinator(c.site, "billing"), commit)).maybeThrow();
     }
     return c;
   }
 
   private static ChangeRequest change(String more) {
-    return RequestParser.parse(ChangeRequest.class, "action=add-partitions&name=orders&value=4" + more);
+    return RequestParser.parse(
+        ChangeRequest.class, "action=add-partitions&name=orders&value=4" + more);
   }
 
   private static List<Risk> risks(TrashCluster c) {
@@ -138,13 +152,23 @@ public final class GrowthScenes {
   }
 
   private static List<Long> offsets(Site site, String group) {
-    return fetch(site, group, List.of(new OffsetFetchRequestTopics().setTopicId(site.topicId("orders")).setPartitionIndexes(List.of(0, 1, 2, 3))));
+    return fetch(
+        site,
+        group,
+        List.of(
+            new OffsetFetchRequestTopics()
+                .setTopicId(site.topicId("orders"))
+                .setPartitionIndexes(List.of(0, 1, 2, 3))));
   }
 
   private static List<Long> fetch(Site site, String group, List<OffsetFetchRequestTopics> topics) {
-    var request = new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(topics)));
+    var request =
+        new OffsetFetchRequestData()
+            .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(topics)));
     var response = (OffsetFetchResponseData) site.send(coordinator(site, group), request);
-    return response.groups().getFirst().topics().getFirst().partitions().stream().map(OffsetFetchResponsePartitions::committedOffset).toList();
+    return response.groups().getFirst().topics().getFirst().partitions().stream()
+        .map(OffsetFetchResponsePartitions::committedOffset)
+        .toList();
   }
 
   private static SimulatedNode coordinator(Site site, String group) {

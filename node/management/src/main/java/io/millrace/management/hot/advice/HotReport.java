@@ -37,9 +37,12 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
 
   private static final List<String> NUMBERS = List.of("", "one", "two", "three");
   private static final int LONGEST_NAME = 40;
-private static final String STALE_VALUES = "order breaks, and compaction keeps old values of these keys";
+  private static final String STALE_VALUES =
+      "order breaks, and compaction keeps old values of these keys";
 
-  public HotReport(TopicTraffic traffic) {this(traffic, false);}
+  public HotReport(TopicTraffic traffic) {
+    this(traffic, false);
+  }
 
   /// Asks any broker for a topic. It fails with `InvalidTopicException` where the cluster is not
   /// Millrace's.
@@ -59,7 +62,12 @@ private static final String STALE_VALUES = "order breaks, and compaction keeps o
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, traffic.topic());
     try {
       Config config = Futures.get(admin.describeConfigs(List.of(topic)).values(), topic);
-      return new HotReport(traffic, config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+      return new HotReport(
+          traffic,
+          config
+              .get(TopicConfig.CLEANUP_POLICY_CONFIG)
+              .value()
+              .contains(TopicConfig.CLEANUP_POLICY_COMPACT));
     } catch (TopicAuthorizationException | UnknownTopicOrPartitionException _) {
       return this;
     }
@@ -251,8 +259,10 @@ private static final String STALE_VALUES = "order breaks, and compaction keeps o
               compacted ? STALE_VALUES : "order within these keys is lost",
               ""));
     }
-    if (compacted) {return cures;}
-int doubled = 2 * traffic.partitions();
+    if (compacted) {
+      return cures;
+    }
+    int doubled = 2 * traffic.partitions();
     cures.add(
         new Cure(
             doubled + " partitions",

@@ -46,7 +46,8 @@ class HotReportTest {
   @Test
   void aCompactedTopicIsNotOfferedMorePartitions() {
     assertThat(new HotReport(new TopicTraffic("flights", 6, FLIGHTS), true).cures())
-        .extracting(Cure::toString).isNotEmpty()
+        .extracting(Cure::toString)
+        .isNotEmpty()
         .allMatch(it -> it.contains("compaction") && !it.contains("--partitions"));
   }
 

@@ -95,8 +95,12 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
     }
     PartitionQuota quota = contexts.quota(request);
     // Brokers validate each request before they forward it, which must not count twice.
-    var context = body.validateOnly() ? contexts.of(request, body.timeoutMs()) : contexts.of(request, body.timeoutMs(), quota);
-    return reassignments.grow(context, wanted, body.validateOnly())
+    var context =
+        body.validateOnly()
+            ? contexts.of(request, body.timeoutMs())
+            : contexts.of(request, body.timeoutMs(), quota);
+    return reassignments
+        .grow(context, wanted, body.validateOnly())
         .thenApply(results -> {
           List<CreatePartitionsTopicResult> all = new ArrayList<>(refused);
           all.addAll(results);

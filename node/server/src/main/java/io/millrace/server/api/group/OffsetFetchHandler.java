@@ -125,8 +125,14 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
         }
         topic.setTopicId(known.id());
       }
-      topic.partitions().removeIf(it -> InitialOffsets.isUnused(topics, topic.name(), it.partitionIndex(), it.committedOffset()));
- if (!topic.partitions().isEmpty()) {visible.add(topic);}
+      topic
+          .partitions()
+          .removeIf(it ->
+              InitialOffsets.isUnused(
+                  topics, topic.name(), it.partitionIndex(), it.committedOffset()));
+      if (!topic.partitions().isEmpty()) {
+        visible.add(topic);
+      }
     }
     return fetched.setTopics(visible);
   }

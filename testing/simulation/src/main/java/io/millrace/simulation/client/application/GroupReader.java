@@ -180,15 +180,20 @@ abstract class GroupReader extends Application implements GroupMember.Listener {
       retry(claim, () -> consume(claim, processor));
       return;
     }
-    cluster.at(leader, input).offset(cluster.leaderEpoch(input), ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED,
-        found -> {
-          if (claim.revoked || found.offset() < 0) {
-            retry(claim, () -> consume(claim, processor));
-          } else {
-            commits.onReset(input, found.offset());
-            poll(claim, found.offset(), processor);
-          }
-        });
+    cluster
+        .at(leader, input)
+        .offset(
+            cluster.leaderEpoch(input),
+            ListOffsetsRequest.LATEST_TIMESTAMP,
+            IsolationLevel.READ_COMMITTED,
+            found -> {
+              if (claim.revoked || found.offset() < 0) {
+                retry(claim, () -> consume(claim, processor));
+              } else {
+                commits.onReset(input, found.offset());
+                poll(claim, found.offset(), processor);
+              }
+            });
   }
 
   private void poll(Claim claim, long offset, Processor processor) {
