@@ -40,6 +40,7 @@ import io.millrace.management.SettingReports;
 import io.millrace.management.TrafficReports;
 import io.millrace.management.VoterRackProbe;
 import io.millrace.management.hot.HotPartitions;
+import io.millrace.management.review.ChangeInterceptor;
 import io.millrace.management.review.ChangeOperation;
 import io.millrace.management.review.ChangeSender;
 import io.millrace.management.review.ConsentCheck;
@@ -231,10 +232,9 @@ final class ManagementAssembly {
         (_, _) -> CompletableFuture.completedFuture(OpenApi.of(registry.operations())));
   }
 
-  /// Goes inside the table's audit handlers, so that a refusal is audited.
-  ApiTable withConsentCheck(ApiTable table) {
-    return table.around(
-        ConsentCheck.APIS, regular -> new ConsentCheck(regular, reviewer, access.authorization()));
+  ApiTable interceptChanges(ApiTable table, NodeAudit audit) {
+    var consent = new ConsentCheck(reviewer, access.authorization());
+    return ChangeInterceptor.around(table, consent, audit.log());
   }
 
   /// Serves the operations on the Kafka port. Goes outside the table's audit handlers, which would

@@ -225,12 +225,9 @@ public final class NodeAssembly {
 
   /// Before the first request comes.
   private void observe(NodeAudit observed) {
-    brokerApis =
-        brokerApis == null ? null : observed.over(management().withConsentCheck(brokerApis));
+    brokerApis = brokerApis == null ? null : management().interceptChanges(brokerApis, observed);
     controllerApis =
-        controllerApis == null
-            ? null
-            : observed.over(management().withConsentCheck(controllerApis));
+        controllerApis == null ? null : management().interceptChanges(controllerApis, observed);
     metrics.add(observed.figures());
   }
 

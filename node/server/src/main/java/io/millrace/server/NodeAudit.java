@@ -5,7 +5,6 @@ import io.millrace.config.NodeConfig;
 import io.millrace.management.audit.AuditLog;
 import io.millrace.management.audit.AuditTopic;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
@@ -39,10 +38,6 @@ record NodeAudit(@Nullable AuditLog log) {
 
   Authorization over(Authorization rights) {
     return log == null || rights.plugin().isEmpty() ? rights : log.over(rights);
-  }
-
-  ApiTable over(ApiTable apis) {
-    return log == null ? apis : log.over(apis);
   }
 
   void changed(Caller caller, ChangeHandler.AuditEntry entry, String id, Errors result) {

@@ -3,6 +3,7 @@ package io.millrace.console.access;
 import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
+import io.millrace.management.audit.AuditedChange;
 import io.millrace.server.NodeView;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -13,7 +14,9 @@ public record AuditedActions(NodeView node) implements ActionGuard.Audit {
   public void record(Visitor visitor, DelegatedAction action, Errors result) {
     var caller = NodeRights.caller(visitor.principal(), visitor.address(), action.api());
     node.audit()
-        .ifPresent(
-            log -> log.done(caller, action.resource(), action.name(), action.detail(), result));
+        .ifPresent(log ->
+            log.changed(
+                caller,
+                new AuditedChange(action.resource(), action.name(), action.detail(), result)));
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.management.audit;
 
 import io.millrace.config.AuditSettings;
-import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.Responder;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
@@ -13,10 +13,12 @@ import io.millrace.spi.management.ChangeHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -85,9 +87,22 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
     return new AuditedAuthorization(authorization, this);
   }
 
-  /// The same APIs, with each change that clients ask for in this log.
-  public ApiTable over(ApiTable apis) {
-    return apis.around(Changes.APIS, handler -> new AuditedHandler(handler, this));
+  /// A responder that records each change with its result before it passes the response on.
+  public Responder recording(Caller caller, List<AuditedChange> changes, Responder out) {
+    return new Responder() {
+      @Override
+      public void respond(ApiMessage response) {
+        Outcomes.done(changes, response).forEach(it -> changed(caller, it));
+        out.respond(response);
+      }
+
+      @Override
+      public void fail(Throwable cause) {
+        Errors error = Errors.forException(cause);
+        changes.forEach(it -> changed(caller, it.with(error)));
+        out.fail(cause);
+      }
+    };
   }
 
   @Override
@@ -132,7 +147,7 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
     }
   }
 
-  void changed(Caller caller, Changes.Change change) {
+  public void changed(Caller caller, AuditedChange change) {
     write(event(caller, change));
   }
 
@@ -141,24 +156,17 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
     write(
         event(
                 caller,
-                new Changes.Change(entry.resource().name(), entry.name(), entry.what(), result))
+                new AuditedChange(entry.resource().name(), entry.name(), entry.what(), result))
             .with("id", id));
   }
 
-  private AuditEvent event(Caller caller, Changes.Change change) {
+  private AuditEvent event(Caller caller, AuditedChange change) {
     return event("change")
         .by(caller)
         .with("resource", change.resource())
         .with("name", change.name())
         .with("what", change.what())
         .with("result", change.error().name());
-  }
-
-  /// What a user has done by another way than one of the requests that are told of anyway.
-  ///
-  /// @param resource its kind, as ACLs call it
-  public void done(Caller caller, String resource, String name, String what, Errors result) {
-    changed(caller, new Changes.Change(resource, name, what, result));
   }
 
   private AuditEvent event(String kind) {

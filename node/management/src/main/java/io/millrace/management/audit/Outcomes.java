@@ -1,6 +1,5 @@
 package io.millrace.management.audit;
 
-import io.millrace.management.audit.Changes.Change;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,13 +40,37 @@ import org.jspecify.annotations.Nullable;
 final class Outcomes {
   private Outcomes() {}
 
+  /// The requested changes with their results.
+  static List<AuditedChange> done(List<AuditedChange> asked, ApiMessage response) {
+    List<AuditedChange> told = changes(response);
+    if (told != null) {
+      return told;
+    }
+    Errors whole = whole(response);
+    Map<String, Errors> errors = byName(response);
+    List<Errors> inOrder = inOrder(response);
+    List<AuditedChange> done = new ArrayList<>();
+    for (int i = 0; i < asked.size(); i++) {
+      AuditedChange change =
+          response instanceof CreateTopicsResponseData r
+              ? UnreviewedChanges.withSize(asked.get(i), r)
+              : asked.get(i);
+      Errors error =
+          i < inOrder.size()
+              ? inOrder.get(i)
+              : errors.getOrDefault(String.valueOf(change.name()), whole);
+      done.add(change.with(error));
+    }
+    return done;
+  }
+
   /// Changes that the answer names better than the request. Null where the request does.
-  static @Nullable List<Change> changes(ApiMessage response) {
+  private static @Nullable List<AuditedChange> changes(ApiMessage response) {
     return switch (response) {
       case DeleteTopicsResponseData r ->
           r.responses().stream()
               .map(it ->
-                  new Change(
+                  new AuditedChange(
                       "TOPIC",
                       it.name() == null ? it.topicId().toString() : it.name(),
                       null,
@@ -59,16 +82,16 @@ final class Outcomes {
     };
   }
 
-  private static List<Change> acls(DeleteAclsResponseData.DeleteAclsFilterResult result) {
+  private static List<AuditedChange> acls(DeleteAclsResponseData.DeleteAclsFilterResult result) {
     if (result.errorCode() != Errors.NONE.code()) {
-      return List.of(new Change("ACL", null, null, Errors.forCode(result.errorCode())));
+      return List.of(new AuditedChange("ACL", null, null, Errors.forCode(result.errorCode())));
     }
     return result.matchingAcls().stream()
         .map(acl ->
-            new Change(
+            new AuditedChange(
                 ResourceType.fromCode(acl.resourceType()).name(),
                 acl.resourceName(),
-                Changes.acl(
+                UnreviewedChanges.acl(
                     acl.permissionType(),
                     acl.operation(),
                     acl.principal(),
@@ -79,7 +102,7 @@ final class Outcomes {
   }
 
   /// One for each thing that was asked for, where the answer keeps the order and no names.
-  static List<Errors> inOrder(ApiMessage response) {
+  private static List<Errors> inOrder(ApiMessage response) {
     return switch (response) {
       case CreateAclsResponseData r ->
           r.results().stream().map(it -> Errors.forCode(it.errorCode())).toList();
@@ -90,7 +113,7 @@ final class Outcomes {
   }
 
   /// The error of a whole request.
-  static Errors whole(ApiMessage response) {
+  private static Errors whole(ApiMessage response) {
     return Errors.forCode(
         switch (response) {
           case AddRaftVoterResponseData r -> r.errorCode();
@@ -111,7 +134,7 @@ final class Outcomes {
   }
 
   /// The errors of single resources.
-  static Map<String, Errors> byName(ApiMessage response) {
+  private static Map<String, Errors> byName(ApiMessage response) {
     return switch (response) {
       case CreateTopicsResponseData r -> named(r.topics(), it -> it.name(), it -> it.errorCode());
       case CreatePartitionsResponseData r ->

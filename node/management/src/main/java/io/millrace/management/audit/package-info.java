@@ -1,8 +1,8 @@
 /// The audit log: who signed in, who was refused, who changed what.
 ///
 /// ```
-///  Authentication, AuditedAuthorization, AuditedHandler --event--> AuditLog --line--> AuditFile
-///                                                                             \-----> AuditTopic
+///  Authentication, AuditedAuthorization, ChangeInterceptor --event--> AuditLog --line--> AuditFile
+///                                                                                \-----> AuditTopic
 /// ```
 ///
 /// Nobody who serves a client waits for it. Where disk or topic fall behind, events are lost, and

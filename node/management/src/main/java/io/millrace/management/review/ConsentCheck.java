@@ -11,7 +11,6 @@ import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
 import io.millrace.spi.management.OperationContext;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,17 +24,15 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rejects a whole Kafka request if one of its changes lacks the consent that its review requires.
 /// Missing ACLs and failed preconditions are left to the regular handler, which reports them with
 /// Kafka's error codes.
-public record ConsentCheck(
-    ApiHandler<ApiMessage> regular, Reviewer reviewer, Authorization authorization)
-    implements ApiHandler<ApiMessage> {
-  public static final Set<ApiKeys> APIS =
+public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
+
+  static final Set<ApiKeys> APIS =
       Set.of(
           ApiKeys.ALTER_CONFIGS,
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
@@ -58,22 +55,22 @@ public record ConsentCheck(
   /// A response repeats the message for each resource.
   private static final int MAX_CHANGES_WITH_MESSAGE = 1_000;
 
-  @Override
-  public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
-    return regular.decode(api, version, body);
+  boolean appliesTo(Request request, ApiMessage body) {
+    return !isConsumerCommit(request, body)
+        && APIS.contains(request.api())
+        && !isFromBroker(request, body);
   }
 
-  @Override
-  public void handle(Request request, ApiMessage body, Responder out) {
-    String clientId = Objects.requireNonNullElse(request.clientId(), "");
-    if (isConsumerCommit(request, body) || isFromBroker(request, body, clientId)) {
-      regular.handle(request, body, out);
-      return;
-    }
-    List<String> accept = ClientConsent.accepted(clientId);
-    MetadataFacts facts = reviewer.facts();
+  /// Passes the request to `regular`, or rejects it.
+  void check(
+      Request request,
+      ApiMessage body,
+      Responder out,
+      List<Change> changes,
+      MetadataFacts facts,
+      ApiHandler<ApiMessage> regular) {
+    List<String> accept = ClientConsent.accepted(clientId(request));
     var access = new ChangeAccess(new OperationContext(request.caller(), authorization, Set.of()));
-    List<Change> changes = RequestedChanges.of(body, facts);
     List<Change> undecided =
         changes.stream()
             .filter(it -> !Reviewer.review(it, facts, Usage.UNKNOWN).unaccepted(accept).isEmpty())
@@ -105,7 +102,7 @@ public record ConsentCheck(
   /// would stop an application, so this is false in case of doubt.
   private static boolean isFromAdminTool(Request request) {
     return request.connection().identity().isGroupAdmin()
-        || ClientConsent.isAdminTool(Objects.requireNonNullElse(request.clientId(), ""));
+        || ClientConsent.isAdminTool(clientId(request));
   }
 
   private static boolean isConsumerCommit(Request request, ApiMessage body) {
@@ -113,14 +110,18 @@ public record ConsentCheck(
         && (commit.generationIdOrMemberEpoch() >= 0 || !isFromAdminTool(request));
   }
 
-  private boolean isFromBroker(Request request, ApiMessage body, String clientId) {
+  private boolean isFromBroker(Request request, ApiMessage body) {
     if (request.listener() == Request.ListenerRole.CONTROLLER) {
       return body instanceof IncrementalAlterConfigsRequestData update && LinkUpdate.isIn(update);
     }
     return request.caller().isNode()
-        || (ClientConsent.isBroker(clientId)
+        || (ClientConsent.isBroker(clientId(request))
             && authorization.allowsOnCluster(
                 request.caller(), AclOperation.CLUSTER_ACTION, Authorization.Refusal.QUIET));
+  }
+
+  private static String clientId(Request request) {
+    return Objects.requireNonNullElse(request.clientId(), "");
   }
 
   private Optional<String> refusal(

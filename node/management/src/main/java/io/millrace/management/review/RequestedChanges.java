@@ -12,17 +12,17 @@ import io.millrace.admin.change.Change.RemoveBroker;
 import io.millrace.admin.change.Change.ResetOffsets;
 import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
-import io.millrace.admin.change.Facts;
 import io.millrace.admin.change.Resources;
 import io.millrace.admin.change.SettingChange;
 import io.millrace.admin.topic.PartitionOffsets;
-import java.util.HashSet;
+import io.millrace.management.audit.AuditedChange;
+import io.millrace.management.audit.UnreviewedChanges;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -49,99 +49,192 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes in Kafka's requests. Skips invalid parts, which the regular handlers reject.
+/// Decodes the changes in a Kafka request, for both the review and the audit log.
 final class RequestedChanges {
-  private RequestedChanges() {}
 
-  static List<Change> of(ApiMessage body, MetadataFacts facts) {
-    Stream<? extends Change> changes =
-        switch (body) {
-          case DeleteTopicsRequestData r ->
-              Stream.concat(
-                      r.topicNames().stream(),
-                      r.topics().stream().map(it -> name(it.name(), it.topicId(), facts)))
-                  .distinct()
-                  .map(DeleteTopic::new);
-          case DeleteRecordsRequestData r ->
-              r.topics().stream()
-                  .map(topic ->
-                      new Trim(
-                          topic.name(),
-                          toMap(
-                              topic.partitions().stream(),
-                              it -> it.partitionIndex(),
-                              it -> it.offset())));
-          case CreatePartitionsRequestData r ->
-              r.topics().stream().map(it -> new AddPartitions(it.name(), it.count()));
-          case AlterConfigsRequestData r ->
-              oncePerResource(
-                  facts,
-                  r.resources().stream()
-                      .map(resource ->
-                          Configure.replacing(
-                              resource(resource.resourceType(), resource.resourceName()),
-                              toMap(
-                                  resource.configs().stream().filter(it -> it.value() != null),
-                                  it -> it.name(),
-                                  it -> it.value()),
-                              facts)));
-          case IncrementalAlterConfigsRequestData r ->
-              oncePerResource(facts, r.resources().stream().map(it -> configure(it, facts)));
-          case ElectLeadersRequestData r -> elections(r, facts);
-          case AlterPartitionReassignmentsRequestData r ->
-              r.topics().stream()
-                  .map(topic ->
-                      new Reassign(
-                          topic.name(),
-                          toMap(
-                              topic.partitions().stream().filter(it -> it.replicas() != null),
-                              it -> it.partitionIndex(),
-                              it -> it.replicas())));
-          case UpdateFeaturesRequestData r ->
-              r.featureUpdates().stream()
-                  .map(it -> new SetFeature(it.feature(), it.maxVersionLevel()))
-                  .distinct();
-          case UnregisterBrokerRequestData r -> Stream.of(new RemoveBroker(r.brokerId()));
-          case DeleteGroupsRequestData r -> r.groupsNames().stream().map(DeleteGroup::new);
-          case OffsetDeleteRequestData r ->
-              Stream.of(
-                  new DeleteOffsets(
-                      r.groupId(), r.topics().stream().map(it -> it.name()).toList()));
-          case DeleteShareGroupOffsetsRequestData r ->
-              Stream.of(
-                  new DeleteOffsets(
-                      r.groupId(), r.topics().stream().map(it -> it.topicName()).toList()));
-          case OffsetCommitRequestData r -> {
-            Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOffsets.ORDER);
-            for (var topic : r.topics()) {
-              String name = name(topic.name(), topic.topicId(), facts);
-              topic
-                  .partitions()
-                  .forEach(it ->
-                      offsets.put(
-                          new TopicPartition(name, it.partitionIndex()), it.committedOffset()));
-            }
-            yield Stream.of(new ResetOffsets(r.groupId(), offsets));
-          }
-          case AlterShareGroupOffsetsRequestData r -> {
-            Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOffsets.ORDER);
-            for (var topic : r.topics()) {
-              topic
-                  .partitions()
-                  .forEach(it ->
-                      offsets.put(
-                          new TopicPartition(topic.topicName(), it.partitionIndex()),
-                          it.startOffset()));
-            }
-            yield Stream.of(new ResetOffsets(r.groupId(), offsets));
-          }
-          default ->
-              throw new IllegalArgumentException("not a reviewed request: " + body.getClass());
-        };
-    return changes.map(Change.class::cast).toList();
+  private final MetadataFacts facts;
+  private final List<AuditedChange> audited = new ArrayList<>();
+  private final List<Change> reviewed = new ArrayList<>();
+
+  /// By resource or feature, so that a request cannot repeat an expensive review.
+  private final Map<String, Change> reviewedOnce = new LinkedHashMap<>();
+
+  private boolean validateOnly;
+
+  RequestedChanges(ApiMessage body, MetadataFacts facts) {
+    this.facts = facts;
+    decode(body);
+    reviewed.addAll(reviewedOnce.values());
   }
 
-  private static String name(@Nullable String name, Uuid id, MetadataFacts facts) {
+  /// One for each resource as the request names it. Empty for a dry run.
+  List<AuditedChange> audited() {
+    return validateOnly ? List.of() : audited;
+  }
+
+  /// Omits invalid parts, which the regular handlers reject.
+  List<Change> reviewed() {
+    return reviewed;
+  }
+
+  private void decode(ApiMessage body) {
+    switch (body) {
+      case DeleteTopicsRequestData r -> {
+        r.topicNames().forEach(name -> deleteTopic(name, Uuid.ZERO_UUID));
+        r.topics().forEach(it -> deleteTopic(it.name(), it.topicId()));
+      }
+      case DeleteRecordsRequestData r -> {
+        for (var topic : r.topics()) {
+          Map<Integer, Long> offsets = new TreeMap<>();
+          topic.partitions().forEach(it -> offsets.put(it.partitionIndex(), it.offset()));
+          add(new Trim(topic.name(), offsets), "records");
+        }
+      }
+      case CreatePartitionsRequestData r -> {
+        validateOnly = r.validateOnly();
+        for (var topic : r.topics()) {
+          add(new AddPartitions(topic.name(), topic.count()), "partitions=" + topic.count());
+        }
+      }
+      case AlterConfigsRequestData r -> {
+        validateOnly = r.validateOnly();
+        r.resources().forEach(this::replaceSettings);
+      }
+      case IncrementalAlterConfigsRequestData r -> {
+        validateOnly = r.validateOnly();
+        r.resources().forEach(this::alterSettings);
+      }
+      case ElectLeadersRequestData r -> elect(r);
+      case AlterPartitionReassignmentsRequestData r -> {
+        for (var topic : r.topics()) {
+          Map<Integer, List<Integer>> replicas = new TreeMap<>();
+          topic.partitions().stream()
+              .filter(it -> it.replicas() != null)
+              .forEach(it -> replicas.put(it.partitionIndex(), it.replicas()));
+          add(new Reassign(topic.name(), replicas), "replicas");
+        }
+      }
+      case UpdateFeaturesRequestData r -> {
+        validateOnly = r.validateOnly();
+        for (var update : r.featureUpdates()) {
+          String level = update.feature() + "=" + update.maxVersionLevel();
+          audited.add(AuditedChange.of("CLUSTER", null, level));
+          reviewedOnce.put(level, new SetFeature(update.feature(), update.maxVersionLevel()));
+        }
+      }
+      case UnregisterBrokerRequestData r -> add(new RemoveBroker(r.brokerId()), null);
+      case DeleteGroupsRequestData r ->
+          r.groupsNames().forEach(it -> add(new DeleteGroup(it), null));
+      case OffsetDeleteRequestData r ->
+          deleteOffsets(r.groupId(), r.topics().stream().map(it -> it.name()));
+      case DeleteShareGroupOffsetsRequestData r ->
+          deleteOffsets(r.groupId(), r.topics().stream().map(it -> it.topicName()));
+      case OffsetCommitRequestData r -> commit(r);
+      case AlterShareGroupOffsetsRequestData r -> resetShareGroup(r);
+      default -> audited.addAll(UnreviewedChanges.asked(body));
+    }
+  }
+
+  private void add(Change change, @Nullable String detail) {
+    audit(change.resource(), detail);
+    reviewed.add(change);
+  }
+
+  private void audit(ConfigResource resource, @Nullable String detail) {
+    audited.add(AuditedChange.of(resource.type().name(), resource.name(), detail));
+  }
+
+  private void deleteTopic(@Nullable String name, Uuid id) {
+    audit(Resources.topic(name == null ? id.toString() : name), null);
+    reviewedOnce.computeIfAbsent(topicName(name, id), DeleteTopic::new);
+  }
+
+  private void deleteOffsets(String group, Stream<String> topics) {
+    add(new DeleteOffsets(group, topics.toList()), "offsets");
+  }
+
+  /// Not audited, because consumers send the same request.
+  private void commit(OffsetCommitRequestData request) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOffsets.ORDER);
+    for (var topic : request.topics()) {
+      String name = topicName(topic.name(), topic.topicId());
+      for (var it : topic.partitions()) {
+        offsets.put(new TopicPartition(name, it.partitionIndex()), it.committedOffset());
+      }
+    }
+    reviewed.add(new ResetOffsets(request.groupId(), offsets));
+  }
+
+  private void resetShareGroup(AlterShareGroupOffsetsRequestData request) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOffsets.ORDER);
+    for (var topic : request.topics()) {
+      for (var it : topic.partitions()) {
+        offsets.put(new TopicPartition(topic.topicName(), it.partitionIndex()), it.startOffset());
+      }
+    }
+    add(new ResetOffsets(request.groupId(), offsets), "offsets");
+  }
+
+  private void elect(ElectLeadersRequestData request) {
+    boolean unclean = request.electionType() == ElectionType.UNCLEAN.value;
+    if (request.topicPartitions() == null) {
+      audited.add(AuditedChange.of("CLUSTER", null, "leaders"));
+      for (String topic : unclean ? facts.topics() : List.<String>of()) {
+        reviewed.add(new ElectUnclean(topic, List.copyOf(facts.partitions(topic).keySet())));
+      }
+    } else if (unclean) {
+      request
+          .topicPartitions()
+          .forEach(it -> add(new ElectUnclean(it.topic(), it.partitions()), "leaders"));
+    } else {
+      request.topicPartitions().forEach(it -> audit(Resources.topic(it.topic()), "leaders"));
+    }
+  }
+
+  private void replaceSettings(AlterConfigsRequestData.AlterConfigsResource request) {
+    var entries =
+        request.configs().stream().map(it -> new ConfigEntry(it.name(), it.value())).toList();
+    Map<String, String> values = new TreeMap<>();
+    entries.stream()
+        .filter(it -> it.value() != null)
+        .forEach(it -> values.put(it.name(), it.value()));
+    ConfigResource resource = resource(request.resourceType(), request.resourceName());
+    configure(Configure.replacing(resource, values, facts), entries);
+  }
+
+  private void alterSettings(IncrementalAlterConfigsRequestData.AlterConfigsResource request) {
+    List<ConfigEntry> entries = new ArrayList<>();
+    List<AlterConfigOp> operations = new ArrayList<>();
+    for (var config : request.configs()) {
+      entries.add(new ConfigEntry(config.name(), config.value()));
+      if (AlterConfigOp.OpType.forId(config.configOperation())
+          instanceof AlterConfigOp.OpType type) {
+        operations.add(new AlterConfigOp(entries.getLast(), type));
+      }
+    }
+    ConfigResource resource = resource(request.resourceType(), request.resourceName());
+    configure(SettingChange.resolve(resource, operations, facts), entries);
+  }
+
+  /// The values of a broker's settings may be secrets. Those of an unknown broker affect nothing.
+  private void configure(Configure change, List<ConfigEntry> entries) {
+    ConfigResource resource = change.resource();
+    boolean broker = resource.type() == ConfigResource.Type.BROKER;
+    audit(
+        resource,
+        entries.stream()
+            .map(it -> broker || it.value() == null ? it.name() : it.name() + "=" + it.value())
+            .collect(Collectors.joining(" ")));
+    if (!broker
+        || resource.isDefault()
+        || facts.image().cluster().brokers().keySet().stream()
+            .map(Resources::broker)
+            .anyMatch(resource::equals)) {
+      reviewedOnce.put(Resources.label(resource), change);
+    }
+  }
+
+  private String topicName(@Nullable String name, Uuid id) {
     return facts.image().topics().getTopic(id) instanceof TopicImage topic
         ? topic.name()
         : Objects.requireNonNullElse(name, "");
@@ -149,45 +242,5 @@ final class RequestedChanges {
 
   private static ConfigResource resource(byte type, String name) {
     return new ConfigResource(ConfigResource.Type.forId(type), name);
-  }
-
-  /// Bounds the work: a broker's settings are reviewed for each protected topic. The handlers
-  /// reject a repeated resource, and the settings of an unknown broker affect nothing.
-  private static Stream<Configure> oncePerResource(MetadataFacts facts, Stream<Configure> changes) {
-    Set<ConfigResource> brokers = new HashSet<>(List.of(Resources.CLUSTER));
-    facts.image().cluster().brokers().keySet().forEach(id -> brokers.add(Resources.broker(id)));
-    return toMap(changes, it -> Resources.label(it.resource()), it -> it).values().stream()
-        .filter(it ->
-            it.resource().type() != ConfigResource.Type.BROKER || brokers.contains(it.resource()));
-  }
-
-  private static Configure configure(
-      IncrementalAlterConfigsRequestData.AlterConfigsResource resource, Facts facts) {
-    return SettingChange.resolve(
-        resource(resource.resourceType(), resource.resourceName()),
-        resource.configs().stream()
-            .map(it ->
-                new AlterConfigOp(
-                    new ConfigEntry(it.name(), it.value()),
-                    AlterConfigOp.OpType.forId(it.configOperation())))
-            .filter(it -> it.opType() != null)
-            .toList(),
-        facts);
-  }
-
-  private static Stream<ElectUnclean> elections(ElectLeadersRequestData request, Facts facts) {
-    if (request.electionType() != ElectionType.UNCLEAN.value) {
-      return Stream.empty();
-    }
-    return request.topicPartitions() == null
-        ? facts.topics().stream()
-            .map(topic -> new ElectUnclean(topic, List.copyOf(facts.partitions(topic).keySet())))
-        : request.topicPartitions().stream()
-            .map(it -> new ElectUnclean(it.topic(), it.partitions()));
-  }
-
-  private static <T, K extends Comparable<K>, V> Map<K, V> toMap(
-      Stream<T> items, Function<T, K> key, Function<T, V> value) {
-    return items.collect(Collectors.toMap(key, value, (_, last) -> last, TreeMap::new));
   }
 }

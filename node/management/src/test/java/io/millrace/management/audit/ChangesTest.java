@@ -43,6 +43,6 @@ class ChangesTest {
     request.topics().add(topic);
     var response = new CreateTopicsResponseData();
     response.topics().add(result.setName(topic.name()));
-    return Changes.done(Changes.asked(request), response).getFirst().what();
+    return Outcomes.done(UnreviewedChanges.asked(request), response).getFirst().what();
   }
 }

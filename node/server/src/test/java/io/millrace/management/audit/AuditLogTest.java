@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.AuditSettings;
+import io.millrace.config.InvalidConfiguration;
+import io.millrace.config.NodeConfig;
+import io.millrace.management.review.ChangeInterceptor;
+import io.millrace.management.review.ConsentCheck;
+import io.millrace.management.review.Reviewer;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.network.request.connection.ApiTable;
@@ -145,16 +150,15 @@ class AuditLogTest {
   }
 
   @Test
-  void changesAreLinesWithTheirResults() throws IOException {
+  void changesAreLinesWithTheirResults() throws Exception {
     ApiTable apis =
-        log(1 << 20, 2)
-            .over(
-                ApiTable.builder()
-                    .serve(ApiKeys.CREATE_TOPICS, (_, _, out) -> out.respond(created()))
-                    .serve(
-                        ApiKeys.DELETE_TOPICS,
-                        (_, _, out) -> out.fail(Errors.NOT_CONTROLLER.exception()))
-                    .build());
+        audited(
+            ApiTable.builder()
+                .serve(ApiKeys.CREATE_TOPICS, (_, _, out) -> out.respond(created()))
+                .serve(
+                    ApiKeys.DELETE_TOPICS,
+                    (_, _, out) -> out.fail(Errors.NOT_CONTROLLER.exception()))
+                .build());
     CreateTopicsRequestData topics = new CreateTopicsRequestData();
     for (String name : List.of("made", "refused")) {
       topics
@@ -194,6 +198,21 @@ class AuditLogTest {
             "\"request\":\"DeleteTopics\"", "\"name\":\"made\"", "\"result\":\"NOT_CONTROLLER\"");
   }
 
+  private ApiTable audited(ApiTable apis) throws InvalidConfiguration {
+    NodeConfig node =
+        NodeConfig.parse(
+            Map.of(
+                "process.roles", "broker,controller",
+                "node.id", "1",
+                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "controller.listener.names", "CONTROLLER",
+                "log.dirs", "/data"));
+    // Changes in an empty cluster have no risk, so the review reads no usage.
+    var reviewer = new Reviewer(() -> MetadataImage.EMPTY, node, null, null);
+    var consent = new ConsentCheck(reviewer, Rights.of((_, _, _) -> true));
+    return ChangeInterceptor.around(apis, consent, log(1 << 20, 2));
+  }
+
   private static CreateTopicsResponseData created() {
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     response.topics().mustAdd(new CreateTopicsResponseData.CreatableTopicResult().setName("made"));
@@ -207,18 +226,17 @@ class AuditLogTest {
   }
 
   @Test
-  void secretsStayOut() throws IOException {
+  void secretsStayOut() throws Exception {
     ApiTable apis =
-        log(1 << 20, 2)
-            .over(
-                ApiTable.builder()
-                    .serve(
-                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                        (_, _, out) -> out.respond(new IncrementalAlterConfigsResponseData()))
-                    .serve(
-                        ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                        (_, _, out) -> out.respond(new AlterUserScramCredentialsResponseData()))
-                    .build());
+        audited(
+            ApiTable.builder()
+                .serve(
+                    ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                    (_, _, out) -> out.respond(new IncrementalAlterConfigsResponseData()))
+                .serve(
+                    ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                    (_, _, out) -> out.respond(new AlterUserScramCredentialsResponseData()))
+                .build());
     IncrementalAlterConfigsRequestData configs = new IncrementalAlterConfigsRequestData();
     Map.of(ConfigResource.Type.BROKER, "ssl.key.password", ConfigResource.Type.TOPIC, "segment.ms")
         .forEach((type, key) -> configs.resources().mustAdd(setting(type, key)));

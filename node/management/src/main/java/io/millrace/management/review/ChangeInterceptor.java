@@ -1,0 +1,54 @@
+package io.millrace.management.review;
+
+import io.millrace.management.audit.AuditLog;
+import io.millrace.management.audit.UnreviewedChanges;
+import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.Request;
+import io.millrace.network.request.Responder;
+import io.millrace.network.request.connection.ApiTable;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.jspecify.annotations.Nullable;
+
+/// Wraps the handler of a Kafka API that changes the cluster. Decodes the changes of a request,
+/// checks their consent, and audits their results, including a refusal.
+public record ChangeInterceptor(
+    ApiHandler<ApiMessage> regular, ConsentCheck consent, @Nullable AuditLog audit)
+    implements ApiHandler<ApiMessage> {
+
+  /// @param audit null if the node has no audit log
+  public static ApiTable around(ApiTable table, ConsentCheck consent, @Nullable AuditLog audit) {
+    Set<ApiKeys> apis = EnumSet.copyOf(ConsentCheck.APIS);
+    if (audit != null) {
+      apis.addAll(UnreviewedChanges.APIS);
+    }
+    return table.around(apis, regular -> new ChangeInterceptor(regular, consent, audit));
+  }
+
+  @Override
+  public AbstractRequest decode(ApiKeys api, short version, ByteBuffer body) {
+    return regular.decode(api, version, body);
+  }
+
+  @Override
+  public void handle(Request request, ApiMessage body, Responder out) {
+    boolean reviewed = consent.appliesTo(request, body);
+    AuditLog log =
+        request.api() == ApiKeys.OFFSET_COMMIT || request.caller().isNode() ? null : audit;
+    if (!reviewed && log == null) {
+      regular.handle(request, body, out);
+      return;
+    }
+    MetadataFacts facts = consent.reviewer().facts();
+    var changes = new RequestedChanges(body, facts);
+    Responder responder =
+        log == null ? out : log.recording(request.caller(), changes.audited(), out);
+    consent.check(
+        request, body, responder, reviewed ? changes.reviewed() : List.of(), facts, regular);
+  }
+}
