@@ -225,7 +225,7 @@ public final class WebConsole implements AutoCloseable {
     Plans.addTo(routes);
     new TrashCalls(node, !records.masks().isEmpty()).addTo(routes);
     var guard = new ActionGuard(new AuditedActions(node));
-    Planners.addTo(routes, node, clients, watch, guard);
+    Planners.addTo(routes, node, clients, watch);
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
     ClusterCalls.addTo(routes, node, clients, reports, cluster, groups, changes::today);

@@ -1,7 +1,11 @@
 package io.millrace.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.millrace.admin.change.Change;
+import io.millrace.admin.change.Resources;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.access.NodeRights;
@@ -11,6 +15,7 @@ import io.millrace.console.call.Visitor;
 import io.millrace.console.records.HandWrittenCall;
 import io.millrace.console.records.RecordSettings;
 import io.millrace.server.Node;
+import io.millrace.spi.management.OperationContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -32,6 +38,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -128,15 +135,7 @@ class RightsTableTest {
   @Test
   void eachCallTellsAndDoesWhatTheVisitorMay(@TempDir Path dir) throws Exception {
     Path audit = dir.resolve("audit");
-    Map<String, String> settings =
-        Map.of(
-            "authorizer.class.name",
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users",
-            "User:ANONYMOUS",
-            "audit.log.file",
-            audit.toString());
-    try (Node node = TestNodes.start(dir.resolve("data"), settings, List.of())) {
+    try (Node node = start(dir)) {
       try (NodeClients clients = new NodeClients(node.view())) {
         fill(clients);
         awaitText(audit, "CreateAcls");
@@ -156,13 +155,7 @@ class RightsTableTest {
 
   @Test
   void theTrashNeedsThePermissionsOfTheOriginal(@TempDir Path dir) throws Exception {
-    Map<String, String> settings =
-        Map.of(
-            "authorizer.class.name",
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users",
-            "User:ANONYMOUS");
-    try (Node node = TestNodes.start(dir, settings, List.of());
+    try (Node node = start(dir);
         NodeClients clients = new NodeClients(node.view())) {
       fill(clients);
       clients.admin().deleteTopics(List.of(TOPIC)).all().get();
@@ -185,6 +178,68 @@ class RightsTableTest {
       assertThat(ask(node, routes, "no-read", purge).status).isEqualTo(200);
       assertThat(ask(node, routes, "no-delete", purge).status).isEqualTo(403);
     }
+  }
+
+  @Test
+  void aChangeSentAsTheNodeIsAuthorizedAndAuditedAsTheUser(@TempDir Path dir) throws Exception {
+    Path audit = dir.resolve("audit");
+    try (Node node = start(dir);
+        NodeClients clients = new NodeClients(node.view())) {
+      fill(clients);
+      var reset = new Change.ResetOffsets(GROUP, Map.of(new TopicPartition(TOPIC, 0), 1L));
+      var settings = new Change.Configure(Resources.broker(2), Map.of("k", "v"), List.of());
+      assertDenied(node, "no-delete", new Change.Trim(TOPIC, Map.of(0, 1L)), "DELETE on TOPIC");
+      assertDenied(node, "no-group", new Change.DeleteGroup(GROUP), "DELETE on GROUP");
+      assertDenied(node, "no-move", reset, "READ on GROUP");
+      assertDenied(node, "no-read", reset, "READ on TOPIC");
+      assertDenied(node, "no-cluster", settings, "ALTER_CONFIGS on CLUSTER");
+
+      Routes routes =
+          WebConsole.routes(node.view(), clients, RecordSettings.of(Map.of()), "1", "password");
+      String table =
+          """
+          reset-group  | OffsetCommit  | GROUP | payday  | ,"what":"offsets {payroll-0=1}"
+          delete-group | DeleteGroups  | GROUP | payday  | ,"what":""
+          empty-topic  | DeleteRecords | TOPIC | payroll | ,"what":"delete 1 record"
+          delete-topic | DeleteTopics  | TOPIC | payroll |
+          """;
+      var request = JsonNodeFactory.instance.objectNode();
+      request.put("group", GROUP).put("name", TOPIC).put("to", "end");
+      for (String line : table.lines().toList()) {
+        String[] row = line.split(" *\\| *", -1);
+        routes.planner(row[0]).plan(visitor(node, "all"), request).work().run((_, _) -> {});
+        awaitText(
+            audit,
+            """
+            "user":"User:all","address":"127.0.0.1","listener":"CONSOLE","client":"console",\
+            "request":"%s","resource":"%s","name":"%s"%s,"result":"NONE"}
+            """
+                .formatted(row[1], row[2], row[3], row[4]));
+      }
+    }
+  }
+
+  private static void assertDenied(Node node, String user, Change change, String acl) {
+    var caller = NodeRights.caller(visitor(node, user), ApiKeys.METADATA);
+    var context = new OperationContext(caller, node.view().rights(), Set.of());
+    assertThatThrownBy(() -> node.view().changes().applyReviewed(context, change, List.of()))
+        .hasMessageContaining(acl);
+  }
+
+  private static Node start(Path dir) throws Exception {
+    return TestNodes.start(
+        dir.resolve("data"),
+        Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users", "User:ANONYMOUS",
+            "audit.log.file", dir.resolve("audit").toString()),
+        List.of());
+  }
+
+  private static Visitor visitor(Node node, String user) {
+    var principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
+    return new Visitor(
+        principal, InetAddress.getLoopbackAddress(), false, new NodeRights(node.view()));
   }
 
   private static void fill(NodeClients clients) throws Exception {
@@ -269,12 +324,7 @@ class RightsTableTest {
   }
 
   private static Answer ask(Node node, Routes routes, String user, String line) throws Exception {
-    Visitor visitor =
-        new Visitor(
-            new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
-            InetAddress.getLoopbackAddress(),
-            false,
-            new NodeRights(node.view()));
+    Visitor visitor = visitor(node, user);
     String path = line.split(" ")[0];
     boolean change = path.equals("plan");
     String rest = line.substring(path.length()).strip();

@@ -122,8 +122,8 @@ final class ManagementAssembly {
             new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
     lag = new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), image);
     reviewer = new Reviewer(image, configs.node(), dispatcher, lag);
-    sender = new ChangeSender(apis::call, fanOut(OperationDispatcher.TIMEOUT_MS));
-    dispatcher.registry().change(ChangePlan.OPERATION, new ChangeOperation(reviewer, sender));
+    sender = new ChangeSender(local::call, fanOut(OperationDispatcher.TIMEOUT_MS));
+    dispatcher.registry().change(ChangePlan.OPERATION, changes());
     // Its own connections: a slow report must not make a broker appear unresponsive.
     var disks = new DirectoryProbe(apis, fanOut(DirectoryProbe.TIMEOUT_MS));
     var voters =
@@ -257,6 +257,10 @@ final class ManagementAssembly {
 
   OperationDispatcher dispatcher() {
     return dispatcher;
+  }
+
+  ChangeOperation changes() {
+    return new ChangeOperation(reviewer, sender);
   }
 
   HealthService health() {

@@ -4,6 +4,7 @@ import io.millrace.config.EffectiveConfig;
 import io.millrace.config.NodeConfig;
 import io.millrace.management.HealthService;
 import io.millrace.management.audit.AuditLog;
+import io.millrace.management.review.ChangeOperation;
 import io.millrace.network.http.HttpRoutes;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.runtime.TlsSettings;
@@ -44,6 +45,10 @@ public final class NodeView {
   /// The management API.
   public OperationDispatcher operations() {
     return assembly.operations();
+  }
+
+  public ChangeOperation changes() {
+    return assembly.management().changes();
   }
 
   public HealthService health() {

@@ -12,11 +12,10 @@ public record AuditedActions(NodeView node) implements ActionGuard.Audit {
 
   @Override
   public void record(Visitor visitor, DelegatedAction action, Errors result) {
-    var caller = NodeRights.caller(visitor.principal(), visitor.address(), action.api());
+    var caller = NodeRights.caller(visitor, action.api());
     node.audit()
         .ifPresent(log ->
             log.changed(
-                caller,
-                new AuditedChange(action.resource(), action.name(), action.detail(), result)));
+                caller, new AuditedChange("TOPIC", action.topic(), action.detail(), result)));
   }
 }

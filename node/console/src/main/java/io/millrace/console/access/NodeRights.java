@@ -1,5 +1,6 @@
 package io.millrace.console.access;
 
+import io.millrace.console.call.Visitor;
 import io.millrace.console.call.Visitor.Rights;
 import io.millrace.security.Authorization.Refusal;
 import io.millrace.security.Caller;
@@ -25,6 +26,10 @@ public final class NodeRights implements Rights {
 
   public NodeRights(NodeView node) {
     this.node = node;
+  }
+
+  public static Caller caller(Visitor visitor, ApiKeys api) {
+    return caller(visitor.principal(), visitor.address(), api);
   }
 
   /// A visitor, as the node knows the callers of its APIs.

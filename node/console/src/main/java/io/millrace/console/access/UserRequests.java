@@ -1,22 +1,15 @@
 package io.millrace.console.access;
 
-import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Visitor;
 import io.millrace.security.Caller;
 import io.millrace.server.NodeView;
-import java.util.List;
+import io.millrace.spi.management.KafkaResponses;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
-import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteAclsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,49 +29,18 @@ public final class UserRequests {
 
   /// @throws CallFailure with the first error in the response
   public void send(Visitor visitor, ApiMessage request) throws CallFailure, InterruptedException {
-    send(visitor, List.of(), request);
+    Caller caller = NodeRights.caller(visitor, ApiKeys.forId(request.apiKey()));
+    await(node.ask(caller, request).thenApply(KafkaResponses::requireSuccess));
   }
 
-  /// @param accept the risks that the user has accepted
-  public void send(Visitor visitor, List<String> accept, ApiMessage request)
-      throws CallFailure, InterruptedException {
-    Caller caller =
-        NodeRights.caller(visitor.principal(), visitor.address(), ApiKeys.forId(request.apiKey()))
-            .withClientId(ClientConsent.accepting(NodeRights.CLIENT, accept));
-    for (ApiError result : results(ask(caller, request)).toList()) {
-      if (result.isFailure()) {
-        throw failure(result.error(), result.messageWithFallback());
-      }
-    }
-  }
-
-  private static Stream<ApiError> results(ApiMessage response) {
-    return switch (response) {
-      case CreateTopicsResponseData r ->
-          r.topics().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case DeleteTopicsResponseData r ->
-          r.responses().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case IncrementalAlterConfigsResponseData r ->
-          r.responses().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case CreateAclsResponseData r ->
-          r.results().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case DeleteAclsResponseData r ->
-          r.filterResults().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case AlterUserScramCredentialsResponseData r ->
-          r.results().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      case AlterClientQuotasResponseData r ->
-          r.entries().stream().map(it -> new ApiError(it.errorCode(), it.errorMessage()));
-      default -> throw new IllegalArgumentException("unsupported response " + response.getClass());
-    };
-  }
-
-  private ApiMessage ask(Caller caller, ApiMessage request)
-      throws CallFailure, InterruptedException {
+  /// Waits for a change, and translates its error.
+  public static void await(Future<?> change) throws CallFailure, InterruptedException {
     try {
-      return node.ask(caller, request).get(TIMEOUT_S, TimeUnit.SECONDS);
+      change.get(TIMEOUT_S, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       ApiError error = ApiError.fromThrowable(e);
-      throw failure(error.error(), error.messageWithFallback());
+      String message = e.getCause() instanceof ApiException cause ? cause.getMessage() : null;
+      throw failure(error.error(), message == null ? error.messageWithFallback() : message);
     } catch (TimeoutException _) {
       throw new CallFailure(504, "The request timed out. The change may still take effect");
     }
@@ -86,9 +48,10 @@ public final class UserRequests {
 
   private static CallFailure failure(Errors error, String message) {
     return switch (error) {
-      case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
+      case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
           new CallFailure(403, message);
       case UNKNOWN_TOPIC_OR_PARTITION -> CallFailure.notFound("This topic");
+      case REQUEST_TIMED_OUT, NETWORK_EXCEPTION -> new CallFailure(504, message);
       default -> new CallFailure(409, message);
     };
   }

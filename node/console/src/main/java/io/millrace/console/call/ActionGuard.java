@@ -3,11 +3,12 @@ package io.millrace.console.call;
 import io.millrace.admin.client.CallFailure;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /// Authorizes and audits every [DelegatedAction], because brokers see only the node's principal.
 ///
-/// All other changes are sent as the user, so the node's request handlers authorize and audit them.
-/// [CallTrace] audits refusals.
+/// Other changes go through the node's request handlers or its `change` operation. [CallTrace]
+/// audits refusals.
 public final class ActionGuard {
 
   @FunctionalInterface
@@ -46,17 +47,10 @@ public final class ActionGuard {
     audit.record(visitor, action, Errors.NONE);
   }
 
-  /// Checks only the ACLs, as a dry run requires.
-  public void requirePermissions(Visitor visitor, DelegatedAction action) throws CallFailure {
-    for (DelegatedAction.Permission permission : action.permissions()) {
-      visitor.require(permission.operation(), permission.type(), permission.name());
-    }
-  }
-
   private void authorize(Visitor visitor, DelegatedAction action) throws CallFailure {
     if (action.isChange()) {
       visitor.requireChanges();
     }
-    requirePermissions(visitor, action);
+    visitor.require(action.permission(), ResourceType.TOPIC, action.topic());
   }
 }

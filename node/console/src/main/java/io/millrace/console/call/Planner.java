@@ -9,7 +9,7 @@ import io.millrace.admin.plan.PlannedChange;
 public interface Planner {
 
   /// Changes nothing, and checks the ACLs that showing the plan requires. The plan's work must send
-  /// its requests as the user, or through [ActionGuard].
+  /// its requests as the user, through the `change` operation, or through [ActionGuard].
   ///
   /// @param wish what the browser asks for, `kind` included
   PlannedChange plan(Visitor visitor, JsonNode wish) throws CallFailure, InterruptedException;

@@ -8,30 +8,24 @@ import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.access.BrokerResource;
-import io.millrace.console.access.UserRequests;
-import io.millrace.console.call.ActionGuard;
-import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Plans `set` and `set-broker`. A null value unsets the key.
 final class ConfigPlanners {
   private final NodeView node;
   private final ClusterClients clients;
-  private final ActionGuard guard;
-  private final BrokerReview review;
+  private final ReviewedChanges changes;
 
-  ConfigPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
+  ConfigPlanners(NodeView node, ClusterClients clients) {
     this.node = node;
     this.clients = clients;
-    this.guard = guard;
-    this.review = new BrokerReview(node, clients);
+    this.changes = new ReviewedChanges(node);
   }
 
   PlannedChange topic(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
@@ -53,48 +47,27 @@ final class ConfigPlanners {
     if (key.isEmpty() || key.contains("=")) {
       throw CallFailure.badRequest("The key must be the name of a setting");
     }
-    AlterConfigOp operation = ConfigChange.operation(key, request.path("value").asText(null));
-    var change = ConfigChange.read(clients.admin(), resource, List.of(operation));
+    String value = request.path("value").asText(null);
+    var change =
+        ConfigChange.read(clients.admin(), resource, List.of(ConfigChange.operation(key, value)));
+    // Unlike the reviewed change, this includes a value that may be a secret.
+    Configure complete =
+        value == null
+            ? new Configure(resource, Map.of(), List.of(key))
+            : new Configure(resource, Map.of(key, value), List.of());
     PlannedChange reviewed =
-        review.of(
+        changes.plan(
             visitor,
             Configure.of(change),
             change.plan(),
             accept -> {
-              apply(visitor, change, accept, false);
+              changes.apply(visitor, complete, accept, ApiKeys.INCREMENTAL_ALTER_CONFIGS, key);
               return new Plan.Done(change.plan().title(), change.undo());
             });
     Plan plan = reviewed.plan();
     return plan.blockedBy(
-            Validation.error(() -> apply(visitor, change, plan.review().requiredConsent(), true)))
+            Validation.error(
+                () -> changes.validate(visitor, complete, plan.review().requiredConsent())))
         .with(reviewed.work());
-  }
-
-  private void apply(
-      Visitor visitor, ConfigChange change, List<String> accept, boolean validateOnly)
-      throws CallFailure, InterruptedException {
-    ConfigResource resource = change.resource();
-    if (!isOtherBroker(resource)) {
-      var request =
-          new IncrementalAlterConfigsRequest.Builder(
-              List.of(resource), Map.of(resource, change.operations()), validateOnly);
-      new UserRequests(node).send(visitor, accept, request.build().data());
-      return;
-    }
-    // Only the broker itself can validate its settings, and only the node's client can reach it.
-    var action =
-        DelegatedAction.alterBrokerConfig(resource.name(), change.plan().rows().getFirst().what());
-    if (validateOnly) {
-      guard.requirePermissions(visitor, action);
-      review.send(accept, admin -> change.apply(admin, true));
-    } else {
-      guard.run(visitor, action, () -> review.send(accept, admin -> change.apply(admin, false)));
-    }
-  }
-
-  private boolean isOtherBroker(ConfigResource resource) {
-    return resource.type() == ConfigResource.Type.BROKER
-        && !resource.isDefault()
-        && !resource.name().equals(Integer.toString(node.config().nodeId()));
   }
 }

@@ -13,8 +13,6 @@ import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.TargetOffsets;
-import io.millrace.console.call.ActionGuard;
-import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.server.NodeView;
@@ -25,35 +23,30 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Plans `reset-group` and `delete-group`. The coordinator may be another broker, so the node's own
-/// client applies them after checking the user's permissions.
+/// Plans `reset-group` and `delete-group`.
 final class GroupPlanners {
   private final ClusterClients clients;
-  private final ActionGuard guard;
-  private final BrokerReview review;
+  private final ReviewedChanges changes;
   private final GroupWatch watch;
 
-  GroupPlanners(NodeView node, ClusterClients clients, GroupWatch watch, ActionGuard guard) {
+  GroupPlanners(NodeView node, ClusterClients clients, GroupWatch watch) {
     this.clients = clients;
-    this.guard = guard;
-    this.review = new BrokerReview(node, clients);
+    this.changes = new ReviewedChanges(node);
     this.watch = watch;
   }
 
   PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     GroupSnapshot group = find(visitor, request, AclOperation.DELETE);
     String id = group.id();
-    return review.of(
+    return changes.plan(
         visitor,
         new DeleteGroup(id),
         new GroupDeletion(group).plan(),
         accept -> {
-          guard.run(
-              visitor,
-              DelegatedAction.deleteGroup(id),
-              () -> review.send(accept, admin -> admin.deleteConsumerGroups(List.of(id)).all()));
+          changes.apply(visitor, new DeleteGroup(id), accept, ApiKeys.DELETE_GROUPS, "");
           watch.forget();
           return new Plan.Done("Deleted group " + id, null);
         });
@@ -68,20 +61,17 @@ final class GroupPlanners {
     }
     OffsetReset reset =
         OffsetReset.of(group, TargetOffsets.read(clients.admin(), partitions, target));
-    return review.of(
-        visitor, ResetOffsets.of(reset), reset.plan(), accept -> apply(visitor, reset, accept));
-  }
-
-  private Plan.Done apply(Visitor visitor, OffsetReset reset, List<String> accept)
-      throws CallFailure {
-    String id = reset.group().id();
-
-    guard.run(
+    ResetOffsets change = ResetOffsets.of(reset);
+    return changes.plan(
         visitor,
-        DelegatedAction.commitOffsets(id, ResetOffsets.of(reset).offsets()),
-        () -> review.send(accept, reset::apply));
-    watch.forget();
-    return new Plan.Done("Reset the offsets of group " + id, reset.undo());
+        change,
+        reset.plan(),
+        accept -> {
+          String detail = "offsets " + change.offsets();
+          changes.apply(visitor, change, accept, ApiKeys.OFFSET_COMMIT, detail);
+          watch.forget();
+          return new Plan.Done("Reset the offsets of group " + group.id(), reset.undo());
+        });
   }
 
   private GroupSnapshot find(Visitor visitor, JsonNode request, AclOperation operation)

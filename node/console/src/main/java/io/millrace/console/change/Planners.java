@@ -7,7 +7,6 @@ import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.admin.topic.OffsetUnavailable;
-import io.millrace.console.call.ActionGuard;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Routes;
 import io.millrace.console.group.GroupWatch;
@@ -20,11 +19,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 public final class Planners {
   private Planners() {}
 
-  public static void addTo(
-      Routes routes, NodeView node, ClusterClients clients, GroupWatch watch, ActionGuard guard) {
-    var topics = new TopicPlanners(node, clients, guard);
-    var configs = new ConfigPlanners(node, clients, guard);
-    var groups = new GroupPlanners(node, clients, watch, guard);
+  public static void addTo(Routes routes, NodeView node, ClusterClients clients, GroupWatch watch) {
+    var topics = new TopicPlanners(node, clients);
+    var configs = new ConfigPlanners(node, clients);
+    var groups = new GroupPlanners(node, clients, watch);
     var acls = new AclPlanners(node);
     add(routes, "create-topic", topics::create);
     add(routes, "delete-topic", topics::delete);

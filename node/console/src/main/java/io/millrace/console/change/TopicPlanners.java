@@ -14,8 +14,6 @@ import io.millrace.admin.topic.RecordDeletion;
 import io.millrace.admin.topic.TargetOffsets;
 import io.millrace.admin.topic.TopicDeletion;
 import io.millrace.console.access.UserRequests;
-import io.millrace.console.call.ActionGuard;
-import io.millrace.console.call.DelegatedAction;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
@@ -25,7 +23,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 
@@ -38,15 +36,13 @@ final class TopicPlanners {
 
   private final NodeView node;
   private final ClusterClients clients;
-  private final ActionGuard guard;
-  private final BrokerReview review;
+  private final ReviewedChanges changes;
   private final UserRequests requests;
 
-  TopicPlanners(NodeView node, ClusterClients clients, ActionGuard guard) {
+  TopicPlanners(NodeView node, ClusterClients clients) {
     this.node = node;
     this.clients = clients;
-    this.guard = guard;
-    this.review = new BrokerReview(node, clients);
+    this.changes = new ReviewedChanges(node);
     this.requests = new UserRequests(node);
   }
 
@@ -106,21 +102,17 @@ final class TopicPlanners {
   PlannedChange delete(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     String name = request.path("name").asText();
     find(node, visitor, name, AclOperation.DELETE);
-    var deletion =
-        new DeleteTopicsRequestData()
-            .setTimeoutMs(TIMEOUT_MS)
-            .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
-    return review.of(
+    var deletion = new DeleteTopic(name);
+    return changes.plan(
         visitor,
-        new DeleteTopic(name),
+        deletion,
         TopicDeletion.read(clients.admin(), name).plan(),
         accept -> {
-          requests.send(visitor, accept, deletion);
+          changes.apply(visitor, deletion, accept, ApiKeys.DELETE_TOPICS, "");
           return new Plan.Done("Deleted topic " + name, null);
         });
   }
 
-  /// The leaders may be other brokers, so the node's own client deletes the records.
   PlannedChange empty(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
     String name = request.path("name").asText();
     TopicImage topic = find(node, visitor, name, AclOperation.DELETE);
@@ -129,16 +121,14 @@ final class TopicPlanners {
     var deletion =
         RecordDeletion.of(
             TargetOffsets.read(clients.admin(), partitions, new OffsetTarget.Latest()));
-    return review.of(
+    Trim trim = Trim.of(name, deletion);
+    return changes.plan(
         visitor,
-        Trim.of(name, deletion),
+        trim,
         deletion.planToEmpty(name),
         accept -> {
-          guard.run(
-              visitor,
-              DelegatedAction.deleteRecords(
-                  name, "delete " + Counts.of(deletion.records(), "record")),
-              () -> review.send(accept, admin -> deletion.apply(admin).all()));
+          String detail = "delete " + Counts.of(deletion.records(), "record");
+          changes.apply(visitor, trim, accept, ApiKeys.DELETE_RECORDS, detail);
           return new Plan.Done("Emptied topic " + name, null);
         });
   }

@@ -159,11 +159,7 @@ public record TrashCalls(NodeView node, boolean masked) {
     try {
       return Reports.await(
           node.operations()
-              .read(
-                  NodeRights.caller(
-                      visitor.principal(), visitor.address(), ApiKeys.DESCRIBE_CONFIGS),
-                  operation,
-                  request));
+              .read(NodeRights.caller(visitor, ApiKeys.DESCRIBE_CONFIGS), operation, request));
     } catch (ResourceNotFoundException _) {
       throw CallFailure.notFound("This entry");
     } catch (AuthorizationException e) {
@@ -176,8 +172,7 @@ public record TrashCalls(NodeView node, boolean masked) {
     Reports.await(
         node.operations()
             .applyJson(
-                NodeRights.caller(
-                    visitor.principal(), visitor.address(), ApiKeys.INCREMENTAL_ALTER_CONFIGS),
+                NodeRights.caller(visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS),
                 operation,
                 UUID.randomUUID().toString(),
                 ApiJson.write(request)));

@@ -10,7 +10,6 @@ import io.millrace.console.call.RefusalLog;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.report.Reports;
 import io.millrace.network.http.Head;
-import io.millrace.security.Caller;
 import io.millrace.spi.management.OperationDispatcher;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +75,7 @@ public record ManagementCalls(OperationDispatcher dispatcher, boolean masked, Re
         .forEach((name, values) ->
             parameters.put(name, values.size() == 1 ? values.getFirst() : values));
     return dispatcher.readJson(
-        caller(visitor, ApiKeys.DESCRIBE_CONFIGS), operation, ApiJson.write(parameters));
+        NodeRights.caller(visitor, ApiKeys.DESCRIBE_CONFIGS), operation, ApiJson.write(parameters));
   }
 
   private Future<String> apply(Visitor visitor, Operation<?, ?> operation, Head head, String body)
@@ -91,11 +90,7 @@ public record ManagementCalls(OperationDispatcher dispatcher, boolean masked, Re
           "A POST takes exactly one query parameter, id. Use GET to see the plan");
     }
     return dispatcher.applyJson(
-        caller(visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS), operation, id, body);
-  }
-
-  private static Caller caller(Visitor visitor, ApiKeys api) {
-    return NodeRights.caller(visitor.principal(), visitor.address(), api);
+        NodeRights.caller(visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS), operation, id, body);
   }
 
   private static int status(ApiException error) {

@@ -8,8 +8,6 @@ import io.millrace.admin.client.CallFailure;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
@@ -23,16 +21,9 @@ class ActionGuardTest {
       new ActionGuard((_, _, result) -> events.add("audit " + result));
 
   static List<Arguments> requiredAcls() {
-    var commit = DelegatedAction.commitOffsets("g", Map.of(new TopicPartition("t", 0), 1L));
     return List.of(
         arguments(DelegatedAction.produce("t", ""), "WRITE on TOPIC t"),
-        arguments(DelegatedAction.readUnmasked("t"), "ALL on TOPIC t"),
-        arguments(DelegatedAction.deleteRecords("t", ""), "DELETE on TOPIC t"),
-        arguments(DelegatedAction.deleteGroup("g"), "DELETE on GROUP g"),
-        arguments(commit, "READ on GROUP g"),
-        arguments(commit, "READ on TOPIC t"),
-        arguments(
-            DelegatedAction.alterBrokerConfig("2", "k"), "ALTER_CONFIGS on CLUSTER kafka-cluster"));
+        arguments(DelegatedAction.readUnmasked("t"), "ALL on TOPIC t"));
   }
 
   @ParameterizedTest
@@ -52,7 +43,7 @@ class ActionGuardTest {
     assertThatThrownBy(() ->
             guard.run(
                 user("", false),
-                DelegatedAction.deleteGroup("g"),
+                DelegatedAction.produce("t", ""),
                 () -> {
                   throw new TimeoutException();
                 }))

@@ -68,7 +68,7 @@ public final class HandWrittenCall implements Call {
                         visitor.principal().getName(),
                         action.api().name,
                         action.detail(),
-                        action.name()))))
+                        action.topic()))))
         .addTo(routes);
     return routes;
   }

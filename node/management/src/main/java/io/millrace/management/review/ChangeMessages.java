@@ -121,12 +121,12 @@ final class ChangeMessages {
     return request;
   }
 
-  static ApiMessage configure(Configure change) {
+  static ApiMessage configure(Configure change, boolean validateOnly) {
     List<AlterConfigOp> operations = new ArrayList<>();
     change.set().forEach((key, value) -> operations.add(ConfigChange.operation(key, value)));
     change.unset().forEach(key -> operations.add(ConfigChange.operation(key, null)));
     return new IncrementalAlterConfigsRequest.Builder(
-            List.of(change.resource()), Map.of(change.resource(), operations), false)
+            List.of(change.resource()), Map.of(change.resource(), operations), validateOnly)
         .build()
         .data();
   }

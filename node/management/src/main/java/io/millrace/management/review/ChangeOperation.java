@@ -18,16 +18,22 @@ import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Serves `change`.
+/// Serves `change`, and applies the changes of this node's console.
 public record ChangeOperation(Reviewer reviewer, ChangeSender sender)
     implements ChangeHandler<ChangeRequest, ChangePlan> {
+
+  /// Covers the move of a leader or a coordinator. Clients of the API retry by themselves.
+  private static final int CONSOLE_RETRY_MS = 8_000;
+
   @Override
   public CompletionStage<ChangePlan> plan(OperationContext context, ChangeRequest request) {
     Change change = request.parse();
@@ -85,6 +91,35 @@ public record ChangeOperation(Reviewer reviewer, ChangeSender sender)
       throw new InvalidRequestException("Missing parameter 'value'.");
     }
     return sender.send(context.caller(), request.accept(), change, reviewer.images().get());
+  }
+
+  /// Applies a change that the caller has just reviewed. Any thread.
+  ///
+  /// @throws org.apache.kafka.common.errors.AuthorizationException before anything is sent
+  public CompletableFuture<?> applyReviewed(
+      OperationContext context, Change change, List<String> accept) {
+    return send(
+        context,
+        change,
+        () -> sender.send(context.caller(), accept, change, reviewer.images().get()));
+  }
+
+  /// The dry run of [#applyReviewed].
+  public CompletableFuture<?> validate(
+      OperationContext context, Change.Configure change, List<String> accept) {
+    return send(context, change, () -> sender.validate(context.caller(), accept, change));
+  }
+
+  private CompletableFuture<?> send(
+      OperationContext context, Change change, Supplier<CompletableFuture<?>> request) {
+    if (!sender.sendsAsNode(change)) {
+      return request.get();
+    }
+    new ChangeAccess(context).requireApply(change);
+    return sender
+        .brokers()
+        .client()
+        .retry(CONSOLE_RETRY_MS, () -> request.get().thenApply(_ -> change));
   }
 
   /// Omits the values of broker settings, which may be secrets.

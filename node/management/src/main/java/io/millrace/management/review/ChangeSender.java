@@ -44,9 +44,7 @@ public record ChangeSender(
     BiFunction<Caller, ApiMessage, CompletableFuture<ApiMessage>> local, BrokerFanOut brokers) {
   public CompletableFuture<?> send(
       Caller user, List<String> accept, Change change, MetadataImage image) {
-    Caller caller =
-        user.withClientId(
-            ClientConsent.accepting(Objects.requireNonNullElse(user.clientId(), ""), accept));
+    Caller caller = accepting(user, accept);
     return switch (change) {
       case DeleteTopic(String name) ->
           asCaller(caller, ChangeMessages.delete(topic(image, name).id()));
@@ -56,10 +54,7 @@ public record ChangeSender(
       case SetFeature it -> asCaller(caller, ChangeMessages.setFeature(it));
       case RemoveBroker(int id) ->
           asCaller(caller, new UnregisterBrokerRequestData().setBrokerId(id));
-      case Configure it ->
-          it.resource().type() == ConfigResource.Type.BROKER && !it.resource().isDefault()
-              ? toBroker(Integer.parseInt(it.resource().name()), ChangeMessages.configure(it))
-              : asCaller(caller, ChangeMessages.configure(it));
+      case Configure it -> configure(caller, it, false);
       case Trim it -> trim(it, topic(image, it.topic()));
       case Change.OfGroup it ->
           coordinator(caller, it.group(), image)
@@ -70,6 +65,35 @@ public record ChangeSender(
                               broker,
                               ChangeMessages.offsets(it, share, name -> topic(image, name)))));
     };
+  }
+
+  /// Has the cluster check the settings without applying them.
+  CompletableFuture<?> validate(Caller user, List<String> accept, Configure change) {
+    return configure(accepting(user, accept), change, true);
+  }
+
+  /// Whether the receiver sees this node's principal, and so cannot authorize or audit the caller.
+  public boolean sendsAsNode(Change change) {
+    ConfigResource resource = change.resource();
+    return change instanceof Trim
+        || change instanceof Change.OfGroup
+        || (change instanceof Configure
+            && resource.type() == ConfigResource.Type.BROKER
+            && !resource.isDefault()
+            && !brokers.isSelf(Integer.parseInt(resource.name())));
+  }
+
+  private static Caller accepting(Caller user, List<String> risks) {
+    return user.withClientId(
+        ClientConsent.accepting(Objects.requireNonNullElse(user.clientId(), ""), risks));
+  }
+
+  /// Only a broker itself can validate its settings.
+  private CompletableFuture<?> configure(Caller caller, Configure change, boolean validateOnly) {
+    ApiMessage request = ChangeMessages.configure(change, validateOnly);
+    return sendsAsNode(change)
+        ? toBroker(Integer.parseInt(change.resource().name()), request)
+        : asCaller(caller, request);
   }
 
   static TopicImage topic(MetadataImage image, String name) {
