@@ -1,5 +1,7 @@
 package io.millrace.spi;
 
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.List;
 import java.util.Map;
@@ -7,9 +9,8 @@ import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/// An optional capability of a cluster. Stateless: the configuration parser and controllers use its
-/// declarations without a running broker. Its review rules are in
-/// [io.millrace.admin.change.Rules#ALL], because commands run them too.
+/// An optional capability of a cluster. Stateless: the configuration parser, controllers and
+/// commands use its declarations without a running broker.
 public interface Feature {
 
   /// The settings that this feature adds to Kafka's. The parser validates their values and reports
@@ -44,6 +45,15 @@ public interface Feature {
       SettingChecks checks) {}
 
   default List<InternalTopic> internalTopics() {
+    return List.of();
+  }
+
+  /// The refusals and risks that this feature adds to the review of a change.
+  default List<Rules> reviewRules() {
+    return List.of();
+  }
+
+  default List<FeatureCheck<?, ?>> healthChecks() {
     return List.of();
   }
 

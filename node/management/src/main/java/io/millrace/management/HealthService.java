@@ -17,6 +17,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.text.Redaction;
 import io.millrace.config.ConfigView;
 import io.millrace.config.ConsoleSettings;
+import io.millrace.config.builtin.Features;
 import io.millrace.management.hot.advice.HotHealth;
 import io.millrace.management.hot.advice.HotReport;
 import io.millrace.metadata.config.Rack;
@@ -140,12 +141,14 @@ public record HealthService(
             return dispatcher.read(caller, operation, request);
           }
         };
+    var checks = Features.healthChecks();
     var pending =
-        FeatureCheck.collect(check -> observe((masks ? check.masked() : check).run(reader)));
+        FeatureCheck.collect(
+            checks, check -> observe((masks ? check.masked() : check).run(reader)));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(_ ->
             FeatureCheck.collect(
-                check -> Objects.requireNonNull(pending.get(check.name())).resultNow()));
+                checks, check -> Objects.requireNonNull(pending.get(check.name())).resultNow()));
   }
 
   private <T> CompletableFuture<Observation<T>> observe(CompletionStage<T> input) {

@@ -5,6 +5,7 @@ import io.millrace.admin.change.ReviewClient;
 import io.millrace.admin.plan.Review;
 import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.PlanOutput;
+import io.millrace.config.builtin.Features;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,7 +28,7 @@ public abstract class ReviewedCommand extends AdminCommand {
   /// @throws CommandFailure if the change is to be applied, and lacks consent
   protected final Review review(Admin admin, Change change, boolean applies) {
     if (reviews == null) {
-      reviews = new ReviewClient(admin);
+      reviews = new ReviewClient(admin, Features.reviewRules());
     }
     Review review = reviews.review(change);
     if (!reviews.hasTimedOut()) {

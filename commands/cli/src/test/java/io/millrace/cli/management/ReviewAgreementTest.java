@@ -27,6 +27,7 @@ import io.millrace.admin.config.ConfigChange;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.topic.TopicDeletion;
 import io.millrace.cli.CommandRun;
+import io.millrace.config.builtin.Features;
 import io.millrace.metadata.config.DeadLetterSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -265,7 +266,7 @@ class ReviewAgreementTest {
       assertThat(node.run(dryRun).err()).contains(review.refusals());
     }
     // The local rules serve brokers without a trash.
-    assertThat(new ReviewClient(node.admin).locally(forms.change))
+    assertThat(new ReviewClient(node.admin, Features.reviewRules()).locally(forms.change))
         .usingRecursiveComparison()
         .withEqualsForType(TopicPartition::equals, TopicPartition.class)
         .ignoringFields("risks.detail", "risks.undo")

@@ -7,6 +7,7 @@ import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
 import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
+import io.millrace.config.builtin.Features;
 import io.millrace.management.hot.advice.HotHealth;
 import io.millrace.management.hot.advice.HotReport;
 import io.millrace.metadata.balance.ByteCount;
@@ -117,7 +118,7 @@ public record ClusterHealth(
               false,
               Observation.unknown(reason),
               Observation.unknown(reason),
-              FeatureCheck.collect(_ -> Observation.unknown(reason)));
+              FeatureCheck.collect(Features.healthChecks(), _ -> Observation.unknown(reason)));
       return new Look(cluster, of(cluster, snapshot), false);
     }
   }
@@ -224,8 +225,8 @@ public record ClusterHealth(
                     .map(HotHealth::problems)
                 : Observation.unknown(silent),
             allRespond
-                ? Observations.features(admin)
-                : FeatureCheck.collect(_ -> Observation.unknown(silent)));
+                ? Observations.features(admin, Features.healthChecks())
+                : FeatureCheck.collect(Features.healthChecks(), _ -> Observation.unknown(silent)));
     return new Look(cluster, of(cluster, snapshot), true);
   }
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// The rules for mirrors, their sources, and side topics. The mirrors of a deleted link count too,
 /// since a new link can adopt them.
-final class LinkRules implements Rules {
+public final class LinkRules implements Rules {
   @Override
   public Review review(Change change, Facts facts, Usage usage) {
     if (change instanceof ResetOffsets reset) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.server.common.ShareVersion;
 
 /// The rules for the state and the dead letters of share groups.
-final class QueueRules implements Rules {
+public final class QueueRules implements Rules {
   private static final String ACCEPTS_LETTERS = "errors.deadletterqueue.group.enable";
   private static final short DEAD_LETTER_LEVEL = ShareVersion.SV_2.featureLevel();
 

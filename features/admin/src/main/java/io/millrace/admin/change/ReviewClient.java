@@ -29,9 +29,11 @@ public final class ReviewClient {
 
   private final ManagementClient management;
   private final ClientFacts facts;
+  private final Rules rules;
   private boolean timedOut;
 
-  public ReviewClient(Admin admin) {
+  public ReviewClient(Admin admin, Rules rules) {
+    this.rules = rules;
     management = new ManagementClient(admin, TIMEOUT_MS);
     facts = new ClientFacts(management);
   }
@@ -64,7 +66,7 @@ public final class ReviewClient {
 
   /// The review by this process, from facts that any Kafka broker provides.
   public Review locally(Change change) {
-    return Rules.ALL.review(change, facts, facts.usage(change));
+    return rules.review(change, facts, facts.usage(change));
   }
 
   private Optional<Review> fromBroker(Change change) {

@@ -22,12 +22,11 @@ import org.apache.kafka.common.internals.Topic;
 /// apply most changes without a request to other brokers.
 @FunctionalInterface
 public interface Rules {
-  /// The whole review: the core's rules, those of the features, and `change.consent.required`.
-  Rules ALL = with(List.of(new TieringRules(), new LinkRules(), new QueueRules()));
 
   Review review(Change change, Facts facts, Usage usage);
 
-  private static Rules with(List<Rules> features) {
+  /// The whole review: the core's rules, those of the features, and `change.consent.required`.
+  static Rules with(List<Rules> features) {
     return (change, facts, usage) -> {
       ConfigResource resource = change.resource();
       // The controller may have created an internal topic that this node has not replayed yet.

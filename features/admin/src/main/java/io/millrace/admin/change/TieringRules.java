@@ -7,7 +7,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /// The rules for tiered topics.
-final class TieringRules implements Rules {
+public final class TieringRules implements Rules {
   @Override
   public Review review(Change change, Facts facts, Usage usage) {
     if (change.resource().type() != ConfigResource.Type.TOPIC

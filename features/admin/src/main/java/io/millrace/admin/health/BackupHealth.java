@@ -7,10 +7,10 @@ import io.millrace.admin.recovery.RecoveryOperations.BackupStatus;
 import java.util.List;
 
 /// Finds periodic backups that fail.
-final class BackupHealth {
+public final class BackupHealth {
   private BackupHealth() {}
 
-  static FeatureCheck<?, ?> check() {
+  public static FeatureCheck<?, ?> check() {
     return new FeatureCheck<>(
         "backups", RecoveryOperations.STATUS, new Operation.NoParameters(), BackupHealth::problems);
   }

@@ -2,6 +2,8 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,26 +14,25 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// A health check whose only input is the response to one management operation. The command line,
-/// the management API and the console run [#ALL].
+/// the management API and the console run the same checks.
 ///
 /// @param name identifies the check when it is skipped
 public record FeatureCheck<Q, R>(
     String name, Operation<Q, R> operation, Q request, Function<R, List<Problem>> problems) {
-  public static final List<FeatureCheck<?, ?>> ALL =
-      List.of(
-          ConflictHealth.check(),
-          RestoreHealth.check(),
-          BackupHealth.check(),
-          CapacityHealth.check(),
-          LinkHealth.check(),
-          QueueHealth.check(),
-          QueueHealth.limitCheck(),
-          QueueHealth.retentionCheck(),
-          ConnectHealth.check(UnaryOperator.identity()),
-          ClockHealth.check(),
-          ImpairedDiskHealth.check(),
-          CoordinatorHealth.check(),
-          SettingHealth.check());
+  /// The core's checks and those of the features, in the order of their output.
+  public static List<FeatureCheck<?, ?>> with(List<FeatureCheck<?, ?>> features) {
+    List<FeatureCheck<?, ?>> all = new ArrayList<>();
+    Collections.addAll(all, ConflictHealth.check(), RestoreHealth.check(), CapacityHealth.check());
+    all.addAll(features);
+    Collections.addAll(
+        all,
+        ConnectHealth.check(UnaryOperator.identity()),
+        ClockHealth.check(),
+        ImpairedDiskHealth.check(),
+        CoordinatorHealth.check(),
+        SettingHealth.check());
+    return all;
+  }
 
   /// Calls a management operation.
   public interface Reader {
@@ -70,9 +71,10 @@ public record FeatureCheck<Q, R>(
   }
 
   /// The result of each check, by name.
-  public static <T> Map<String, T> collect(Function<FeatureCheck<?, ?>, T> result) {
+  public static <T> Map<String, T> collect(
+      List<FeatureCheck<?, ?>> checks, Function<FeatureCheck<?, ?>, T> result) {
     Map<String, T> results = new LinkedHashMap<>();
-    ALL.forEach(check -> results.put(check.name(), result.apply(check)));
+    checks.forEach(check -> results.put(check.name(), result.apply(check)));
     return results;
   }
 }

@@ -18,7 +18,7 @@ public final class LinkHealth {
 
   private LinkHealth() {}
 
-  static FeatureCheck<?, ?> check() {
+  public static FeatureCheck<?, ?> check() {
     return new FeatureCheck<>(
         "links",
         LinkOperations.STATUS,

@@ -4,6 +4,7 @@ import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.BrokerReports;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +45,8 @@ public final class Observations {
   }
 
   /// Blocks until every [FeatureCheck] has a result.
-  public static Map<String, Observation<FeatureCheck.Result>> features(Admin admin) {
+  public static Map<String, Observation<FeatureCheck.Result>> features(
+      Admin admin, List<FeatureCheck<?, ?>> checks) {
     var client = new ManagementClient(admin, TIMEOUT_MS);
     var reader =
         new FeatureCheck.Reader() {
@@ -53,8 +55,9 @@ public final class Observations {
             return client.read(operation, request).toCompletionStage();
           }
         };
-    var pending = FeatureCheck.collect(check -> check.run(reader));
-    return FeatureCheck.collect(check -> await(Objects.requireNonNull(pending.get(check.name()))));
+    var pending = FeatureCheck.collect(checks, check -> check.run(reader));
+    return FeatureCheck.collect(
+        checks, check -> await(Objects.requireNonNull(pending.get(check.name()))));
   }
 
   /// Kafka's APIs omit hidden topics silently, so this asks a broker whether there are any. Blocks.

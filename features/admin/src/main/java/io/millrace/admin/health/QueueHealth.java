@@ -24,28 +24,23 @@ public final class QueueHealth {
 
   private QueueHealth() {}
 
-  static FeatureCheck<?, ?> check() {
-    return new FeatureCheck<>(
-        "share groups",
-        SharePartitionStatus.OPERATION,
-        new SharePartitionStatus.Request(List.of()),
-        QueueHealth::problems);
-  }
-
-  static FeatureCheck<?, ?> limitCheck() {
-    return new FeatureCheck<>(
-        "share limits",
-        ShareLimitUsage.OPERATION,
-        new Operation.NoParameters(),
-        QueueHealth::reachedLimits);
-  }
-
-  static FeatureCheck<?, ?> retentionCheck() {
-    return new FeatureCheck<>(
-        "share retention",
-        ShareRetention.OPERATION,
-        new SharePartitionStatus.Request(List.of()),
-        QueueHealth::retentionProblems);
+  public static List<FeatureCheck<?, ?>> checks() {
+    return List.of(
+        new FeatureCheck<>(
+            "share groups",
+            SharePartitionStatus.OPERATION,
+            new SharePartitionStatus.Request(List.of()),
+            QueueHealth::problems),
+        new FeatureCheck<>(
+            "share limits",
+            ShareLimitUsage.OPERATION,
+            new Operation.NoParameters(),
+            QueueHealth::reachedLimits),
+        new FeatureCheck<>(
+            "share retention",
+            ShareRetention.OPERATION,
+            new SharePartitionStatus.Request(List.of()),
+            QueueHealth::retentionProblems));
   }
 
   private static List<Problem> retentionProblems(ClusterReport<List<ShareRetention>> report) {

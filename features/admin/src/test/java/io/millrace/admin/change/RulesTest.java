@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RulesTest {
+
+  private static final Rules RULES =
+      Rules.with(List.of(new TieringRules(), new LinkRules(), new QueueRules()));
   private static final String CONSENT = AddedTopicSettings.CONSENT_REQUIRED;
   private static final ConfigResource TOPIC = Resources.topic("t");
   private static final Usage IDLE = new Usage(Map.of(), Map.of(), true, List.of());
@@ -59,8 +62,7 @@ class RulesTest {
 
     facts.settings.put(Resources.CLUSTER, Map.of(CONSENT, "true"));
     assertThat(review(words).requiredConsent()).containsExactly(kind);
-    assertThat(Rules.ALL.review(parse(words), facts, Usage.UNKNOWN).requiredConsent())
-        .contains(kind);
+    assertThat(RULES.review(parse(words), facts, Usage.UNKNOWN).requiredConsent()).contains(kind);
     assertThat(ChangeRequest.of(parse(words)).parse()).isEqualTo(parse(words));
   }
 
@@ -102,17 +104,17 @@ class RulesTest {
             new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.APPEND);
     assertThat(review(lowerDefault).requiredConsent()).containsExactly("loses-records");
     assertThat(
-            Rules.ALL
+            RULES
                 .review(SettingChange.resolve(TOPIC, List.of(append), facts), facts, IDLE)
                 .requiredConsent())
         .containsExactly("loses-records");
-    assertThat(Rules.ALL.review(new DeleteGroup("g"), facts, Usage.UNKNOWN).requiredConsent())
+    assertThat(RULES.review(new DeleteGroup("g"), facts, Usage.UNKNOWN).requiredConsent())
         .containsExactly("loses-offsets");
 
     facts.settings.put(TOPIC, Map.of(CONSENT, "true", "retention.ms", "-1"));
     assertThat(review(lowerDefault).requiredConsent()).isEmpty();
     assertThat(
-            Rules.ALL
+            RULES
                 .review(Configure.replacing(TOPIC, Map.of(), facts), facts, IDLE)
                 .requiredConsent())
         .containsExactly("loses-records", "weakens-guarantee");
@@ -126,8 +128,8 @@ class RulesTest {
 
     assertThat(review("set-feature share.version 1").requiredConsent())
         .containsExactly("skips-records");
-    assertThat(Rules.ALL.review(unset, facts, IDLE).requiredConsent()).isEmpty();
-    assertThat(Rules.ALL.review(unset, facts, Usage.UNKNOWN).requiredConsent())
+    assertThat(RULES.review(unset, facts, IDLE).requiredConsent()).isEmpty();
+    assertThat(RULES.review(unset, facts, Usage.UNKNOWN).requiredConsent())
         .containsExactly("skips-records");
     facts.featureLevel = 1;
     assertThat(review("configure-group h " + DeadLetterSettings.TOPIC + "=dlq.h").toString())
@@ -167,7 +169,7 @@ class RulesTest {
   }
 
   private Review review(String words) {
-    return Rules.ALL.review(parse(words), facts, IDLE);
+    return RULES.review(parse(words), facts, IDLE);
   }
 
   private static Change parse(String text) {

@@ -1,5 +1,9 @@
 package io.millrace.linking.feature;
 
+import io.millrace.admin.change.LinkRules;
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.health.FeatureCheck;
+import io.millrace.admin.health.LinkHealth;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.linking.Links;
 import io.millrace.linking.host.LinkSettings;
@@ -58,6 +62,16 @@ public final class LinkingFeature implements Feature {
             "Set bootstrap.servers, security.protocol, sasl.* and ssl.* as for a Kafka client, under a name without dots");
       }
     }
+  }
+
+  @Override
+  public List<Rules> reviewRules() {
+    return List.of(new LinkRules());
+  }
+
+  @Override
+  public List<FeatureCheck<?, ?>> healthChecks() {
+    return List.of(LinkHealth.check());
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.millrace.tiering.feature;
 
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.change.TieringRules;
+import io.millrace.admin.health.BackupHealth;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.runtime.metrics.MetricSource;
@@ -44,6 +48,16 @@ public final class TieringFeature implements Feature {
   @Override
   public List<InternalTopic> internalTopics() {
     return List.of(new RemoteLogMetadataTopic());
+  }
+
+  @Override
+  public List<Rules> reviewRules() {
+    return List.of(new TieringRules());
+  }
+
+  @Override
+  public List<FeatureCheck<?, ?>> healthChecks() {
+    return List.of(BackupHealth.check());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.millrace.config.builtin;
 
+import io.millrace.admin.change.Rules;
+import io.millrace.admin.health.FeatureCheck;
 import io.millrace.linking.feature.LinkingFeature;
 import io.millrace.sharing.feature.SharingFeature;
 import io.millrace.spi.Feature;
@@ -24,6 +26,16 @@ public final class Features {
     ConfigDef all = new ConfigDef();
     ALL.forEach(feature -> feature.settings().configKeys().values().forEach(all::define));
     return all;
+  }
+
+  /// The rules of the core and of all features.
+  public static Rules reviewRules() {
+    return Rules.with(ALL.stream().flatMap(it -> it.reviewRules().stream()).toList());
+  }
+
+  /// The checks of the core and of all features.
+  public static List<FeatureCheck<?, ?>> healthChecks() {
+    return FeatureCheck.with(ALL.stream().flatMap(it -> it.healthChecks().stream()).toList());
   }
 
   public static Optional<InternalTopic> internalTopic(String name) {

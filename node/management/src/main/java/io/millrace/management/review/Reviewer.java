@@ -48,6 +48,11 @@ public record Reviewer(
   /// Below the time that the command waits for a review.
   private static final int USAGE_TIMEOUT_MS = 3_500;
 
+  /// Loaded by the first review, not by the node's start.
+  private static final class AllRules {
+    static final Rules RULES = Features.reviewRules();
+  }
+
   public MetadataFacts facts() {
     return new MetadataFacts(images.get(), node);
   }
@@ -60,7 +65,9 @@ public record Reviewer(
     } else if (change instanceof AddPartitions growth) {
       refusal = Features.internalTopic(growth.topic()).flatMap(InternalTopic::expansionError);
     }
-    return refusal.map(Review::refused).orElseGet(() -> Rules.ALL.review(change, facts, usage));
+    return refusal
+        .map(Review::refused)
+        .orElseGet(() -> AllRules.RULES.review(change, facts, usage));
   }
 
   /// For the controller, which also receives requests through brokers that do not review them.
