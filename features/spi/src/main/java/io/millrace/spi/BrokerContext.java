@@ -5,7 +5,6 @@ import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.link.CommitLeases;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
@@ -42,7 +41,7 @@ public record BrokerContext(
     TransactionCoordinator transactions,
     ShareCoordinatorHost shares,
     Supplier<MetadataImage> clientImage,
-    CommitLeases leases,
+    Consumer<CommitFence> addCommitFence,
     Authorization authorization,
     Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
     EventLoop dutyLoop) {

@@ -182,7 +182,7 @@ final class BrokerAssembly {
             coordinators.transactions(),
             coordinators.shares(),
             clients::image,
-            clients.leases(),
+            clients::addCommitFence,
             authorization,
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);

@@ -6,6 +6,7 @@ import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.health.LinkHealth;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.linking.Links;
+import io.millrace.linking.host.CommitLeases;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
 import io.millrace.linking.partition.LinkPolicies;
@@ -82,6 +83,8 @@ public final class LinkingFeature implements Feature {
   @Override
   public FeatureInstance create(BrokerContext broker) {
     broker.partitions().addPolicySource(new LinkPolicies());
+    var leases = new CommitLeases();
+    broker.addCommitFence().accept(leases);
     var local =
         new LocalBroker(
             broker.world(),
@@ -92,7 +95,7 @@ public final class LinkingFeature implements Feature {
             broker.groups(),
             broker.growth(),
             broker.transactions(),
-            broker.leases(),
+            leases,
             () -> broker.settings().get().topicDefaults(),
             broker.localApis());
     var links =

@@ -1,11 +1,12 @@
 package io.millrace.server.api;
 
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.link.CommitLeases;
+import io.millrace.spi.CommitFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -16,7 +17,7 @@ import org.apache.kafka.server.common.KRaftVersion;
 /// have applied it, so that no client is sent to a partition that this node does not serve yet.
 public final class ClientClusterView implements ClusterView, ImageListener {
 
-  private final CommitLeases leases = new CommitLeases();
+  private volatile CommitFence[] commitFences = {};
   private final String clusterId;
   private final KRaftMetadataCache cache;
   private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();
@@ -82,8 +83,29 @@ public final class ClientClusterView implements ClusterView, ImageListener {
     return quorumLeader;
   }
 
+  /// Called while the broker is assembled.
+  public void addCommitFence(CommitFence fence) {
+    commitFences =
+        Stream.concat(Stream.of(commitFences), Stream.of(fence)).toArray(CommitFence[]::new);
+  }
+
   @Override
-  public CommitLeases leases() {
-    return leases;
+  public boolean hasActiveCommitFence() {
+    for (CommitFence fence : commitFences) {
+      if (fence.isActive(image())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean fencesCommits(String topic) {
+    for (CommitFence fence : commitFences) {
+      if (fence.fences(image(), topic)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -1,8 +1,6 @@
 package io.millrace.server.api;
 
 import io.millrace.metadata.config.QueueSettings;
-import io.millrace.metadata.link.CommitLeases;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.server.common.FinalizedFeatures;
@@ -16,7 +14,10 @@ public interface ClusterView {
 
   MetadataImage image();
 
-  CommitLeases leases();
+  /// Whether a feature may fence the commits of any topic.
+  boolean hasActiveCommitFence();
+
+  boolean fencesCommits(String topic);
 
   /// The image behind Kafka's queries.
   KRaftMetadataCache cache();

@@ -89,7 +89,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
       refuse(answers, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
       return null;
     }
-    if (groups.cluster().leases().fences(image, name)) {
+    if (groups.cluster().fencesCommits(name)) {
       refuse(answers, topic, Errors.COORDINATOR_NOT_AVAILABLE);
       return null;
     }

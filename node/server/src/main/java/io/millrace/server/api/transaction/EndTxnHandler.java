@@ -33,8 +33,7 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
               .setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code()));
       return;
     }
-    if (!body.committed()
-        || !transactions.cluster().leases().anyIsMissing(transactions.cluster().image())) {
+    if (!body.committed() || !transactions.cluster().hasActiveCommitFence()) {
       end(request, body, out);
       return;
     }
@@ -42,7 +41,7 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
         .coordinator()
         .describe(body.transactionalId())
         .whenComplete((transaction, failure) -> {
-          if (failure != null || lacksLease(transaction)) {
+          if (failure != null || isFenced(transaction)) {
             out.respond(
                 new EndTxnResponseData().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
           } else {
@@ -52,12 +51,11 @@ public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
   }
 
   /// Another cluster may have taken over a topic of the transaction, and aborted it.
-  private boolean lacksLease(TransactionView transaction) {
+  private boolean isFenced(TransactionView transaction) {
     var cluster = transactions.cluster();
     return transaction.error().exception() instanceof RetriableException
         || (transaction.state() == TransactionState.ONGOING
-            && transaction.partitions().stream()
-                .anyMatch(id -> cluster.leases().fences(cluster.image(), id.topic())));
+            && transaction.partitions().stream().anyMatch(id -> cluster.fencesCommits(id.topic())));
   }
 
   private void end(Request request, EndTxnRequestData body, Responder out) {

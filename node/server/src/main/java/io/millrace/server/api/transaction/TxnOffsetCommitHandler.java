@@ -100,7 +100,7 @@ public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitR
       } else if (!known.partitions().containsKey(partition.partitionIndex())) {
         answers.addPartition(
             id, name, partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
-      } else if (transactions.cluster().leases().fences(transactions.cluster().image(), name)) {
+      } else if (transactions.cluster().fencesCommits(name)) {
         answers.addPartition(
             id, name, partition.partitionIndex(), Errors.COORDINATOR_NOT_AVAILABLE);
       } else {

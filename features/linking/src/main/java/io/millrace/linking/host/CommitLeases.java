@@ -1,5 +1,8 @@
-package io.millrace.metadata.link;
+package io.millrace.linking.host;
 
+import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.spi.CommitFence;
 import java.util.Collections;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -7,7 +10,7 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Until when this broker's coordinators may commit offsets and transactions for leased topics. Any
 /// thread.
-public final class CommitLeases {
+public final class CommitLeases implements CommitFence {
   private record Held(Map<String, Long> endNanos, LongSupplier nanos) {}
 
   private volatile Held held = new Held(Map.of(), () -> 0);
@@ -18,16 +21,18 @@ public final class CommitLeases {
   }
 
   /// False in a cluster without leases.
-  public boolean anyIsMissing(MetadataImage image) {
+  @Override
+  public boolean isActive(MetadataImage image) {
     Held current = held;
     return !LinkStore.isEmpty(image, LinkConstraints.LEASED_TABLE)
         && (current.endNanos.isEmpty()
             || current.nanos.getAsLong() >= Collections.min(current.endNanos.values()));
   }
 
+  @Override
   public boolean fences(MetadataImage image, String topic) {
     Held current = held;
-    return anyIsMissing(image)
+    return isActive(image)
         && LinkConstraints.lease(image, topic) instanceof String lease
         && current.nanos.getAsLong() >= current.endNanos.getOrDefault(lease, Long.MIN_VALUE);
   }
