@@ -1,6 +1,7 @@
 package io.millrace.toolkit;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// JSON as plain maps, lists, strings, numbers and booleans. Only Jackson's streaming core is
 /// loaded: its data binding would cost more at start than most commands take.
 public final class Json {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private Json() {}
 

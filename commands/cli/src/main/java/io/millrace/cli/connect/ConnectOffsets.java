@@ -1,7 +1,8 @@
 package io.millrace.cli.connect;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.connect.rest.ConnectClient;
 import io.millrace.connect.rest.ConnectorStatus;
@@ -61,7 +62,7 @@ final class ConnectOffsets extends ConnectorCommands.Named {
     }
     JsonNode offsets = connect.get(path + "/offsets");
     print(
-        new ObjectMapper().convertValue(offsets, Map.class),
+        JSON.convertValue(offsets, Map.class),
         offsets
             .path("offsets")
             .valueStream()

@@ -1,9 +1,10 @@
 package io.millrace.cli.connect;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.NodeProperties;
 import io.millrace.toolkit.input.TextFile;
@@ -45,9 +46,7 @@ final class ConnectorFile {
 
   static JsonNode json(Path file) {
     try {
-      return new ObjectMapper()
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .readTree(text(file));
+      return JSON.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(text(file));
     } catch (JsonProcessingException e) {
       // The parser's message quotes the input, which may be a password.
       throw CommandFailure.usage(

@@ -1,6 +1,7 @@
 package io.millrace.connect.cdc;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import io.millrace.connect.cdc.database.Capture;
 import io.millrace.connect.cdc.database.Column;
 import io.millrace.connect.cdc.database.Database;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 /// @param warnings hashes of the findings that the user has seen
 public record Baseline(
     Map<Integer, Integer> columns, List<String> partitions, List<Integer> warnings) {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public static Baseline of(Database database, Capture capture, Table table) {
     Map<Integer, Integer> columns = new TreeMap<>();

@@ -1,8 +1,9 @@
 package io.millrace.connect.rest;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.connect.rest.WorkerEndpoint.Response;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests to one worker. Failures are thrown as [CommandFailure]s.
 public final class ConnectClient {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(250);
   private static final int MAX_ERROR_CHARS = 2_000;
 

@@ -1,6 +1,7 @@
 package io.millrace.connect.worker;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.DataHome;
 import io.millrace.toolkit.Json;
@@ -95,7 +96,7 @@ public record WorkerDirectory(Path path) {
     try (FileChannel channel = openLock()) {
       return channel.tryLock() != null
           ? Optional.empty()
-          : Optional.of(new ObjectMapper().readValue(Files.readString(stateFile()), Running.class));
+          : Optional.of(JSON.readValue(Files.readString(stateFile()), Running.class));
     } catch (NoSuchFileException _) {
       return Optional.empty();
     }

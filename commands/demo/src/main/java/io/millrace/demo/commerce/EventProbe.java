@@ -1,7 +1,8 @@
 package io.millrace.demo.commerce;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.demo.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// A `read_committed` consumer that measures the time from each database commit to the arrival of
 /// its event.
 final class EventProbe implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /// The latencies cover the measured periods only, and are null without a sample.
   ///

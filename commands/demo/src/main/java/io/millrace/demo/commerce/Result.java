@@ -1,6 +1,7 @@
 package io.millrace.demo.commerce;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.plot.Html;
@@ -35,9 +36,8 @@ public record Result(
       Map<String, Map<String, Long>> stores,
       List<String> differences) {
     static Audit parse(String region, String json) throws IOException {
-      var mapper = new ObjectMapper();
-      return mapper.treeToValue(
-          mapper.readValue(json, ObjectNode.class).put("region", region), Audit.class);
+      return JSON.treeToValue(
+          JSON.readValue(json, ObjectNode.class).put("region", region), Audit.class);
     }
 
     List<String> header() {

@@ -1,6 +1,7 @@
 package io.millrace.metadata.link;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import io.millrace.metadata.peer.WireTags;
 import java.io.IOException;
 import java.util.List;
@@ -59,11 +60,6 @@ public record LinkUpdate(
   /// Changes the settings of a mirror, which the controller refuses to do for clients.
   public record SettingsChange(String topic, Map<String, String> values, List<String> deleted) {}
 
-  /// Loaded by the first link update, not by every change of a setting.
-  private static final class Json {
-    static final ObjectMapper MAPPER = new ObjectMapper();
-  }
-
   public static LinkUpdate of(Put... puts) {
     return new LinkUpdate(List.of(puts), List.of(), List.of(), List.of(), 0);
   }
@@ -103,7 +99,7 @@ public record LinkUpdate(
         .unknownTaggedFields()
         .add(
             new RawTaggedField(
-                WireTags.LINK_UPDATE, Utils.utf8(Json.MAPPER.valueToTree(this).toString())));
+                WireTags.LINK_UPDATE, Utils.utf8(JSON.valueToTree(this).toString())));
     return request;
   }
 
@@ -115,8 +111,7 @@ public record LinkUpdate(
   /// @throws InvalidRequestException if the field is malformed
   public static LinkUpdate from(IncrementalAlterConfigsRequestData request) {
     try {
-      return Json.MAPPER.readValue(
-          request.unknownTaggedFields().getFirst().data(), LinkUpdate.class);
+      return JSON.readValue(request.unknownTaggedFields().getFirst().data(), LinkUpdate.class);
     } catch (IOException e) {
       throw new InvalidRequestException("Malformed link update.", e);
     }

@@ -1,6 +1,7 @@
 package io.millrace.metadata.raft;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -18,7 +19,6 @@ import java.util.Map;
 /// Jackson's own ways are too slow before the first election (decision 10). An `ObjectMapper` loads
 /// 400 classes. Any parser initializes `BigDecimal`, which takes 30 ms on JDK 25.
 final class JsonText {
-  private static final JsonFactory STREAMS = new JsonFactory();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   /// A voter's file has three levels.
@@ -134,7 +134,7 @@ final class JsonText {
   /// A tree as one line.
   static byte[] write(JsonNode tree) throws IOException {
     var text = new ByteArrayOutputStream();
-    try (JsonGenerator generator = STREAMS.createGenerator(text)) {
+    try (JsonGenerator generator = FACTORY.createGenerator(text)) {
       write(tree, generator);
     }
     return text.toByteArray();

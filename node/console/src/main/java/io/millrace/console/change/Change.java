@@ -1,9 +1,10 @@
 package io.millrace.console.change;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.console.call.Visitor;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -23,8 +24,6 @@ record Change(
     String what,
     @JsonIgnore String type,
     @JsonIgnore String name) {
-
-  private static final JsonMapper JSON = new JsonMapper();
 
   /// Null for a line that is cut off, or tells of something else.
   static @Nullable Change of(String line) {

@@ -1,7 +1,8 @@
 package io.millrace.console.signin;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.network.http.OutboundHttp;
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +34,6 @@ final class OpenIdProvider {
   private static final int MOST_BYTES = 1 << 20;
   private static final int CLOCK_SKEW_S = 30;
   private static final long DISCOVERY_NANOS = TimeUnit.MINUTES.toNanos(5);
-  private static final JsonMapper JSON = new JsonMapper();
 
   /// The provider has answered, but does not vouch for the visitor. The message holds no token.
   static final class Refused extends Exception {

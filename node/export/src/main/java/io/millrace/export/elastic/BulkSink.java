@@ -1,7 +1,8 @@
 package io.millrace.export.elastic;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.export.delivery.HttpSender;
 import io.millrace.export.delivery.Outbox;
 import io.millrace.export.delivery.SendResult;
@@ -22,7 +23,6 @@ public final class BulkSink implements Outbox.Sink<Document> {
   private static final int CONFLICT = 409;
 
   private final HttpSender server;
-  private final ObjectMapper mapper = new ObjectMapper();
 
   public BulkSink(HttpSender server) {
     this.server = server;
@@ -52,7 +52,7 @@ public final class BulkSink implements Outbox.Sink<Document> {
   }
 
   private SendResult<Document> sorted(List<Document> batch, byte[] body) throws IOException {
-    JsonNode items = mapper.readTree(body).path("items");
+    JsonNode items = JSON.readTree(body).path("items");
     if (items.size() != batch.size()) {
       throw new IOException("invalid response to a bulk request");
     }
@@ -81,7 +81,7 @@ public final class BulkSink implements Outbox.Sink<Document> {
 
   private String reason(byte @Nullable [] body) {
     try {
-      return describe(mapper.readTree(body == null ? new byte[0] : body).path("error"));
+      return describe(JSON.readTree(body == null ? new byte[0] : body).path("error"));
     } catch (IOException _) {
       return "";
     }

@@ -1,6 +1,7 @@
 package io.millrace.benchmark.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.admin.plot.TimePlot;
@@ -9,10 +10,9 @@ import java.util.Locale;
 
 /// The report as one line of JSON, single runs included.
 public final class Json {
-  private final ObjectMapper mapper = new ObjectMapper();
 
   public String of(Report report) {
-    ObjectNode root = mapper.createObjectNode();
+    ObjectNode root = JSON.createObjectNode();
     ObjectNode conditions = root.putObject("conditions");
     report.conditions().forEach(conditions::put);
     ArrayNode rows = root.putArray("rows");
@@ -52,7 +52,7 @@ public final class Json {
         ArrayNode seconds = values.putArray("p99_ms_by_second");
         Arrays.stream(latency.values())
             .forEach(ms -> seconds.add(Double.isNaN(ms) ? null : Double.valueOf(ms)));
-        values.set("events", mapper.valueToTree(latency.marks()));
+        values.set("events", JSON.valueToTree(latency.marks()));
       }
     }
     ArrayNode failures = node.putArray("failures");

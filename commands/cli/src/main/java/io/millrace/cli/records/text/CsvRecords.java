@@ -1,6 +1,7 @@
 package io.millrace.cli.records.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.toolkit.input.CsvTable;
 import io.millrace.toolkit.input.DoubtfulInput;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Each row of a table is a JSON object; the header gives the names. Every cell stays the text that
 /// it is: nobody guesses what `1.234` or `01/02/2026` means. The key may be a column.
 public final class CsvRecords implements RecordReader {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private final CsvTable table;
   private final int keyColumn;

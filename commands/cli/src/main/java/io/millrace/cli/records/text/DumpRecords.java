@@ -1,6 +1,7 @@
 package io.millrace.cli.records.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// The records that `consume --json` printed, with all that they had: partition, time, key, value,
 /// headers, null and binary ones too. The JSON of `kcat -J` and `rpk topic consume` will do.
 public final class DumpRecords implements RecordReader {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private final JsonValues values;
 

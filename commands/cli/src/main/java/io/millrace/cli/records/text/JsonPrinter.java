@@ -1,13 +1,13 @@
 package io.millrace.cli.records.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import io.millrace.admin.records.RecordDump;
 import java.io.IOException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /// Prints one [RecordDump] per line. [DumpRecords] reads them back.
 public final class JsonPrinter implements RecordPrinter {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private final RecordOutput out;
 

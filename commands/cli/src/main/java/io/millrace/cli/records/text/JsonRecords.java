@@ -1,6 +1,7 @@
 package io.millrace.cli.records.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Each JSON value is a record's value, as it is written. The key may be one of its fields.
 public final class JsonRecords implements RecordReader {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private final JsonValues values;
   private final @Nullable String keyField;

@@ -1,7 +1,8 @@
 package io.millrace.connect.cdc.database;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,6 @@ public record Column(
   ///
   /// @param expression SQL; for an array, it returns a JSON array of text
   public record Reader(String expression, Encoding encoding, boolean array) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     Reader(String expression, Encoding encoding) {
       this(expression, encoding, false);

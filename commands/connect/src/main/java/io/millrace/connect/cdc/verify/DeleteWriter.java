@@ -1,5 +1,7 @@
 package io.millrace.connect.cdc.verify;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.cdc.database.CaptureSettings;
 import io.millrace.connect.cdc.database.Table;
@@ -114,7 +116,7 @@ final class DeleteWriter implements AutoCloseable {
   private void send(Difference extra) {
     CaptureSettings settings = sources.capture().settings();
     long nowMs = System.currentTimeMillis();
-    ObjectNode event = RowFormat.JSON.createObjectNode();
+    ObjectNode event = JSON.createObjectNode();
     event.set("before", RowFormat.parse(Utils.utf8(extra.key())));
     event
         .putNull("after")

@@ -1,7 +1,8 @@
 package io.millrace.connect.cdc.verify;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.connect.cdc.database.Column;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the rows of one table, and the records of its topic, into [Version]s.
 final class RowFormat {
-  static final ObjectMapper JSON = new ObjectMapper();
 
   private static final int MAX_ROW_LABEL_CHARS = 200;
 

@@ -1,8 +1,9 @@
 package io.millrace.tiering.store.objects;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.store.PartitionManifest;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// 0.4 refuse unknown fields and versions, but stop reading after the first value.
 final class ManifestFormat {
   private static final int VERSION = 2;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /// @param defaults since version 2
   /// @param segments Kafka's `RemoteLogSegmentMetadataRecord` of each, in Base64

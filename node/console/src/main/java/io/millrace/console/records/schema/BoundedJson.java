@@ -1,6 +1,7 @@
 package io.millrace.console.records.schema;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static io.millrace.metadata.json.JsonStreams.FACTORY;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.IOException;
 /// Writes JSON that cannot outgrow its source by much: a list of a billion nulls takes 5 bytes.
 final class BoundedJson {
 
-  private static final JsonFactory FACTORY = new JsonFactory();
   private static final int ALWAYS_ALLOWED = 1 << 20;
   private static final int GROWTH = 16;
   private static final int MOST = 128 << 20;

@@ -1,7 +1,8 @@
 package io.millrace.console.records.schema;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.console.records.schema.RegisteredSchema.Reference;
 import io.millrace.network.http.OutboundHttp;
 import java.io.IOException;
@@ -22,7 +23,6 @@ final class SchemaRegistry {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int MOST_BYTES = 8 << 20;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /// Statuses that concern one schema. They must not suspend the lookups of other schemas.
   private static final Set<Integer> NO_SCHEMA = Set.of(400, 403, 404, 422);

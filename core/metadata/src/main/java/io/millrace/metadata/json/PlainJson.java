@@ -1,0 +1,12 @@
+package io.millrace.metadata.json;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/// Data binding with Jackson's defaults. It loads 400 classes, so a node's start must not use it.
+public final class PlainJson {
+
+  /// Shared: for other settings, derive a reader or a writer.
+  public static final ObjectMapper JSON = new ObjectMapper();
+
+  private PlainJson() {}
+}
