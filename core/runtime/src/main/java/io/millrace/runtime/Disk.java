@@ -95,6 +95,21 @@ public interface Disk {
   /// Moves atomically, replacing a file at `to`. Durable only after [#syncDirectory] of the parent.
   void rename(Path from, Path to) throws IOException;
 
+  /// Renames `NAME` to `NAME.1`, `NAME.1` to `NAME.2`, and so on. The oldest file is dropped.
+  ///
+  /// @param files the number of files to keep, including a new `NAME`
+  default void rotate(Path path, int files) throws IOException {
+    for (int i = files - 1; i > 0; i--) {
+      Path newer = i == 1 ? path : Path.of(path + "." + (i - 1));
+      if (exists(newer)) {
+        rename(newer, Path.of(path + "." + i));
+      }
+    }
+    if (files == 1) {
+      delete(path);
+    }
+  }
+
   /// Gives a file a second name. A file system without hard links copies it.
   void link(Path existing, Path name) throws IOException;
 

@@ -1,11 +1,11 @@
 package io.millrace.cli.logging;
 
+import io.millrace.runtime.real.file.NioDisk;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /// A file that begins anew when it is full: `node.log`, and before it `node.log.1`, `node.log.2`
 /// and so on. It is looked at on each [#flush], so that lines stay whole.
@@ -64,22 +64,13 @@ public final class RotatingFile extends OutputStream {
       return;
     }
     try {
-      for (int i = files - 1; i > 0; i--) {
-        Path newer = i == 1 ? path : numbered(i - 1);
-        if (Files.exists(newer)) {
-          Files.move(newer, numbered(i), StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
+      new NioDisk().rotate(path, files);
     } catch (IOException _) {
       return;
     }
     OutputStream full = open;
     open = new FileOutputStream(path.toFile(), true);
     full.close();
-  }
-
-  private Path numbered(int number) {
-    return path.resolveSibling(path.getFileName() + "." + number);
   }
 
   @Override

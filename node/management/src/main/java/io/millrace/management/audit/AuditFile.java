@@ -36,7 +36,7 @@ final class AuditFile {
       if (size > 0 && size + bytes.length > mostBytes) {
         file.sync();
         close();
-        rotate();
+        disk.rotate(path, files);
         file = open();
       }
       file.write(ByteBuffer.wrap(bytes), size);
@@ -82,24 +82,6 @@ final class AuditFile {
       disk.createDirectories(directory);
       disk.syncDirectory(parent);
     }
-  }
-
-  private void rotate() throws IOException {
-    if (files == 1) {
-      disk.delete(path);
-      return;
-    }
-    disk.delete(older(files - 1));
-    for (int i = files - 2; i > 0; i--) {
-      if (disk.exists(older(i))) {
-        disk.rename(older(i), older(i + 1));
-      }
-    }
-    disk.rename(path, older(1));
-  }
-
-  private Path older(int number) {
-    return path.resolveSibling(path.getFileName() + "." + number);
   }
 
   void close() {
