@@ -13,11 +13,11 @@ import io.millrace.console.call.Visitor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +33,7 @@ public final class Plans {
   private final Routes routes;
   private final SecureRandom random = new SecureRandom();
 
-  /// The oldest first.
-  private final Map<String, Kept> plans = new LinkedHashMap<>();
+  private final Cache<String, Kept> plans = new LRUCache<>(MOST);
 
   private Plans(Routes routes) {
     this.routes = routes;
@@ -82,10 +81,6 @@ public final class Plans {
     random.nextBytes(bytes);
     String id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     plans.put(id, plan);
-    for (Iterator<Kept> oldest = plans.values().iterator(); plans.size() > MOST; ) {
-      oldest.next();
-      oldest.remove();
-    }
     return id;
   }
 

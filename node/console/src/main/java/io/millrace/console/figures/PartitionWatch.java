@@ -3,9 +3,10 @@ package io.millrace.console.figures;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.console.report.Reports;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions of the topics whose pages are open, from their leaders. Any thread that may
@@ -19,9 +20,7 @@ public final class PartitionWatch {
 
   private final Reports reports;
 
-  /// The topic that was asked for longest ago first.
-  private final LinkedHashMap<String, Kept<Map<Integer, Seen>>> topics =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final Cache<String, Kept<Map<Integer, Seen>>> topics = new LRUCache<>(MOST_TOPICS);
 
   public PartitionWatch(Reports reports) {
     this.reports = reports;
@@ -33,9 +32,10 @@ public final class PartitionWatch {
   }
 
   private synchronized Kept<Map<Integer, Seen>> kept(String topic) {
-    var kept = topics.computeIfAbsent(topic, _ -> new Kept<>(1_000, new Looks(topic)));
-    if (topics.size() > MOST_TOPICS) {
-      topics.pollFirstEntry();
+    var kept = topics.get(topic);
+    if (kept == null) {
+      kept = new Kept<>(1_000, new Looks(topic));
+      topics.put(topic, kept);
     }
     return kept;
   }

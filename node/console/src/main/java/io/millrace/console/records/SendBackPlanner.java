@@ -17,9 +17,10 @@ import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
+import org.apache.kafka.common.cache.SynchronizedCache;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send-back`: the records of a dead-letter topic to where they came from.
@@ -37,13 +38,7 @@ final class SendBackPlanner implements Planner {
 
   private final Reading reading;
   private final boolean hasRegistry;
-  private final Map<Question, Counted> counted =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Question, Counted> eldest) {
-          return size() > MOST_KNOWN;
-        }
-      };
+  private volatile Cache<Question, Counted> counted = emptyCache();
 
   SendBackPlanner(Reading reading, boolean hasRegistry) {
     this.hasRegistry = hasRegistry;
@@ -81,19 +76,19 @@ final class SendBackPlanner implements Planner {
         .with(progress -> run(visitor, letters, survey, progress));
   }
 
+  private static Cache<Question, Counted> emptyCache() {
+    return new SynchronizedCache<>(new LRUCache<>(MOST_KNOWN));
+  }
+
   private Survey survey(Question question, DeadLetters letters)
       throws CallFailure, InterruptedException {
-    synchronized (counted) {
-      Counted known = counted.get(question);
-      if (known != null && System.nanoTime() - known.atNanos < FRESH_NANOS) {
-        return known.survey;
-      }
+    Counted known = counted.get(question);
+    if (known != null && System.nanoTime() - known.atNanos < FRESH_NANOS) {
+      return known.survey;
     }
     try (TopicReader reader = reading.open(question.from)) {
       Survey survey = Survey.of(letters, reading.clients().admin(), reader);
-      synchronized (counted) {
-        counted.put(question, new Counted(survey, System.nanoTime()));
-      }
+      counted.put(question, new Counted(survey, System.nanoTime()));
       return survey;
     } catch (IOException e) {
       throw new CallFailure(503, "The records cannot be counted: " + e.getMessage());
@@ -176,9 +171,7 @@ final class SendBackPlanner implements Planner {
       throws CallFailure, IOException, InterruptedException {
     visitor.requireChanges();
     Reading.requireRead(visitor, letters.from());
-    synchronized (counted) {
-      counted.clear();
-    }
+    counted = emptyCache();
     var back =
         new SendBack(
             reading.clients(),

@@ -1,10 +1,11 @@
 package io.millrace.console.signin;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,8 @@ final class Sessions {
 
   private final LongSupplier nanos;
 
-  /// By the cookie; who made a call longest ago first.
-  private final LinkedHashMap<String, Session> sessions = new LinkedHashMap<>();
+  /// By cookie.
+  private final Cache<String, Session> sessions = new LRUCache<>(MOST);
 
   Sessions(LongSupplier nanos) {
     this.nanos = nanos;
@@ -55,21 +56,19 @@ final class Sessions {
     String cookie = TokenDoor.newToken();
     long now = nanos.getAsLong();
     sessions.put(cookie, new Session(user, holds, now, now));
-    if (sessions.size() > MOST) {
-      sessions.pollFirstEntry();
-    }
     return setCookie(cookie);
   }
 
   /// Null where the browser has no session.
   synchronized @Nullable KafkaPrincipal user(@Nullable String cookies) {
     String cookie = cookie(cookies);
-    Session session = sessions.remove(cookie);
+    Session session = sessions.get(cookie);
     long now = nanos.getAsLong();
     if (session == null
         || now - session.usedNanos > IDLE_NANOS
         || now - session.beganNanos > LONGEST_NANOS
         || !session.holds.getAsBoolean()) {
+      sessions.remove(cookie);
       return null;
     }
     sessions.put(cookie, new Session(session.user, session.holds, session.beganNanos, now));

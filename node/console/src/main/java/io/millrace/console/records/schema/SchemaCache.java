@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +28,7 @@ final class SchemaCache {
   private record Known(@Nullable CompiledSchema schema, long sinceNanos) {}
 
   private final SchemaRegistry registry;
-  private final Map<SchemaId, Known> known =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<SchemaId, Known> eldest) {
-          return size() > MOST;
-        }
-      };
+  private final Cache<SchemaId, Known> known = new LRUCache<>(MOST);
 
   /// Failed lookups by subject. Other binary formats can look like a new id in every record.
   private final Map<String, Integer> misses = new HashMap<>();
