@@ -4,7 +4,7 @@ package io.millrace.log.history;
 public sealed interface Decision {
 
   /// The local copy keeps its records.
-  enum Keep implements Decision {
+  enum Keep implements Decision, Policy.Cell {
     /// Nothing needs to change.
     CONTINUE,
     /// It takes the records that it lacks from the other copy.
@@ -12,7 +12,9 @@ public sealed interface Decision {
     /// The comparison needs more input.
     READ,
     /// It takes no records until the comparison has another result, or an operator acts.
-    WAIT
+    WAIT,
+    /// Its diverged remote segments stay in the store, but are left out of the catalog.
+    EXCLUDE
   }
 
   /// The records from `offset` to `endOffset` are removed, through [TruncationDriver].

@@ -1,10 +1,17 @@
 package io.millrace.log.history;
 
+import static io.millrace.log.history.Decision.Keep.CONTINUE;
+import static io.millrace.log.history.Decision.Keep.COPY;
+import static io.millrace.log.history.Decision.Keep.EXCLUDE;
+import static io.millrace.log.history.Decision.Keep.READ;
+import static io.millrace.log.history.Decision.Keep.WAIT;
+import static io.millrace.log.history.Policy.Removal.TRUNCATE;
+
 import io.millrace.log.history.Comparison.Diverged;
 import io.millrace.log.history.Comparison.Unknown;
 import io.millrace.log.history.Decision.Keep;
 import io.millrace.log.history.Decision.SaveThenTruncate;
-import io.millrace.runtime.Invariant;
+import java.util.List;
 
 /// Decides what each [Role] does with the result of a comparison.
 ///
@@ -14,52 +21,38 @@ public final class Policy {
 
   /// One column for each [Role]. Two unknown results truncate, both after a save: a failover has
   /// accepted the loss of its tail, and a corrupt follower cannot append until it has truncated.
-  static final String TABLE =
-      """
-                          FOLLOWER  ELECTED   REPAIR  MIRROR    TIERING
-      SAME                CONTINUE  CONTINUE  COPY    CONTINUE  CONTINUE
-      BEHIND              COPY      COPY      COPY    COPY      COPY
-      AHEAD               TRUNCATE  CONTINUE  WAIT    WAIT      CONTINUE
-      NEED_BATCHES        READ      READ      READ    READ      READ
-      NEED_EPOCH_END      TRUNCATE  CONTINUE  WAIT    READ      READ
-      EPOCHS_DIFFER       TRUNCATE  CONTINUE  WAIT    TRUNCATE  TRUNCATE
-      RECORDS_DIFFER      TRUNCATE  CONTINUE  WAIT    WAIT      TRUNCATE
-      TRIMMED             COPY      COPY      WAIT    COPY      CONTINUE
-      TRIMMED_FAILED_OVER COPY      CONTINUE  WAIT    TRUNCATE  CONTINUE
-      COMPACTED           CONTINUE  CONTINUE  WAIT    CONTINUE  COPY
-      COMPACTED_SWITCHED  CONTINUE  CONTINUE  WAIT    TRUNCATE  COPY
-      UNREADABLE          WAIT      CONTINUE  WAIT    WAIT      COPY
-      UNREADABLE_ACCEPTED WAIT      CONTINUE  WAIT    CONTINUE  COPY
-      OTHER_SIZE          TRUNCATE  CONTINUE  READ    WAIT      COPY
-      OTHER_SIZE_ELIGIBLE WAIT      CONTINUE  READ    WAIT      COPY
-      """;
-
   private enum Row {
-    SAME,
-    BEHIND,
-    AHEAD,
-    NEED_BATCHES,
-    NEED_EPOCH_END,
-    EPOCHS_DIFFER,
-    RECORDS_DIFFER,
-    TRIMMED,
-    TRIMMED_FAILED_OVER,
-    COMPACTED,
-    COMPACTED_SWITCHED,
-    UNREADABLE,
-    UNREADABLE_ACCEPTED,
-    OTHER_SIZE,
-    OTHER_SIZE_ELIGIBLE
+    // FOLLOWER, ELECTED, REPAIR, MIRROR, TIERING
+    SAME(CONTINUE, CONTINUE, COPY, CONTINUE, CONTINUE),
+    BEHIND(COPY, COPY, COPY, COPY, COPY),
+    AHEAD(TRUNCATE, CONTINUE, WAIT, WAIT, CONTINUE),
+    NEED_BATCHES(READ, READ, READ, READ, READ),
+    NEED_EPOCH_END(TRUNCATE, CONTINUE, WAIT, READ, READ),
+    EPOCHS_DIFFER(TRUNCATE, CONTINUE, WAIT, TRUNCATE, EXCLUDE),
+    RECORDS_DIFFER(TRUNCATE, CONTINUE, WAIT, WAIT, EXCLUDE),
+    TRIMMED(COPY, COPY, WAIT, COPY, CONTINUE),
+    TRIMMED_FAILED_OVER(COPY, CONTINUE, WAIT, TRUNCATE, CONTINUE),
+    COMPACTED(CONTINUE, CONTINUE, WAIT, CONTINUE, COPY),
+    COMPACTED_SWITCHED(CONTINUE, CONTINUE, WAIT, TRUNCATE, COPY),
+    UNREADABLE(WAIT, CONTINUE, WAIT, WAIT, COPY),
+    UNREADABLE_ACCEPTED(WAIT, CONTINUE, WAIT, CONTINUE, COPY),
+    OTHER_SIZE(TRUNCATE, CONTINUE, READ, WAIT, COPY),
+    OTHER_SIZE_ELIGIBLE(WAIT, CONTINUE, READ, WAIT, COPY);
+
+    @SuppressWarnings("ImmutableEnumChecker") // An immutable list of enum constants.
+    private final List<Cell> byRole;
+
+    Row(Cell follower, Cell elected, Cell repair, Cell mirror, Cell tiering) {
+      byRole = List.of(follower, elected, repair, mirror, tiering);
+    }
   }
 
-  private static final String[][] CELLS = new String[Row.values().length][];
+  /// An entry of the table.
+  sealed interface Cell permits Keep, Removal {}
 
-  static {
-    String[] lines = TABLE.split("\n", -1);
-    for (Row row : Row.values()) {
-      CELLS[row.ordinal()] = lines[row.ordinal() + 1].split(" +", -1);
-      Invariant.check(CELLS[row.ordinal()][0].equals(row.name()), "the rows are in order");
-    }
+  /// Becomes a [SaveThenTruncate] with the comparison's offsets.
+  enum Removal implements Cell {
+    TRUNCATE
   }
 
   private Policy() {}
@@ -67,12 +60,12 @@ public final class Policy {
   public static Decision decide(Role role, Comparison comparison, Facts facts) {
     if (comparison instanceof BatchSearch search
         && search.divergence() instanceof Diverged found
-        && decide(role, found, facts) == Keep.WAIT) {
+        && decide(role, found, facts) == WAIT) {
       // The exact offset would not change the decision.
-      return Keep.WAIT;
+      return WAIT;
     }
-    String action = CELLS[rowOf(comparison, facts).ordinal()][role.ordinal() + 1];
-    return action.equals("TRUNCATE") ? truncation(comparison, facts) : Keep.valueOf(action);
+    Cell cell = rowOf(comparison, facts).byRole.get(role.ordinal());
+    return cell instanceof Keep keep ? keep : truncation(comparison, facts);
   }
 
   private static Row rowOf(Comparison comparison, Facts facts) {

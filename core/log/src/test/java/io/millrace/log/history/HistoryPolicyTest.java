@@ -44,6 +44,13 @@ class HistoryPolicyTest {
   }
 
   @Test
+  void divergedRemoteSegmentsAreExcludedAndNotTruncated() {
+    assertThat(
+            Policy.decide(Role.TIERING, Comparison.Diverged.byEpochs(5), Facts.ofCommitted(2, 10)))
+        .isEqualTo(Decision.Keep.EXCLUDE);
+  }
+
+  @Test
   void aFailedSaveTruncatesNothing() {
     assertThat(
             TruncationDriver.<String>run(

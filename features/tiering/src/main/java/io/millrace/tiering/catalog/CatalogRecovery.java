@@ -6,7 +6,6 @@ import io.millrace.log.history.Comparison;
 import io.millrace.log.history.Comparison.Diverged;
 import io.millrace.log.history.Decision;
 import io.millrace.log.history.Decision.Keep;
-import io.millrace.log.history.Decision.SaveThenTruncate;
 import io.millrace.log.history.Facts;
 import io.millrace.log.history.Policy;
 import io.millrace.log.history.Role;
@@ -242,8 +241,7 @@ public final class CatalogRecovery {
     }
     // Matching records may belong to a transaction whose commit was undone.
     long from =
-        decision instanceof SaveThenTruncate
-                || (isUnverified() && stored.mayHaveCompactedLocalOffsets())
+        decision == Keep.EXCLUDE || (isUnverified() && stored.mayHaveCompactedLocalOffsets())
             ? Math.max(plan.lastLiveStart(), log.localStartOffset())
             : Long.MAX_VALUE;
     PartitionManifest listed = stored.undoneFrom(from, plan);
