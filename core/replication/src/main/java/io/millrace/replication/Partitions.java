@@ -31,18 +31,14 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.ConfigurationsDelta;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -99,23 +95,6 @@ public final class Partitions implements ImageListener {
   private final LoadListener loadListener;
   private final List<ImageListener> followers;
 
-  /// Told once, on the metadata loop, when the logs are loaded and the first image is applied.
-  @FunctionalInterface
-  public interface LoadListener {
-    /// @param failure null when all went well
-    void onLoaded(@Nullable IOException failure);
-
-    /// Starts the load, on the metadata loop.
-    ///
-    /// @param load takes whether the metadata was restored since this broker last ran
-    default void beforeLoad(MetadataImage image, Consumer<Boolean> load) {
-      load.accept(false);
-    }
-
-    /// Called before [#onLoaded], while nothing else uses the logs.
-    default void onOpened(MetadataImage image, List<HostedLog> logs) {}
-  }
-
   /// @param peers the way to the brokers that leaders are fetched from
   /// @param brokerEpoch of this incarnation, negative while it is not registered
   /// @param metadataLoop where images arrive
@@ -162,7 +141,7 @@ public final class Partitions implements ImageListener {
             directories,
             environment,
             services,
-            new LateReplicas(metadataLoop, this::hostLate),
+            new LateReplicas(metadataLoop, late -> services.roles().during(() -> hostLate(late))),
             missing);
 
     this.moves =
@@ -264,17 +243,9 @@ public final class Partitions implements ImageListener {
         step.run();
       }
       moves.resume(table);
-      found.forEach(this::repair);
+      found.forEach(services.repairs()::onLoaded);
     }
     loadListener.onLoaded(failure);
-  }
-
-  /// What the start has found.
-  private void repair(HostedLog hosted) {
-    hosted
-        .log()
-        .corruption()
-        .forEach(range -> services.repairs().onCorruption(hosted.partition(), range));
   }
 
   @Override
@@ -316,14 +287,23 @@ public final class Partitions implements ImageListener {
       for (Uuid deleted : topics.deletedTopicIds()) {
         deleteTopic(draft, deleted);
       }
-      for (TopicDelta topic : inOrder(topics)) {
+      for (TopicDelta topic :
+          topics.changedTopics().values().stream()
+              .sorted(Comparator.comparing(TopicDelta::name))
+              .toList()) {
         apply(draft, image, topic);
       }
       table = draft.publish();
     }
     ConfigurationsDelta configs = delta.configsDelta();
     if (configs != null) {
-      reconfigure(configs, settings.changedTopics(delta, image), image);
+      if (TopicPolicies.changesBrokers(configs)) {
+        services.quotas().follow(image, brokerId);
+      }
+      services.quotas().followReassignments(configs.changes().keySet(), image.configs(), brokerId);
+      for (HostedTopic topic : settings.affected(table, delta, image)) {
+        reconfigure(topic, settings.of(image, topic.name()));
+      }
     }
     fetchers.begin();
   }
@@ -332,10 +312,6 @@ public final class Partitions implements ImageListener {
     if (stopped) {
       return;
     }
-    services.roles().during(() -> host(replicas));
-  }
-
-  private void host(List<TopicIdPartition> replicas) {
     TopicTable.Draft draft = table.draft();
     for (TopicIdPartition id : replicas) {
       TopicImage topic = lastImage.topics().getTopic(id.topicId());
@@ -355,12 +331,6 @@ public final class Partitions implements ImageListener {
   /// Whether the metadata has the registration of this incarnation. For followers of images.
   public boolean isRegistered() {
     return services.isRegistered();
-  }
-
-  private static List<TopicDelta> inOrder(TopicsDelta topics) {
-    TreeMap<String, TopicDelta> byName = new TreeMap<>();
-    topics.changedTopics().values().forEach(topic -> byName.put(topic.name(), topic));
-    return List.copyOf(byName.values());
   }
 
   private void apply(TopicTable.Draft draft, MetadataImage image, TopicDelta topic) {
@@ -458,38 +428,6 @@ public final class Partitions implements ImageListener {
     fetchers.unfollow(partition);
     moves.cancel(partition.topicPartition());
     logs.delete(partition, reason);
-  }
-
-  /// @param newPolicy selects the topics whose policy has changed; null for none
-  private void reconfigure(
-      ConfigurationsDelta configs, @Nullable Predicate<String> newPolicy, MetadataImage image) {
-    boolean all = false;
-    for (ConfigResource resource : configs.changes().keySet()) {
-      all |= resource.type() == ConfigResource.Type.BROKER;
-    }
-    if (all) {
-      services.quotas().follow(image, brokerId);
-    }
-    services.quotas().followReassignments(configs.changes().keySet(), image.configs(), brokerId);
-    for (HostedTopic topic : all || newPolicy != null ? table.topics() : namedIn(configs)) {
-      if (all
-          || (newPolicy != null && newPolicy.test(topic.name()))
-          || configs
-              .changes()
-              .containsKey(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))) {
-        reconfigure(topic, settings.of(image, topic.name()));
-      }
-    }
-  }
-
-  private Collection<HostedTopic> namedIn(ConfigurationsDelta configs) {
-    return configs.changes().keySet().stream()
-        .map(ConfigResource::name)
-        .distinct()
-        .sorted()
-        .map(table::topic)
-        .filter(Objects::nonNull)
-        .toList();
   }
 
   private void reconfigure(HostedTopic topic, TopicSettings topicSettings) {

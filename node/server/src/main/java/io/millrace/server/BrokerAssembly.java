@@ -15,6 +15,7 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.replication.LoadListener;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.Isolation;
@@ -321,7 +322,7 @@ final class BrokerAssembly {
     }
   }
 
-  private final class LogLoad implements Partitions.LoadListener {
+  private final class LogLoad implements LoadListener {
     @Override
     public void beforeLoad(MetadataImage image, Consumer<Boolean> load) {
       quorum.detectRestore(image, load);

@@ -7,6 +7,7 @@ import io.millrace.log.compact.Compactor;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.history.Decision;
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.replication.fetcher.FetcherHost;
@@ -62,7 +63,6 @@ public final class CorruptionRepairs implements ScrubListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionRepairs.class);
 
-  private static final int PIECE_BYTES = 1 << 20;
   private static final int MOST_WAITING = 10_000;
 
   /// Stands for remote storage among the ids of brokers.
@@ -108,73 +108,6 @@ public final class CorruptionRepairs implements ScrubListener {
     this.loop = host.world().loops().getFirst();
   }
 
-  /// One range on its way to be whole.
-  private static final class Repair {
-    final Partition partition;
-    CorruptRange range;
-    final Deque<Integer> sources = new ArrayDeque<>();
-
-    /// A replica did not answer, which may have it.
-    boolean unheard;
-
-    /// What a replica has in place of the very same bytes, while it is asked for that.
-    @Nullable RangeCopy copy;
-
-    int failures;
-
-    /// Whether it is asked for as the leader that its followers know.
-    boolean asLeader;
-
-    Repair(Partition partition, CorruptRange range) {
-      this.partition = partition;
-      this.range = range;
-    }
-
-    void dropCopy() {
-      if (copy != null) {
-        copy.batches().release();
-        copy = null;
-      }
-    }
-
-    long nextOffset() {
-      return copy == null ? range.firstOffset() : copy.next();
-    }
-
-    int nextBytes() {
-      return copy == null ? Math.min(range.length(), PIECE_BYTES) : PIECE_BYTES;
-    }
-
-    /// Not where its records are deleted meanwhile.
-    boolean isNeeded() {
-      return partition.corruption().contains(range)
-          && range.nextOffset() > partition.logStartOffset();
-    }
-
-    boolean isAbandoned() {
-      return partition.corruption().isAbandoned(range);
-    }
-
-    /// Whether a source's error means that it has no copy. A replica that waits for the same repair
-    /// responds like one whose disk is offline, so only the operator can end that wait.
-    boolean isFinal(Errors error) {
-      return error == Errors.CORRUPT_MESSAGE
-          || error == Errors.OFFSET_OUT_OF_RANGE
-          || (error == Errors.KAFKA_STORAGE_ERROR && isAbandoned());
-    }
-
-    Unrepaired unrepaired() {
-      return new Unrepaired(
-          partition.topicPartition(), range.firstOffset(), range.nextOffset() - 1, range.lost());
-    }
-
-    boolean isFor(Partition of, CorruptRange found) {
-      return partition == of
-          && range.segmentOffset() == found.segmentOffset()
-          && range.endPosition() == found.endPosition();
-    }
-  }
-
   /// Any thread.
   @Override
   public void onCorruption(TopicPartition topicPartition, CorruptRange range) {
@@ -184,6 +117,11 @@ public final class CorruptionRepairs implements ScrubListener {
         request(partition, range);
       }
     });
+  }
+
+  /// Repairs what the load of a log has found. Any thread.
+  public void onLoaded(HostedLog loaded) {
+    loaded.log().corruption().forEach(range -> onCorruption(loaded.partition(), range));
   }
 
   /// A start has found it, in the log of what leads now. Any thread.
