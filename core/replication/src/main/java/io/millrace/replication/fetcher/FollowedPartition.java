@@ -1,8 +1,8 @@
 package io.millrace.replication.fetcher;
 
+import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.partition.Partition;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The fetch state of one partition in one leader epoch. Belongs to its [ReplicaFetcher]'s loop.
@@ -19,9 +19,6 @@ final class FollowedPartition {
 
   private static final long MIN_JOIN_BACKOFF_NANOS = 50_000_000L;
   private static final long MAX_JOIN_BACKOFF_NANOS = 10_000_000_000L;
-
-  /// How responses name it.
-  record Key(Uuid topicId, int index) {}
 
   final Partition partition;
   final Key key;

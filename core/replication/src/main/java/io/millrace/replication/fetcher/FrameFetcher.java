@@ -50,6 +50,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
   private final FetcherHost host;
   private final ReplicaFetcher fetcher;
   private final LeaderConnection connection;
+  private final FetchPipeline pipeline;
   private final Mailbox mailbox;
   private final FrameReader reader = new FrameReader();
   private final Row row = new Row();
@@ -73,6 +74,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
     this.host = host;
     this.fetcher = fetcher;
     this.connection = new LeaderConnection(host, leader, loop, metrics, "receiving frames", this);
+    this.pipeline = connection.pipeline();
     this.mailbox = new Mailbox(loop, this::flush);
     this.request = new FrameRequest(host.brokerId(), -1, host.settings());
   }
@@ -124,7 +126,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
   void leave(FramedPartition framed, Fallback reason) {
     LOG.debug("{} leaves frames: {}", framed.followed.partition, reason);
     slots.set(framed.number, null);
-    leftSlots.add(new LeftSlot(framed.number, connection.nextRequestNumber()));
+    leftSlots.add(new LeftSlot(framed.number, pipeline.nextRequestNumber()));
     request.leave(framed.number, reason);
     framed.followed.framed = null;
     framed.followed.partition.followerFrames().leave(framed.slot);
@@ -153,8 +155,8 @@ final class FrameFetcher implements LeaderConnection.Owner {
 
   @Override
   public void maybeSend() {
-    int inFlight = connection.inFlight();
-    if (state != State.OPEN || inFlight >= connection.window().maxInFlight()) {
+    int inFlight = pipeline.inFlight();
+    if (state != State.OPEN || inFlight >= pipeline.window().maxInFlight()) {
       return;
     }
     if (host.brokerEpoch() != request.brokerEpoch()) {
@@ -165,12 +167,12 @@ final class FrameFetcher implements LeaderConnection.Owner {
     if (inFlight == 0
         || owesAcknowledgement
         || request.hasCommands()
-        || connection.isPacedRequestDue()) {
+        || pipeline.isPacedRequestDue()) {
       owesAcknowledgement = false;
-      request.limitBytes(inFlight == 0 ? Integer.MAX_VALUE : connection.window().requestBytes());
+      request.limitBytes(inFlight == 0 ? Integer.MAX_VALUE : pipeline.window().requestBytes());
       connection.send(request);
     }
-    connection.schedulePacedRequest();
+    pipeline.schedulePacedRequest();
   }
 
   @Override
@@ -208,9 +210,9 @@ final class FrameFetcher implements LeaderConnection.Owner {
       hasRecords |= row.length > 0;
     }
     request.onFrameProcessed();
-    long nowNanos = connection.receivedNanos();
+    long nowNanos = pipeline.receivedNanos();
     if (hasRecords) {
-      connection.window().onRecords(nowNanos);
+      pipeline.window().onRecords(nowNanos);
     }
     if (!hasRecords || nowNanos - lastAppliedNanos >= MAX_DEFERRAL_NANOS) {
       lastAppliedNanos = nowNanos;

@@ -8,7 +8,6 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -16,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A fetcher's connection to a leader: numbers the requests, paces them on long links, and backs
-/// off after a failure. Any failure closes the connection and discards the requests in flight.
-/// Belongs to the fetcher's loop.
+/// A fetcher's connection to a leader. Any failure closes it, discards the requests in flight, and
+/// starts a backoff. Belongs to the fetcher's loop.
 final class LeaderConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderConnection.class);
@@ -48,21 +46,13 @@ final class LeaderConnection {
   private final String purpose;
   private final Owner owner;
   private final Patience timeout;
-  private final FetchWindow window = new FetchWindow();
-  private final ArrayDeque<FetchWindow.Sent> inFlight = new ArrayDeque<>();
-  private final Runnable sendPaced = this::sendPaced;
+  private final FetchPipeline pipeline;
 
   private @Nullable Handler current;
-  private long nextRequestNumber;
+
   private long lastSendNanos;
   private int failures;
   private boolean backingOff;
-  private boolean pacing;
-
-  // Of the response that is being handled.
-  private FetchWindow.Sent sent = new FetchWindow.Sent(0, 0);
-  private long receivedNanos;
-  private int receivedBytes;
 
   /// @param purpose for the log
   LeaderConnection(
@@ -78,6 +68,7 @@ final class LeaderConnection {
     this.metrics = metrics;
     this.purpose = purpose;
     this.owner = owner;
+    this.pipeline = new FetchPipeline(loop, host.world().clock()::nanos, owner::maybeSend);
     this.timeout = Patience.inAll(host.settings().socketTimeoutMs());
   }
 
@@ -86,21 +77,8 @@ final class LeaderConnection {
     return current == null ? null : current.peer;
   }
 
-  FetchWindow window() {
-    return window;
-  }
-
-  int inFlight() {
-    return inFlight.size();
-  }
-
-  long nextRequestNumber() {
-    return nextRequestNumber;
-  }
-
-  /// When the latest response arrived.
-  long receivedNanos() {
-    return receivedNanos;
+  FetchPipeline pipeline() {
+    return pipeline;
   }
 
   boolean isBackingOff() {
@@ -118,7 +96,9 @@ final class LeaderConnection {
   /// Keeps an unused connection open. If it is broken, the next call replaces it.
   void keepAlive() {
     connect();
-    if (current != null && inFlight.isEmpty() && nanos() - lastSendNanos >= KEEP_ALIVE_NANOS) {
+    if (current != null
+        && pipeline.inFlight() == 0
+        && nanos() - lastSendNanos >= KEEP_ALIVE_NANOS) {
       lastSendNanos = nanos();
       current.peer.send(
           KEEP_ALIVE, timeout, ResponseHandler.parsed(ApiKeys.API_VERSIONS, _ -> {}, _ -> {}));
@@ -151,9 +131,8 @@ final class LeaderConnection {
       fail("its address is not known");
       return;
     }
-    nextRequestNumber++;
     lastSendNanos = nanos();
-    inFlight.add(window.onRequest(lastSendNanos));
+    pipeline.onRequest(lastSendNanos);
     handler.peer.send(request, timeout, handler);
   }
 
@@ -163,26 +142,9 @@ final class LeaderConnection {
   void onSuccess(long heldNanos) {
     failures = 0;
     if (heldNanos >= 0) {
-      window.onResponse(sent, heldNanos, receivedBytes, receivedNanos);
-      metrics.roundTripNanos = window.roundTripNanos();
+      pipeline.onHeld(heldNanos);
+      metrics.roundTripNanos = pipeline.window().roundTripNanos();
     }
-  }
-
-  boolean isPacedRequestDue() {
-    return window.delayNanos(inFlight.size(), nanos()) == 0;
-  }
-
-  void schedulePacedRequest() {
-    long delayNanos = pacing ? -1 : window.delayNanos(inFlight.size(), nanos());
-    if (delayNanos >= 0) {
-      pacing = true;
-      loop.schedule(delayNanos, sendPaced);
-    }
-  }
-
-  private void sendPaced() {
-    pacing = false;
-    owner.maybeSend();
   }
 
   /// Disconnects, and backs off.
@@ -207,8 +169,7 @@ final class LeaderConnection {
   void disconnect() {
     Handler closed = current;
     current = null;
-    inFlight.clear();
-    nextRequestNumber = 0;
+    pipeline.onDisconnect();
     if (closed != null) {
       closed.peer.close();
     }
@@ -232,12 +193,8 @@ final class LeaderConnection {
     @Override
     public void onResponse(short version, ByteBuffer body) {
       if (current == this) {
-        long requestNumber = nextRequestNumber - inFlight.size();
-        sent = inFlight.remove();
-        receivedNanos = nanos();
-        receivedBytes = body.remaining();
         metrics.responses.increment();
-        owner.onResponse(requestNumber, body);
+        owner.onResponse(pipeline.onResponse(body.remaining()), body);
       }
     }
 

@@ -31,6 +31,7 @@ final class PartitionResponses {
   private final EventLoop loop;
   private final ReplicaFetcher fetcher;
   private final LeaderConnection connection;
+  private final FetchPipeline pipeline;
   private final DiskWaits diskWaits;
   private final SlowDiskAppends slowAppends;
 
@@ -40,6 +41,7 @@ final class PartitionResponses {
     this.loop = loop;
     this.fetcher = fetcher;
     this.connection = connection;
+    this.pipeline = connection.pipeline();
     this.diskWaits = new DiskWaits(fetcher::delay);
     this.slowAppends = new SlowDiskAppends(host, loop);
   }
@@ -132,7 +134,7 @@ final class PartitionResponses {
     handleOutcome(followed, offset, outcome, fetched, response);
     if (followed.inSession) {
       followed.mayJoinFrames = fetched.recordsLength <= BACKLOG_BYTES;
-      fetcher.maybeJoinFrames(followed, connection.receivedNanos());
+      fetcher.maybeJoinFrames(followed, pipeline.receivedNanos());
     }
   }
 
@@ -189,7 +191,7 @@ final class PartitionResponses {
       if (fetched.logEndOffset != fetched.nextOffset) {
         fetcher.restart(followed);
       } else if (!(followed.throttle.applies() && followed.isCatchingUp())) {
-        connection.window().onRecords(connection.receivedNanos());
+        pipeline.window().onRecords(pipeline.receivedNanos());
       }
     }
     diskWaits.onAppended(followed, fetched.appendWaitNanos);

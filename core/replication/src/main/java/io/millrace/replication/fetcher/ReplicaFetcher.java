@@ -1,8 +1,11 @@
 package io.millrace.replication.fetcher;
 
 import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.follower.FollowerPosition;
+import io.millrace.replication.follower.ImpairedFetch;
 import io.millrace.replication.frame.Fallback;
+import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Mailbox;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +43,15 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private final EventLoop loop;
   private final boolean usesFrames;
   private final LeaderConnection connection;
-  private final FetcherSession session;
+  private final FetchPipeline pipeline;
+  private final FetchSessionHandler session;
   private final FrameFetcher frames;
   private final PartitionResponses responses;
   private final FetchResponseReader reader = new FetchResponseReader();
   private final FollowerPosition position = new FollowerPosition();
   private final SyncWatcher syncWatcher;
 
-  private final Map<FollowedPartition.Key, FollowedPartition> partitions = new LinkedHashMap<>();
+  private final Map<Key, FollowedPartition> partitions = new LinkedHashMap<>();
 
   /// The partitions that are not in frames.
   private final Set<FollowedPartition> ordinary = new LinkedHashSet<>();
@@ -64,7 +69,8 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     this.loop = loop;
     this.usesFrames = inSync && host.settings().usesFrames();
     this.connection = new LeaderConnection(host, leader, loop, metrics, "fetching", this);
-    this.session = new FetcherSession(host.settings(), host.brokerId());
+    this.pipeline = connection.pipeline();
+    this.session = new FetchSessionHandler(host.settings().pipelining());
     this.frames = new FrameFetcher(host, leader, loop, metrics, this);
     this.responses = new PartitionResponses(host, loop, this, connection);
     this.syncWatcher = new SyncWatcher(new Mailbox(loop, () -> {}));
@@ -92,7 +98,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   }
 
   /// Does nothing if the partition has a later leader epoch by now.
-  void removePartition(FollowedPartition.Key key, int leaderEpoch) {
+  void removePartition(Key key, int leaderEpoch) {
     FollowedPartition followed = partitions.get(key);
     if (followed != null && followed.leaderEpoch <= leaderEpoch) {
       remove(followed);
@@ -258,8 +264,8 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   /// @param urgent whether it may follow a parked request without pipelining
   void maybeFetch(boolean urgent) {
     boolean pipelined = session.isPipelined();
-    int inFlight = connection.inFlight();
-    int maxInFlight = pipelined ? connection.window().maxInFlight() : urgent ? 2 : 1;
+    int inFlight = pipeline.inFlight();
+    int maxInFlight = pipelined ? pipeline.window().maxInFlight() : urgent ? 2 : 1;
     if (closed || connection.isBackingOff() || inFlight >= maxInFlight) {
       return;
     }
@@ -276,18 +282,29 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       return;
     }
     if (inFlight == 0) {
-      send(session.next(brokerEpoch, Integer.MAX_VALUE));
+      send(brokerEpoch, Integer.MAX_VALUE);
     } else if (session.hasId()
-        && (session.hasChanges() || (pipelined && connection.isPacedRequestDue()))) {
-      int maxBytes = pipelined ? connection.window().requestBytes() : Integer.MAX_VALUE;
-      send(session.next(brokerEpoch, maxBytes));
+        && (session.hasChanges() || (pipelined && pipeline.isPacedRequestDue()))) {
+      int maxBytes = pipelined ? pipeline.window().requestBytes() : Integer.MAX_VALUE;
+      send(brokerEpoch, maxBytes);
     }
     if (session.isPipelined()) {
-      connection.schedulePacedRequest();
+      pipeline.schedulePacedRequest();
     }
   }
 
-  private void send(FetchRequestData request) {
+  /// The request that opens the session does not wait, because no other can follow it.
+  private void send(long brokerEpoch, int maxBytes) {
+    ReplicationSettings settings = host.settings();
+    int maxWaitMs = session.isOpening() ? 0 : settings.fetchWaitMaxMs();
+    FetchRequestData request =
+        session
+            .nextRequest()
+            .setReplicaState(
+                new ReplicaState().setReplicaId(host.brokerId()).setReplicaEpoch(brokerEpoch))
+            .setMaxWaitMs(maxWaitMs)
+            .setMinBytes(settings.fetchMinBytes())
+            .setMaxBytes(Math.min(maxBytes, settings.fetchResponseMaxBytes()));
     connection.send(
         new PeerRequest(ApiKeys.FETCH, OLDEST_FETCH, ApiKeys.FETCH.latestVersion(), _ -> request));
   }
@@ -304,7 +321,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
           pending.remove(followed);
           stopWatching(followed);
           if (!delayIfThrottled(followed)) {
-            addToSession(followed, connection.inFlight() > 0 && isStreaming(followed));
+            addToSession(followed, pipeline.inFlight() > 0 && isStreaming(followed));
           }
         }
         case SYNCING -> {
@@ -338,7 +355,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private boolean isStreaming(FollowedPartition followed) {
     return session.isPipelined()
         && followed.inSession
-        && followed.restartedIn < connection.nextRequestNumber();
+        && followed.restartedIn < pipeline.nextRequestNumber();
   }
 
   /// @param continues whether to acknowledge only, without restarting the read
@@ -354,10 +371,19 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     followed.lastFetchedEpoch = position.lastFetchedEpoch;
     followed.logStartOffset = position.logStartOffset;
     if (!continues) {
-      followed.restartedIn = connection.nextRequestNumber();
+      followed.restartedIn = pipeline.nextRequestNumber();
       followed.continued = false;
     }
-    session.add(followed, position, continues);
+    int maxBytes = position.paused ? ImpairedFetch.PAUSED_BYTES : host.settings().fetchMaxBytes();
+    session.add(
+        followed.key,
+        new FetchRequestData.FetchPartition()
+            .setCurrentLeaderEpoch(followed.leaderEpoch)
+            .setFetchOffset(position.fetchOffset)
+            .setLastFetchedEpoch(position.lastFetchedEpoch)
+            .setLogStartOffset(position.logStartOffset)
+            .setPartitionMaxBytes(maxBytes),
+        continues);
   }
 
   @Override
@@ -374,7 +400,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     switch (reader.error()) {
       case NONE -> {
         connection.onSuccess(reader.heldNanos());
-        if (!session.onResponse(reader.sessionId(), reader.heldNanos() >= 0)) {
+        if (!session.onResponse(reader)) {
           resetSession();
         }
       }
@@ -388,7 +414,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
 
   /// Null unless the response is about the partition's current position.
   private @Nullable FollowedPartition find(Uuid topicId, int index, long requestNumber) {
-    FollowedPartition followed = partitions.get(new FollowedPartition.Key(topicId, index));
+    FollowedPartition followed = partitions.get(new Key(topicId, index));
     return followed != null && followed.inSession && followed.restartedIn <= requestNumber
         ? followed
         : null;

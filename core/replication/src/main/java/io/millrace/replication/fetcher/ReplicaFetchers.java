@@ -1,5 +1,6 @@
 package io.millrace.replication.fetcher;
 
+import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class ReplicaFetchers {
 
   private final FetcherHost host;
   private final Map<Lane, ReplicaFetcher> fetchers = new LinkedHashMap<>();
-  private final Map<FollowedPartition.Key, Assignment> assigned = new LinkedHashMap<>();
+  private final Map<Key, Assignment> assigned = new LinkedHashMap<>();
 
   /// What [#begin] hands over. A partition that leaves before that is gone when its turn comes.
   private final Map<ReplicaFetcher, List<FollowedPartition>> gathered = new LinkedHashMap<>();
@@ -107,8 +108,7 @@ public final class ReplicaFetchers {
 
   /// The partition follows nobody any more.
   public void unfollow(Partition partition) {
-    FollowedPartition.Key key =
-        new FollowedPartition.Key(partition.id().topicId(), partition.id().partition());
+    Key key = new Key(partition.id().topicId(), partition.id().partition());
     Assignment before = assigned.remove(key);
     if (before != null) {
       leave(key, before);
@@ -117,8 +117,7 @@ public final class ReplicaFetchers {
 
   /// The topic's settings have changed.
   public void reconsider(Partition partition) {
-    FollowedPartition.Key key =
-        new FollowedPartition.Key(partition.id().topicId(), partition.id().partition());
+    Key key = new Key(partition.id().topicId(), partition.id().partition());
     Assignment now = assigned.get(key);
     if (now != null) {
       follow(partition, now.lane.broker(), now.leaderEpoch);
@@ -127,16 +126,14 @@ public final class ReplicaFetchers {
 
   /// Makes the fetcher send the partition's position again, after [#begin].
   public void restart(Partition partition) {
-    Assignment now =
-        assigned.get(
-            new FollowedPartition.Key(partition.id().topicId(), partition.id().partition()));
+    Assignment now = assigned.get(new Key(partition.id().topicId(), partition.id().partition()));
     if (now != null) {
       unfollow(partition);
       follow(partition, now.lane.broker(), now.leaderEpoch);
     }
   }
 
-  private void leave(FollowedPartition.Key key, Assignment before) {
+  private void leave(Key key, Assignment before) {
     ReplicaFetcher fetcher = fetchers.get(before.lane);
     if (fetcher != null) {
       fetcher.loop().execute(() -> fetcher.removePartition(key, before.leaderEpoch));

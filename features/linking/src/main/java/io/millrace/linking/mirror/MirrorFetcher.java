@@ -10,20 +10,24 @@ import io.millrace.metadata.peer.PeerFailure;
 import io.millrace.metadata.peer.PeerObserver;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.replication.fetcher.FetchPipeline;
 import io.millrace.replication.fetcher.FetchResponseReader;
+import io.millrace.replication.fetcher.FetchSessionHandler;
+import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.fetcher.FetchWindow;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchMetadata;
 
 /// Fetches from one source broker over one connection, as a `read_uncommitted` consumer. Records go
 /// from the receive buffer to the log. A Millrace source pipelines its responses; Apache Kafka gets
@@ -32,24 +36,32 @@ final class MirrorFetcher {
   private static final int TIMEOUT_MS = 30_000;
   private static final int MAX_THROTTLE_MS = 600_000;
 
+  /// Bounds the RPO that an idle link reports.
+  private static final int MAX_WAIT_MS = 200;
+
+  /// Large, because Apache Kafka sends one response per round trip.
+  static final int MAX_BYTES = 8 << 20;
+
+  /// The offsets that an incremental response confirms by omitting the partition.
+  private record Reported(long highWatermark, long logStartOffset) {}
+
   private final MirrorShard shard;
   private final Node broker;
   private final PeerConnection connection;
-  private final SequencedMap<MirrorPartition.Key, MirrorPartition> partitions =
-      new LinkedHashMap<>();
+  private final SequencedMap<Key, MirrorPartition> partitions = new LinkedHashMap<>();
 
   /// Restarted, and without a usable response since.
   private final Set<MirrorPartition> unanswered = new LinkedHashSet<>();
 
-  private final MirrorSession session = new MirrorSession();
+  /// The partitions whose log end the next request states.
+  private final Set<MirrorPartition> changed = new LinkedHashSet<>();
+
+  private final Map<Key, Reported> reported = new HashMap<>();
+  private final FetchSessionHandler session = new FetchSessionHandler(true);
   private final FetchResponseReader reader = new FetchResponseReader();
-  private final FetchWindow window = new FetchWindow();
-  private long requests;
-  private int inFlight;
+  private final FetchPipeline pipeline;
   private int throttleTimers;
   private boolean ready;
-  private boolean pipelined;
-  private boolean pacing;
   private boolean restarted;
   private volatile long readNanos = Long.MIN_VALUE;
   private volatile long respondedNanos = Long.MIN_VALUE;
@@ -57,6 +69,7 @@ final class MirrorFetcher {
   MirrorFetcher(MirrorShard shard, Node broker, RemoteMetadata source) {
     this.shard = shard;
     this.broker = broker;
+    this.pipeline = new FetchPipeline(shard.loop(), shard::nanos, this::fetch);
     this.connection =
         source
             .peers()
@@ -108,9 +121,9 @@ final class MirrorFetcher {
     partitions.put(partition.key, partition);
     partition.freeze();
     partition.fetcher = this;
-    partition.restartedIn = requests;
+    partition.restartedIn = pipeline.nextRequestNumber();
     partition.streaming = false;
-    session.update(partition);
+    changed.add(partition);
     unanswered.add(partition);
     restarted = true;
   }
@@ -119,7 +132,8 @@ final class MirrorFetcher {
     partitions.remove(partition.key, partition);
     partition.freeze();
     partition.fetcher = null;
-    session.forget(partition);
+    changed.remove(partition);
+    session.forget(partition.key);
     unanswered.remove(partition);
   }
 
@@ -137,43 +151,34 @@ final class MirrorFetcher {
     if (!ready || throttleTimers > 0) {
       return;
     }
-    if (inFlight == 0) {
-      send(MirrorSession.MAX_BYTES);
-    } else if (hasRoom() && (restarted || window.delayNanos(inFlight, shard.nanos()) == 0)) {
-      send(window.requestBytes());
+    if (pipeline.inFlight() == 0) {
+      send(MAX_BYTES);
+    } else if (hasRoom() && (restarted || pipeline.isPacedRequestDue())) {
+      send(pipeline.window().requestBytes());
     }
-    long delay = hasRoom() && !pacing ? window.delayNanos(inFlight, shard.nanos()) : -1;
-    if (delay >= 0) {
-      pacing = true;
-      shard
-          .loop()
-          .schedule(
-              delay,
-              () -> {
-                pacing = false;
-                fetch();
-              });
+    if (hasRoom()) {
+      pipeline.schedulePacedRequest();
     }
   }
 
   private boolean hasRoom() {
-    return pipelined && inFlight < window.maxInFlight();
+    return session.isPipelined() && pipeline.inFlight() < pipeline.window().maxInFlight();
   }
 
   private void send(int maxBytes) {
-    long number = requests++;
-    inFlight++;
-    FetchRequestData request = session.next(maxBytes, !restarted);
+    changed.forEach(partition -> partition.addTo(session));
+    changed.clear();
+    FetchRequestData request = session.nextRequest().setMinBytes(1).setMaxBytes(maxBytes);
+    request.setMaxWaitMs(restarted ? 0 : MAX_WAIT_MS);
     restarted = false;
-    FetchWindow.Sent sent = window.onRequest(shard.nanos());
+    pipeline.onRequest(shard.nanos());
     connection.send(
         Requests.byTopicId(request),
         TIMEOUT_MS,
         new ResponseHandler() {
           @Override
           public void onResponse(short version, ByteBuffer body) {
-            inFlight--;
-            read(number, sent, body);
+            read(body);
           }
 
           @Override
@@ -183,36 +188,43 @@ final class MirrorFetcher {
         });
   }
 
-  private void read(long number, FetchWindow.Sent sent, ByteBuffer body) {
-    long receivedNanos = shard.nanos();
-    respondedNanos = receivedNanos;
+  private void read(ByteBuffer body) {
     int bytes = body.remaining();
+    long number = pipeline.onResponse(bytes);
+    long sentNanos = pipeline.sentNanos();
+    respondedNanos = pipeline.receivedNanos();
     int throttleMs =
         bytes < Integer.BYTES ? 0 : Math.clamp(body.getInt(body.position()), 0, MAX_THROTTLE_MS);
     connection.onThrottleTime(throttleMs);
     reader.read(
         body,
         (fetched, records) -> {
-          var key = new MirrorPartition.Key(fetched.topicId, fetched.index);
-          session.onReported(key, fetched);
+          var key = new Key(fetched.topicId, fetched.index);
+          if (fetched.error == Errors.NONE && fetched.highWatermark >= 0) {
+            reported.put(key, new Reported(fetched.highWatermark, fetched.logStartOffset));
+          } else {
+            reported.remove(key);
+          }
           if (partitions.get(key) instanceof MirrorPartition partition
               && partition.restartedIn <= number) {
-            handle(new PartitionResponse(shard, this, partition, fetched, records, sent.nanos()));
+            handle(new PartitionResponse(shard, this, partition, fetched, records, sentNanos));
           }
         });
     if (reader.error() != Errors.NONE) {
       fail(reader.error().name());
       return;
     }
-    session.onResponse(reader.sessionId(), partitions.values());
-    pipelined = reader.heldNanos() >= 0 && reader.sessionId() != FetchMetadata.INVALID_SESSION_ID;
-    if (pipelined) {
-      window.onResponse(sent, reader.heldNanos(), bytes, receivedNanos);
+    if (!session.onResponse(reader)) {
+      session.reset();
+      changed.clear();
+      changed.addAll(partitions.values());
+    } else if (session.isPipelined()) {
+      pipeline.onHeld(reader.heldNanos());
     }
     // A throttled response is empty even if there are new records.
     if (throttleMs == 0) {
-      readNanos = sent.nanos() + Math.max(0, reader.heldNanos());
-      handleOmitted(number, sent.nanos());
+      readNanos = sentNanos + Math.max(0, reader.heldNanos());
+      handleOmitted(number, sentNanos);
     } else {
       waitForThrottle(throttleMs);
     }
@@ -235,8 +247,10 @@ final class MirrorFetcher {
   /// A partition that restarts within its session is omitted until it changes at the source.
   private void handleOmitted(long number, long sentNanos) {
     for (MirrorPartition partition : List.copyOf(unanswered)) {
-      if (partition.restartedIn <= number
-          && session.omitted(partition.key) instanceof FetchedPartition fetched) {
+      if (partition.restartedIn <= number && reported.get(partition.key) instanceof Reported last) {
+        var fetched = new FetchedPartition();
+        fetched.highWatermark = last.highWatermark;
+        fetched.logStartOffset = last.logStartOffset;
         handle(
             new PartitionResponse(
                 shard, this, partition, fetched, ByteBuffer.allocate(0), sentNanos));
@@ -274,8 +288,8 @@ final class MirrorFetcher {
       add(partition);
     } else {
       partition.streaming = fetched.readOffset >= 0;
-      session.update(partition);
-      window.onRecords(shard.nanos());
+      changed.add(partition);
+      pipeline.window().onRecords(shard.nanos());
     }
   }
 

@@ -1,9 +1,12 @@
 package io.millrace.linking.mirror;
 
 import io.millrace.linking.partition.PartitionLink;
+import io.millrace.log.history.Batch;
+import io.millrace.replication.fetcher.FetchSessionHandler;
+import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.jspecify.annotations.Nullable;
 
 /// The fetch state of one mirror partition that this broker leads. Confined to the loop of its
@@ -14,8 +17,6 @@ final class MirrorPartition {
 
   /// Without a response for so long, the source's end offset is unknown.
   private static final long MAX_SILENCE_NANOS = 3_000_000_000L;
-
-  record Key(Uuid topicId, int index) {}
 
   final Partition partition;
   final PartitionLink link;
@@ -79,6 +80,28 @@ final class MirrorPartition {
     this.link = new PartitionLink(partition);
     this.key = new Key(partition.id().topicId(), partition.id().partition());
     this.createdNanos = nowNanos;
+  }
+
+  /// States the log end in the session's next request, unless this replica has stopped leading.
+  void addTo(FetchSessionHandler session) {
+    if (!(link.position() instanceof PartitionLink.Position position)) {
+      return;
+    }
+    sentOffset = position.endOffset();
+    var entry =
+        new FetchRequestData.FetchPartition()
+            .setCurrentLeaderEpoch(sourceEpoch)
+            .setFetchOffset(sentOffset)
+            .setLastFetchedEpoch(position.lastEpoch());
+    if (verification.overlap instanceof Batch last) {
+      entry.setFetchOffset(last.lastOffset()).setPartitionMaxBytes(verification.overlapBytes);
+      session.add(key, entry, false);
+    } else if (verification.isPending()) {
+      // The records will be discarded.
+      session.add(key, entry.setPartitionMaxBytes(1), false);
+    } else {
+      session.add(key, entry.setPartitionMaxBytes(MirrorFetcher.MAX_BYTES), streaming);
+    }
   }
 
   /// @param readNanos no later than the time at which the source read the partition
