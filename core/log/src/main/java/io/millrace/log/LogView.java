@@ -4,7 +4,6 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochsView;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.segment.AbortedTransaction;
-import io.millrace.log.segment.CorruptIndexException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

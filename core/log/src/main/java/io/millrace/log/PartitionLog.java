@@ -7,7 +7,6 @@ import io.millrace.log.budget.LogUsage;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.format.BatchHeader;
-import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.AbortedTransaction;
 import io.millrace.log.segment.CorruptIndexException;
 import io.millrace.log.segment.CorruptRange;

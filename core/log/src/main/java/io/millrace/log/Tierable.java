@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.Compactable.LastBatch;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.AbortedTransaction;
@@ -13,6 +14,7 @@ import io.millrace.log.tier.SegmentExport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A log as tiered storage sees it. Used under the log's guard.
@@ -47,6 +49,16 @@ public final class Tierable {
     if (!log.config().tier().enabled()) {
       scanned = null;
     }
+  }
+
+  /// See [Compactable#lastBatches].
+  public Map<Long, LastBatch> lastBatches() {
+    return owner.compactable().lastBatches();
+  }
+
+  /// Knows which remote segments must stay.
+  public RemovalListener removalListener() {
+    return owner.removal().listener();
   }
 
   /// Null if the log must be scanned first. Until then nothing is uploaded or deleted locally.

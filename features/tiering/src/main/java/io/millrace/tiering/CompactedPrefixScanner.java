@@ -1,6 +1,6 @@
 package io.millrace.tiering;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.tier.CompactedPrefix;
 import io.millrace.log.tier.CompactedPrefixScan;
 import io.millrace.replication.partition.Partition;
@@ -33,14 +33,14 @@ final class CompactedPrefixScanner {
     partition.queryAnyReplica(
         -1,
         (log, _) -> {
-          if (log.config().tier().enabled() && log.tierable().compactedPrefix() == null) {
+          if (log.config().tier().enabled() && partition.tierable().compactedPrefix() == null) {
             scanning = true;
-            step(log, log.tierable().scan());
+            step(log, partition.tierable().scan());
           }
         });
   }
 
-  private void step(PartitionLog log, CompactedPrefixScan scan) {
+  private void step(LogView log, CompactedPrefixScan scan) {
     Completion<Optional<CompactedPrefix>> next =
         host.control()
             .then(
@@ -50,13 +50,13 @@ final class CompactedPrefixScanner {
     host.files().submit(scan::step, next);
   }
 
-  private void onScanned(PartitionLog scanned, CompactedPrefix prefix) {
+  private void onScanned(LogView scanned, CompactedPrefix prefix) {
     scanning = false;
     partition.queryAnyReplica(
         -1,
         (log, _) -> {
           if (log == scanned) {
-            log.tierable().onScanned(prefix);
+            partition.tierable().onScanned(prefix);
           }
         });
   }

@@ -1,7 +1,7 @@
 package io.millrace.log.history;
 
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.epoch.EpochsView;
 import io.millrace.log.history.Comparison.Diverged;
 import io.millrace.log.history.Comparison.Evidence;
 import io.millrace.log.history.Comparison.Reason;
@@ -29,7 +29,7 @@ public final class Histories {
   ///
   /// @param otherEnd the other copy's end of the local copy's last epoch, or of an earlier one that
   ///   [Comparison.NeedEpochEnd] has asked for
-  public static Comparison compareEpochs(LeaderEpochs local, long endOffset, EpochEnd otherEnd) {
+  public static Comparison compareEpochs(EpochsView local, long endOffset, EpochEnd otherEnd) {
     long offset = commonEndLimit(local, endOffset, otherEnd);
     int epoch = local.epochForOffset(offset - 1);
     if (epoch >= 0 && epoch < otherEnd.epoch()) {
@@ -41,7 +41,7 @@ public final class Histories {
   }
 
   /// The end of the last epoch that both copies may have. They differ from there on.
-  public static long commonEndLimit(LeaderEpochs local, long endOffset, EpochEnd otherEnd) {
+  public static long commonEndLimit(EpochsView local, long endOffset, EpochEnd otherEnd) {
     EpochEnd own = local.endOffsetFor(otherEnd.epoch(), endOffset);
     if (!own.isDefined()) {
       return Math.min(otherEnd.endOffset(), endOffset);

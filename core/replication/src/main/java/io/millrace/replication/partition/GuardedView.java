@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
+import io.millrace.log.Tierable;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.replication.policy.GuardedReplica;
@@ -37,8 +38,13 @@ final class GuardedView implements GuardedReplica {
   }
 
   @Override
-  public PartitionLog log() {
+  public LogView log() {
     return replica.log();
+  }
+
+  @Override
+  public Tierable tierable() {
+    return replica.log().tierable();
   }
 
   @Override
@@ -156,6 +162,11 @@ final class GuardedView implements GuardedReplica {
       failDisk(failed.cause());
     }
     return outcome;
+  }
+
+  @Override
+  public void updateCompactionLimit() {
+    replica.log().compactable().limitTo(replica.history().compactionLimit(this));
   }
 
   @Override

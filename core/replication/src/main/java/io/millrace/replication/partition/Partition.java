@@ -1,6 +1,7 @@
 package io.millrace.replication.partition;
 
 import io.millrace.directories.LogDirectories;
+import io.millrace.log.Tierable;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.hosted.HostedLog;
@@ -15,6 +16,7 @@ import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.replication.waiting.Watcher;
 import io.millrace.replication.waiting.Watchers;
 import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
@@ -324,6 +326,12 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// Records from this offset on are not compacted.
   public long compactionLimit() {
     return guard.inspectLong(replica -> replica.history().compactionLimit(replica.view()));
+  }
+
+  /// See [GuardedReplica#tierable]. Call it within a [#query].
+  public Tierable tierable() {
+    Invariant.check(isGuarded(), "a log is used without its guard");
+    return replica.log().tierable();
   }
 
   /// Where a leader epoch ends in this log. Call it within a [#query].

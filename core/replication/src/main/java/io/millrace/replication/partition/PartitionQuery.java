@@ -1,7 +1,7 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.LogView;
 import io.millrace.log.OffsetTimestamp;
-import io.millrace.log.PartitionLog;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class PartitionQuery {
   /// A question, asked under the partition's guard: short, and calls nobody.
   @FunctionalInterface
   public interface Question {
-    void ask(PartitionLog log, PartitionQuery answer) throws IOException;
+    void ask(LogView log, PartitionQuery answer) throws IOException;
   }
 
   public Errors error() {

@@ -256,7 +256,7 @@ final class Replica {
       log.epochs().pin(history.baseEpoch());
     }
     log.producers().holdFrom(history.stableLimit(view));
-    log.compactable().limitTo(history.compactionLimit(view));
+    view.updateCompactionLimit();
   }
 
   /// Continues with a copy of the log in another directory.
@@ -453,7 +453,7 @@ final class Replica {
     ReplicaInvariants.beforeLower(this);
     highWatermark = Math.min(highWatermark, to);
     history().onTruncation(view);
-    log.compactable().limitTo(history().compactionLimit(view));
+    view.updateCompactionLimit();
     markProgress();
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.replication.policy;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
+import io.millrace.log.Tierable;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.hosted.LogOwner;
 import java.io.IOException;
@@ -33,7 +34,10 @@ public interface GuardedReplica {
   /// The replica's `Partition`.
   LogOwner owner();
 
-  PartitionLog log();
+  LogView log();
+
+  /// The only changes of the log that remote storage may make.
+  Tierable tierable();
 
   PartitionPolicy policy();
 
@@ -80,6 +84,9 @@ public interface GuardedReplica {
 
   /// Appends batches that have their offsets and leader epochs already.
   AppendOutcome appendUnchanged(ByteBuffer bytes, int position, int length);
+
+  /// [HistoryRules#compactionLimit] has changed.
+  void updateCompactionLimit();
 
   /// Waiting fetches read again after this step.
   void wakeReaders();

@@ -146,8 +146,7 @@ final class MirrorPartition {
   void checkContact(long nowNanos) {
     long latestNanos = Math.max(contactNanos, completeNanos());
     long silentMs = completeNanos == NEVER ? 0 : (nowNanos - latestNanos) / 1_000_000;
-    if (silentMs > MIN_STALL_MS
-        && silentMs > partition.hosted().log().config().compaction().tombstoneMs()) {
+    if (silentMs > MIN_STALL_MS && silentMs > partition.logConfig().compaction().tombstoneMs()) {
       contactNanos = latestNanos;
       uninterrupted = false;
     }

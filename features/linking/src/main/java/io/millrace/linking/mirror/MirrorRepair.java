@@ -12,7 +12,7 @@ import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.linking.tail.TailBounds;
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.history.Comparison;
@@ -264,7 +264,7 @@ final class MirrorRepair {
 
   /// A compacted log that is truncated below its active segment is copied again.
   private long endAfterCut(long offset) {
-    return local.mayBeCompacted() && offset < local.inspect(PartitionLog::activeSegmentBaseOffset)
+    return local.mayBeCompacted() && offset < local.inspect(LogView::activeSegmentBaseOffset)
         ? Math.min(offset, log.startOffset())
         : offset;
   }

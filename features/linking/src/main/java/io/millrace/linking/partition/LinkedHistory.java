@@ -1,6 +1,6 @@
 package io.millrace.linking.partition;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
@@ -65,7 +65,7 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
     if (!(limits.isMirror() || mayHaveMissedHealing(replica)) || fetched.logStartOffset < 0) {
       return false;
     }
-    PartitionLog log = replica.log();
+    LogView log = replica.log();
     ReplicaLinkState state = ReplicaLinkState.of(replica);
     if (log.logStartOffset() == log.logEndOffset()) {
       state.tombstonesCheckedEpoch = replica.leaderEpoch();
@@ -100,7 +100,7 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
     if (!replica.mayBeCompacted() || point instanceof CutPoint.Unlike) {
       return target;
     }
-    PartitionLog log = replica.log();
+    LogView log = replica.log();
     boolean missedHealing = mayHaveMissedHealing(replica);
     // Compaction may have removed older values in favor of records that are truncated now. That is
     // impossible at a closed cut, because compaction stays below it.

@@ -3,7 +3,7 @@ package io.millrace.linking.partition;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.Requests;
 import io.millrace.log.LogRead;
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadRequest;
@@ -76,7 +76,7 @@ public record LocalLog(Partition partition, PartitionLink.Position position) {
   }
 
   /// Runs under the partition's guard.
-  public <T> T inspect(Function<PartitionLog, T> query) {
+  public <T> T inspect(Function<LogView, T> query) {
     return partition.inspect(replica -> {
       if (!replica.isUsable() || replica.leaderEpoch() != position.leaderEpoch()) {
         throw Errors.NOT_LEADER_OR_FOLLOWER.exception(
@@ -99,6 +99,6 @@ public record LocalLog(Partition partition, PartitionLink.Position position) {
   /// exactly, because segments may leave the disk in the meantime.
   public boolean mayLeaveOnlyRemote(long offset) {
     return offset > position.startOffset()
-        && (position.config().tier().copies() || offset <= inspect(PartitionLog::localStartOffset));
+        && (position.config().tier().copies() || offset <= inspect(LogView::localStartOffset));
   }
 }

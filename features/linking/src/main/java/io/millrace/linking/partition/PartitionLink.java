@@ -1,6 +1,6 @@
 package io.millrace.linking.partition;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchHeader;
@@ -71,7 +71,7 @@ public record PartitionLink(Partition partition) {
     if (topic == null || !replica.isLeader() || !replica.isUsable()) {
       return null;
     }
-    PartitionLog log = replica.log();
+    LogView log = replica.log();
     return new Position(
         topic,
         log.config(),
@@ -125,7 +125,7 @@ public record PartitionLink(Partition partition) {
       if (replica.policy().remote().delaysCopy(replica)) {
         return FetchedOutcome.STALE;
       }
-      PartitionLog log = replica.log();
+      LogView log = replica.log();
       if (lowersEpoch(log, bytes, position, length)) {
         return FetchedOutcome.UNLIKE;
       }
@@ -139,7 +139,7 @@ public record PartitionLink(Partition partition) {
   }
 
   /// After a restore, the source may begin this log's last leader epoch at a later offset.
-  private static boolean lowersEpoch(PartitionLog log, ByteBuffer bytes, int position, int length) {
+  private static boolean lowersEpoch(LogView log, ByteBuffer bytes, int position, int length) {
     long last = log.logEndOffset() - 1;
     if (last < log.logStartOffset()
         || length < BatchHeader.SIZE
@@ -200,7 +200,7 @@ public record PartitionLink(Partition partition) {
   /// Null unless a sealed segment waits for [#permit]. For leaders and followers.
   public @Nullable PendingCompaction pendingCompaction() {
     return partition.<@Nullable PendingCompaction>inspect(replica -> {
-      PartitionLog log = replica.log();
+      LogView log = replica.log();
       return replica.isUsable()
               && log.config().compact()
               && replica.policy().history().compactionLimit(replica)
@@ -217,7 +217,7 @@ public record PartitionLink(Partition partition) {
       if (replica.isUsable() && replica.leaderEpoch() == pending.leaderEpoch) {
         ReplicaLinkState.of(replica).confirmedBelow =
             Math.min(pending.offset, replica.highWatermark());
-        replica.log().compactable().limitTo(replica.policy().history().compactionLimit(replica));
+        replica.updateCompactionLimit();
       }
       return this;
     });

@@ -1,7 +1,7 @@
 package io.millrace.tiering.host;
 
+import io.millrace.log.LogView;
 import io.millrace.log.OpenTransactions;
-import io.millrace.log.PartitionLog;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.partition.LogRewrites;
 import io.millrace.replication.partition.Partition;
@@ -113,10 +113,10 @@ public record PartitionTier(Partition partition) {
   /// @param localStart nothing happens if the log's local start has changed
   public void regainLocal(long from, long localStart) {
     update(replica -> {
-      PartitionLog log = replica.log();
+      LogView log = replica.log();
       try {
         if (log.localStartOffset() == localStart && log.logStartOffset() <= from) {
-          log.tierable().extendLocalTo(from);
+          replica.tierable().extendLocalTo(from);
           replica.repairCorruption();
         }
       } catch (IOException e) {

@@ -48,7 +48,7 @@ public record TierPolicy(Function<Partition, RemoteLog> remoteLogs)
     return replica.leaderEpoch() > PartitionTier.State.of(replica).checkedEpoch
         && !hasJustTruncated(replica)
         && remoteLog(replica) != null
-        && replica.log().tierable().mayNeedPrefix();
+        && replica.tierable().mayNeedPrefix();
   }
 
   @Override

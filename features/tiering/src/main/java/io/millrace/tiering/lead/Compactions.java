@@ -163,7 +163,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
         view.partition(),
         log ->
             new RemoteCompaction.LocalEnd(
-                log.abortedTransactions(end, end), log.compactable().lastBatches()));
+                log.abortedTransactions(end, end), view.partition().tierable().lastBatches()));
   }
 
   private void onFailed(IOException failure) {

@@ -36,7 +36,7 @@ final class Copies implements Duty {
   public @Nullable Task decide(TierView view) {
     CompactedPrefix prefix =
         view.config().tier().copies()
-            ? TierView.ask(view.partition(), log -> log.tierable().compactedPrefix())
+            ? TierView.ask(view.partition(), _ -> view.partition().tierable().compactedPrefix())
             : null;
     if (staging != null && !staging.refresh(view, prefix)) {
       staging = null;
@@ -74,7 +74,9 @@ final class Copies implements Duty {
       return view.isStartSettled() ? then -> staged.publish(view, then) : null;
     }
     view.partition()
-        .query(reign.leaderEpoch(), (log, _) -> log.tierable().sealBelow(prefix.completeAt()));
+        .query(
+            reign.leaderEpoch(),
+            (_, _) -> reign.partition().tierable().sealBelow(prefix.completeAt()));
     SealedSegment next = nextSettled(view, staged.endOffset());
     if (next == null) {
       return null;
@@ -92,9 +94,11 @@ final class Copies implements Duty {
   private static @Nullable SealedSegment nextSettled(TierView view, long offset) {
     return TierView.ask(
         view.partition(),
-        log -> {
-          long end = Math.min(view.partition().lastStableOffset(), log.tierable().settledBelow());
-          return log.tierable().sealed(offset, end).stream().findFirst().orElse(null);
+        _ -> {
+          long end =
+              Math.min(
+                  view.partition().lastStableOffset(), view.partition().tierable().settledBelow());
+          return view.partition().tierable().sealed(offset, end).stream().findFirst().orElse(null);
         });
   }
 
@@ -110,7 +114,8 @@ final class Copies implements Duty {
 
   private void copy(
       SealedSegment segment, long startOffset, Consumer<Upload> start, Completion<Done> then) {
-    SegmentExport export = TierView.ask(reign.partition(), log -> log.tierable().export(segment));
+    SegmentExport export =
+        TierView.ask(reign.partition(), _ -> reign.partition().tierable().export(segment));
     if (export == null) {
       then.onFailed(
           new IOException("the segment at offset " + segment.baseOffset() + " waits for a repair"));

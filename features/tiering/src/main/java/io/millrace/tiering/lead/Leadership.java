@@ -152,7 +152,9 @@ public final class Leadership {
     // The trash cannot keep what remote compaction replaces.
     return view.config().compact()
         && Boolean.FALSE.equals(
-            TierView.ask(view.partition(), log -> log.removal().listener().isCompactionChanged()))
+            TierView.ask(
+                view.partition(),
+                _ -> view.partition().tierable().removalListener().isCompactionChanged()))
         && !store.isReadOnly()
         && gaps.isReconciled()
         && view.segments().all().stream()

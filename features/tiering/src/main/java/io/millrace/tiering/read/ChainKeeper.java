@@ -1,6 +1,6 @@
 package io.millrace.tiering.read;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.config.LogConfig;
 import io.millrace.replication.partition.Partition;
 import io.millrace.tiering.catalog.Catalog;
@@ -28,7 +28,7 @@ public final class ChainKeeper {
 
   /// All that a chain depends on.
   private record Basis(
-      PartitionLog log,
+      LogView log,
       int cuts,
       long start,
       long localStart,
@@ -84,7 +84,7 @@ public final class ChainKeeper {
     return new TierView(partition, now.config, now.extent, segments, current);
   }
 
-  private Glance glance(PartitionLog log, PartitionSegments segments) {
+  private Glance glance(LogView log, PartitionSegments segments) {
     long end = log.logEndOffset();
     return new Glance(
         new Basis(
@@ -108,7 +108,7 @@ public final class ChainKeeper {
         -1,
         (log, _) -> {
           if (log == seen.basis.log && log.truncations() == seen.basis.cuts) {
-            log.tierable().onCopied(copied, compacted);
+            partition.tierable().onCopied(copied, compacted);
           }
         });
   }

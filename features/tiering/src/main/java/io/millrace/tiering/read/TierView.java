@@ -1,6 +1,6 @@
 package io.millrace.tiering.read;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.tier.SealedSegment;
 import io.millrace.replication.partition.Partition;
@@ -47,7 +47,7 @@ public record TierView(
   /// The trash keeps the segments that end above this offset.
   public long trashedFrom() {
     return Objects.requireNonNullElse(
-        ask(partition, local -> local.removal().listener().keepsRemoteFrom()), 0L);
+        ask(partition, _ -> partition.tierable().removalListener().keepsRemoteFrom()), 0L);
   }
 
   /// The live segments below the log start that the trash keeps.
@@ -65,7 +65,7 @@ public record TierView(
   /// A short question about a log.
   @FunctionalInterface
   public interface Question<T> {
-    @Nullable T ask(PartitionLog log) throws IOException;
+    @Nullable T ask(LogView log) throws IOException;
   }
 
   /// Asks under the partition's guard; null where the log cannot be used now.
@@ -80,13 +80,13 @@ public record TierView(
     List<SealedSegment> found =
         ask(
             partition,
-            local -> local.tierable().sealed(copiedBelow(), partition.lastStableOffset()));
+            _ -> partition.tierable().sealed(copiedBelow(), partition.lastStableOffset()));
     return found == null ? List.of() : found;
   }
 
   /// Bytes of the local segments that begin at or above the offset.
   public long localBytesFrom(long offset) {
-    Long bytes = ask(partition, local -> local.tierable().bytesFrom(offset));
+    Long bytes = ask(partition, _ -> partition.tierable().bytesFrom(offset));
     return bytes == null ? 0 : bytes;
   }
 }

@@ -47,7 +47,7 @@ public final class ClockScenes {
   private static int producers(CoordinatorCluster cluster) {
     int[] count = new int[1];
     replica(cluster.leader(DATA), DATA)
-        .query(-1, (log, _) -> count[0] = log.compactable().lastBatches().size());
+        .query(-1, (log, _) -> count[0] = log.producers().activeProducers().size());
     return count[0];
   }
 

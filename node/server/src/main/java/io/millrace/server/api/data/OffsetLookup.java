@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
+import io.millrace.log.LogView;
 import io.millrace.log.OffsetTimestamp;
-import io.millrace.log.PartitionLog;
 import io.millrace.log.TimestampSearch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
@@ -80,7 +80,7 @@ final class OffsetLookup {
     return remote == null ? 0 : remote.searchWaitMs();
   }
 
-  private void ask(PartitionLog log, PartitionQuery query) throws IOException {
+  private void ask(LogView log, PartitionQuery query) throws IOException {
     boolean consumer = body.replicaId() == ListOffsetsRequest.CONSUMER_REPLICA_ID;
     boolean committed = body.isolationLevel() == READ_COMMITTED;
     long visible =
@@ -101,7 +101,7 @@ final class OffsetLookup {
 
   /// Null while the search goes on.
   private @Nullable OffsetTimestamp find(
-      PartitionLog log, long visible, Errors unknownEnd, PartitionQuery query) throws IOException {
+      LogView log, long visible, Errors unknownEnd, PartitionQuery query) throws IOException {
     long timestamp = asked.timestamp();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
       query.refuse(unknownEnd);
@@ -128,7 +128,7 @@ final class OffsetLookup {
   }
 
   /// The last offset in remote storage, or the first that waits for its upload.
-  private OffsetTimestamp tiered(PartitionLog log, long lastRemote, PartitionQuery query) {
+  private OffsetTimestamp tiered(LogView log, long lastRemote, PartitionQuery query) {
     if (lastRemote == RemoteLog.UNKNOWN) {
       query.refuse(notKnownYet());
     }
@@ -138,7 +138,7 @@ final class OffsetLookup {
     return at(log, Math.max(lastRemote + 1, log.localStartOffset()));
   }
 
-  private static OffsetTimestamp at(PartitionLog log, long offset) {
+  private static OffsetTimestamp at(LogView log, long offset) {
     return new OffsetTimestamp(
         offset, RecordBatch.NO_TIMESTAMP, log.epochs().epochForOffset(offset));
   }
