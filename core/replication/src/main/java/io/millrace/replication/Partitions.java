@@ -29,6 +29,7 @@ import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.PeriodicTask;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -71,6 +72,7 @@ public final class Partitions implements ImageListener {
   private final ReplicaLogs logs;
   private final MissingReplicas missing;
   private final DirectoryMoves moves;
+  private final PeriodicTask ticks;
   private final TrafficBook traffic = new TrafficBook();
   private volatile TopicTable table = TopicTable.EMPTY;
   private volatile boolean stopped;
@@ -151,6 +153,10 @@ public final class Partitions implements ImageListener {
             services.quotas().directories(),
             reportLoop,
             placements::report);
+    // Twice in replica.lag.time.max.ms, as in Kafka.
+    this.ticks =
+        new PeriodicTask(
+            Math.max(1, replication.lagTimeMaxNanos() / 2_000_000), services::tickLeaders);
     this.metadataLoop = metadataLoop;
     this.reportLoop = reportLoop;
     this.loadListener = loadListener;
@@ -238,7 +244,7 @@ public final class Partitions implements ImageListener {
       loaded = true;
       loadListener.onOpened(first, found);
       missing.onLoaded(first.topics(), restored);
-      scheduleTick();
+      ticks.start(reportLoop);
       for (Runnable step = waitingForLoad.poll(); step != null; step = waitingForLoad.poll()) {
         step.run();
       }
@@ -345,17 +351,10 @@ public final class Partitions implements ImageListener {
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
         apply(draft, id, change.getValue(), placement, topicSettings);
-      } else {
-        leave(draft, topic.id(), index);
+      } else if (draft.partition(topic.id(), index) instanceof Partition partition) {
+        draft.remove(topic.id(), index);
+        delete(partition, new DeletionReason.Reassigned());
       }
-    }
-  }
-
-  private void leave(TopicTable.Draft draft, Uuid topicId, int index) {
-    Partition partition = draft.partition(topicId, index);
-    if (partition != null) {
-      draft.remove(topicId, index);
-      delete(partition, new DeletionReason.Reassigned());
     }
   }
 
@@ -382,33 +381,19 @@ public final class Partitions implements ImageListener {
     LeaderState state = LeaderState.of(registration);
     partition.transitions().apply(state, topicSettings);
     joins.onChange(partition);
-    boolean leaves = departing && !state.isInSync(brokerId);
-    if (!leaves) {
-      fetchers.prepare(partition, registration.replicas);
-    }
-    if (registration.leader >= 0 && registration.leader != brokerId && !leaves) {
-      fetchers.follow(partition, registration.leader, registration.leaderEpoch);
-      if (partition.hosted().directory().isImpaired()) {
-        // Whether it pauses depends on the ISR.
-        fetchers.restart(partition);
-      }
-    } else {
+    if (departing && !state.isInSync(brokerId)) {
       fetchers.unfollow(partition);
+    } else {
+      fetchers.onState(partition, state);
     }
   }
 
   private void deleteTopic(TopicTable.Draft draft, Uuid topicId) {
     HostedTopic topic = draft.topic(topicId);
-    if (topic == null) {
-      return;
-    }
-    for (int i = 0; i < topic.bound(); i++) {
-      Partition partition = topic.partition(i);
-      if (partition != null) {
+    for (int i = 0; topic != null && i < topic.bound(); i++) {
+      if (topic.partition(i) instanceof Partition it) {
         draft.remove(topicId, i);
-        delete(
-            partition,
-            new DeletionReason.TopicDeleted(partition.highWatermark(), partition.isInSync()));
+        delete(it, new DeletionReason.TopicDeleted(it.highWatermark(), it.isInSync()));
       }
     }
   }
@@ -481,6 +466,7 @@ public final class Partitions implements ImageListener {
     stopped = true;
     metadataLoop.execute(fetchers::close);
     services.roles().during(() -> table.partitions().forEach(it -> it.transitions().stopServing()));
+    ticks.stop();
     moves.close();
     services.links().close();
     services.lease().close();
@@ -490,18 +476,6 @@ public final class Partitions implements ImageListener {
   /// The replicas that move between this broker's log directories.
   public DirectoryMoves moves() {
     return moves;
-  }
-
-  /// Leaders look after lagging followers twice in `replica.lag.time.max.ms`, as Kafka's do.
-  private void scheduleTick() {
-    reportLoop.schedule(
-        settings().lagTimeMaxNanos() / 2,
-        () -> {
-          if (!stopped) {
-            services.tickLeaders();
-            scheduleTick();
-          }
-        });
   }
 
   public ReplicationSettings settings() {

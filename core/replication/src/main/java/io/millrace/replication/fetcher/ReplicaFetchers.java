@@ -2,6 +2,7 @@ package io.millrace.replication.fetcher;
 
 import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.state.LeaderState;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -74,6 +75,20 @@ public final class ReplicaFetchers {
       if (broker != host.brokerId()) {
         prepared.add(fetchers.computeIfAbsent(lane(partition, broker, false), this::fetcher));
       }
+    }
+  }
+
+  /// Follows the partition's leader, if that is another broker.
+  public void onState(Partition partition, LeaderState state) {
+    prepare(partition, state.replicas());
+    if (state.leader() < 0 || state.leader() == host.brokerId()) {
+      unfollow(partition);
+      return;
+    }
+    follow(partition, state.leader(), state.leaderEpoch());
+    if (partition.hosted().directory().isImpaired()) {
+      // Whether it pauses depends on the ISR.
+      restart(partition);
     }
   }
 
