@@ -1,5 +1,6 @@
 package io.millrace.runtime;
 
+import io.millrace.runtime.scheduling.WorkClass;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLSession;
@@ -36,6 +37,16 @@ public interface Connection {
   /// valid until the next call on this connection.
   ByteBuffer reserve(int bytes);
 
+  /// The most that a response should [#reserve] now: [#HIGH_MARK], or less if memory is short.
+  default long maxDirectBytes() {
+    return HIGH_MARK;
+  }
+
+  /// Like [#reserve], but on the heap, which the caller accounts for.
+  default ByteBuffer reserveOnHeap(int bytes) {
+    return reserve(bytes);
+  }
+
   /// Queues the reserved bytes, up to the reserved buffer's position.
   void commit();
 
@@ -68,10 +79,20 @@ public interface Connection {
     return queuedBytes();
   }
 
-  /// Stops reading from the socket, so that the peer is slowed down by TCP, and starts again.
+  /// Stops offering bytes to the handler, and starts again. The receive buffer does not grow
+  /// meanwhile, so TCP slows the peer down.
   /// Idempotent. After `setReading(true)`, bytes that are already in the receive buffer are offered
   /// to the handler again in a later step.
   void setReading(boolean reading);
+
+  /// Like `setReading(true)`, but offers the buffered bytes in this step. Not for use within a call
+  /// of the handler.
+  default void resumeNow() {
+    setReading(true);
+  }
+
+  /// Selects the share of the loop in which older records are sent.
+  default void scheduleBacklogAs(WorkClass workClass, Application application) {}
 
   /// Closes; what is queued is dropped. The handler's `onClose` follows in a later step.
   /// Idempotent.

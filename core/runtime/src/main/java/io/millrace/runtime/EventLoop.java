@@ -1,5 +1,6 @@
 package io.millrace.runtime;
 
+import io.millrace.runtime.scheduling.LoopScheduler;
 import java.util.concurrent.Executor;
 
 /// One thread's queue of steps. State that belongs to a loop is touched by its steps only, so it
@@ -25,4 +26,9 @@ public interface EventLoop extends Executor {
 
   /// Runs `step` on this loop once, not before `delayNanos` have passed.
   Timer schedule(long delayNanos, Runnable step);
+
+  /// Orders the work of connections. Only loops that can have connections have one.
+  default LoopScheduler scheduler() {
+    throw new UnsupportedOperationException("not a connection loop: " + name());
+  }
 }

@@ -45,6 +45,10 @@ public final class ClientIdentity {
     return address;
   }
 
+  public KafkaPrincipal principal() {
+    return principal;
+  }
+
   /// The client has proved who it is.
   void signIn(KafkaPrincipal proved) {
     principal = proved;

@@ -310,6 +310,7 @@ public final class NodeAssembly {
             identity.clusterId(),
             identity.nodeId(),
             () -> quorumNode.raft().client().kraftVersion());
+    clients.onTopicChange(path::onMetadata);
     NodeApis nodeApis =
         new NodeApis(
             world,

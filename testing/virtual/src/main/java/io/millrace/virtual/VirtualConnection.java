@@ -209,6 +209,21 @@ final class VirtualConnection implements Connection {
   }
 
   @Override
+  public void resumeNow() {
+    if (closed) {
+      return;
+    }
+    reading = true;
+    offer(0);
+    if (!closed) {
+      handler().onReceiveComplete();
+    }
+    if (peerHasClosed || input.kernelBytes() > 0) {
+      postRead();
+    }
+  }
+
+  @Override
   public void close() {
     if (!closed) {
       end(null, input.kernelBytes() > 0 ? "reset" : "finish");

@@ -1,5 +1,6 @@
 package io.millrace.virtual;
 
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ final class VirtualLoop implements EventLoop {
   private final RandomGenerator random;
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
   private final ArrayDeque<Deadline> due = new ArrayDeque<>();
+  private @Nullable LoopScheduler connections;
   private boolean awake;
   private long busyUntil;
 
@@ -59,6 +61,14 @@ final class VirtualLoop implements EventLoop {
       // The caller waited for its disk before it posted: this loop has gone on meanwhile.
       scheduler.message(node, "post", () -> add(step));
     }
+  }
+
+  @Override
+  public LoopScheduler scheduler() {
+    if (connections == null) {
+      connections = new LoopScheduler(this, node.clock()::nanos);
+    }
+    return connections;
   }
 
   private void add(Runnable step) {
@@ -113,6 +123,8 @@ final class VirtualLoop implements EventLoop {
     awake = false;
     if (!steps.isEmpty() || !due.isEmpty()) {
       wake();
+    } else if (connections != null) {
+      connections.onPoll();
     }
   }
 

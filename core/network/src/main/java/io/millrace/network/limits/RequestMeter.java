@@ -28,6 +28,8 @@ public final class RequestMeter {
 
   private static final int VERSIONS = 64;
 
+  private static final ThreadLocal<RequestMeter> OF_THREAD = ThreadLocal.withInitial(() -> new RequestMeter(HeapShares.requestBytes()));
+
   private final long limit;
   private final @Nullable Shape[] headers = new Shape[3];
   private final @Nullable Shape[] bodies = new Shape[VERSIONS * 128];
@@ -40,6 +42,11 @@ public final class RequestMeter {
   /// @param limit heap bytes that one decoded request may take
   public RequestMeter(long limit) {
     this.limit = limit;
+  }
+
+  /// The calling thread's meter, with the limit of this heap.
+  public static RequestMeter ofThread() {
+    return OF_THREAD.get();
   }
 
   /// Looks at the request of `size` bytes at `start`, header included.

@@ -37,12 +37,6 @@ public interface ClientConnection {
     return step;
   }
 
-  /// Runs the next slice of a read-only request on the loop, in its application's turn. The slice
-  /// is dropped if the connection closes first.
-  default void continueLater(Runnable slice) {
-    loop().executeAfterPoll(slice);
-  }
-
   /// Runs `step` on the loop when the connection is gone. It replaces an earlier step of the same
   /// owner.
   default void whenClosed(Object owner, Runnable step) {}

@@ -64,6 +64,17 @@ final class DirectSends {
     }
   }
 
+  /// The bytes of a buffer that has to wait. The few between two file slices get a smaller one.
+  ByteBuf trim(Buffer buffer) {
+    ByteBuf bytes = buffer.bytes;
+    if (bytes.readableBytes() > BUFFER_BYTES / 8) {
+      return bytes;
+    }
+    ByteBuf copy = DirectBuffers.make(bytes.alloc(), bytes.readableBytes()).writeBytes(bytes);
+    giveBack(buffer);
+    return copy;
+  }
+
   void close() {
     spare.forEach(buffer -> buffer.bytes.release());
     spare.clear();

@@ -1,5 +1,7 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.scheduling.LoopScheduler;
+import java.util.ArrayDeque;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.runtime.real.stall.Watchdog;
 import io.netty.channel.IoEventLoopGroup;
@@ -15,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's loop, made to look at its sockets often: between the turns of bulk readers, and after a
+/// Netty's loop, made to look at its sockets often: between the rounds of its scheduler, and after a
 /// millisecond of tasks. Netty's own runs tasks for a second.
 final class FairLoop extends SingleThreadIoEventLoop {
 
@@ -25,8 +27,8 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   private final WakeUps wakeUps = new WakeUps(System::nanoTime);
   private final Runnable wakeUp = this::wakeForTasks;
-  private final BulkTurns turns = new BulkTurns();
-  private final Runnable serve = turns::serve;
+  private final ArrayDeque<Runnable> afterPoll = new ArrayDeque<>();
+  private volatile @Nullable LoopScheduler scheduler;
   private final SendBurst burst = new SendBurst(System::nanoTime);
   private final TimeSlice slice;
   private volatile @Nullable LoopStalls stalls;
@@ -88,8 +90,17 @@ final class FairLoop extends SingleThreadIoEventLoop {
     };
   }
 
-  BulkTurns turns() {
-    return turns;
+  void attach(LoopScheduler attached) {
+    scheduler = attached;
+  }
+
+  /// @param step must not throw
+  void executeAfterPoll(Runnable step) {
+    if (inEventLoop()) {
+      afterPoll.add(step);
+    } else {
+      post(() -> afterPoll.add(step));
+    }
   }
 
   SendBurst burst() {
@@ -152,8 +163,11 @@ final class FairLoop extends SingleThreadIoEventLoop {
     Objects.requireNonNull(stalls).onTurn(turnStartNanos, System.nanoTime());
     socketNanos = 0;
     slice.maybeAsk();
-    if (turns.nextRound()) {
-      execute(serve); // With a task queued, the look does not wait.
+    if (scheduler instanceof LoopScheduler attached) {
+      attached.onPoll();
+    }
+    if (!afterPoll.isEmpty()) {
+      execute(() -> {}); // With a task queued, the poll does not block.
     }
     burst.open();
     try {
@@ -161,6 +175,11 @@ final class FairLoop extends SingleThreadIoEventLoop {
     } finally {
       turnStartNanos = System.nanoTime() - socketNanos;
       wakeUps.run();
+      for (int steps = afterPoll.size(); steps > 0; steps--) {
+        burst.send();
+        afterPoll.remove().run();
+        wakeUps.run();
+      }
       burst.close();
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.millrace.runtime.CacheLines;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -34,6 +35,7 @@ final class LoopMemory {
   private static final int KEPT_PART = 16;
 
   private static final int SMALLEST_BYTES = 512;
+  private static final int MAX_POOLED_BYTES = 64 * 1024;
 
   /// Room for three responses of the default `replica.fetch.response.max.bytes`.
   private static final long MAX_RESPONSE_POOL_BYTES = 33L << 20;
@@ -43,6 +45,7 @@ final class LoopMemory {
   private final int kept;
 
   private final OverflowMemory overflow;
+  private final SendWindow sendWindow;
   private final ArrayDeque<Block> spare = new ArrayDeque<>();
   private final ArrayDeque<Block> spareWide = new ArrayDeque<>();
   private final ArrayDeque<Block> spareResponses = new ArrayDeque<>();
@@ -53,7 +56,6 @@ final class LoopMemory {
   private int standardLent;
   private int wideLent;
   private long bytesLent;
-  private int ahead;
 
   /// @param directBytes what the process has
   /// @param loops that share it
@@ -61,6 +63,7 @@ final class LoopMemory {
     this.overflow = overflow;
     long share = directBytes / KEPT_PART / loops / STANDARD_BYTES;
     this.kept = Math.clamp(share, LEAST_KEPT, MOST_KEPT);
+    this.sendWindow = new SendWindow(directBytes / KEPT_PART / loops);
     this.responseBudget = Math.min(share * STANDARD_BYTES, MAX_RESPONSE_POOL_BYTES);
   }
 
@@ -138,18 +141,8 @@ final class LoopMemory {
     wideLent += block.capacity() == WIDE_BYTES ? lent : 0;
   }
 
-  /// Whether a connection may encrypt [Output#MOST_ENCRYPTED_AHEAD_BYTES] ahead of its socket,
-  /// until it [#endsAhead]. So few may that all together hold what the standard blocks may.
-  boolean maySendAhead() {
-    if ((ahead + 1L) * Output.MOST_ENCRYPTED_AHEAD_BYTES > (long) kept * STANDARD_BYTES) {
-      return false;
-    }
-    ahead++;
-    return true;
-  }
-
-  void endsAhead() {
-    ahead--;
+  SendWindow sendWindow() {
+    return sendWindow;
   }
 
   /// Whether so much is lent that who waits for the rest of a request should hold no more than he
@@ -211,9 +204,11 @@ final class LoopMemory {
     private Block(int bytes, @Nullable Arena arena) {
       int whole = bytes + CacheLines.SLACK_BYTES;
       this.arena = arena;
+      // Each queued request takes a small block, so those come from Netty's pool.
+      ByteBufAllocator allocator = bytes <= MAX_POOLED_BYTES ? ByteBufAllocator.DEFAULT : UnpooledByteBufAllocator.DEFAULT;
       netty =
           arena == null
-              ? DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, whole)
+              ? DirectBuffers.make(allocator, whole)
               : Unpooled.wrappedBuffer(arena.allocate(whole).asByteBuffer());
       view = netty.nioBuffer(0, whole);
       start = CacheLines.first(view);

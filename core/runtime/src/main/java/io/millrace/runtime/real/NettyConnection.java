@@ -1,5 +1,7 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.Application;
+import io.millrace.runtime.scheduling.WorkClass;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
@@ -73,14 +75,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
     this.received = new ReceiveMemory(loop.memory(), channel.parent() == null);
-    this.output =
-        new Output(
-            channel,
-            coldReads,
-            loop.netty().turns(),
-            loop.sends(),
-            encrypted ? loop.memory() : null,
-            () -> loop.execute(this::writable));
+    this.output = new Output(channel, loop, coldReads, encrypted, () -> loop.execute(this::writable));
     if (!encrypted) {
       channel.config().setRecvByteBufAllocator(received);
     } // Else what is read is encrypted, and is received once it is not.
@@ -99,6 +94,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
+    if (encrypted && !reading) {
+      channel.config().setAutoRead(false); // Decrypted bytes would make the buffer grow.
+    }
     try {
       if (encrypted && !closed) {
         received.add(bytes);
@@ -131,6 +129,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     received.endRead();
+    updateReadInterest();
     if (!closed) {
       guarded(receiveComplete);
     }
@@ -267,6 +266,16 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   }
 
   @Override
+  public long maxDirectBytes() {
+    return loop.memory().sendWindow().bytes();
+  }
+
+  @Override
+  public ByteBuffer reserveOnHeap(int bytes) {
+    return output.reserveOnHeap(bytes);
+  }
+
+  @Override
   public void commit() {
     output.commit();
   }
@@ -285,7 +294,6 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   @Override
   public void flushSoon(Runnable after) {
     if (afterFlush == null && output.queuedBytes() <= SendBurst.SMALL_BYTES) {
-      loop.netty().turns().onOtherRequest();
       afterFlush = after;
       burst.add(sender);
     } else {
@@ -322,13 +330,33 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
       return;
     }
     reading = wanted;
-    if (!draining) {
-      channel.config().setAutoRead(wanted);
-    }
+    received.setPaused(!wanted);
     if (wanted && (draining || received.readableBytes() > 0)) {
       offerPosted = true;
       loop.execute(this::offerAgain);
+    } else {
+      updateReadInterest();
     }
+  }
+
+  @Override
+  public void resumeNow() {
+    reading = true;
+    received.setPaused(false);
+    offerAgain();
+  }
+
+  /// A paused socket stays in the poll set while its buffer has room, so most pauses cost no system
+  /// call.
+  private void updateReadInterest() {
+    if (!draining && !closed && channel.config().isAutoRead() != reading && (reading || !received.hasRoom())) {
+      channel.config().setAutoRead(reading);
+    }
+  }
+
+  @Override
+  public void scheduleBacklogAs(WorkClass workClass, Application application) {
+    output.backlog().scheduleAs(workClass, application);
   }
 
   private void offerAgain() {
@@ -338,6 +366,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
       received.endRead();
       guarded(receiveComplete);
     }
+    updateReadInterest();
     if (draining && reading && !offerPosted) {
       close();
     }

@@ -3,7 +3,7 @@ package io.millrace.runtime.real;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Timer;
-import io.millrace.runtime.real.tls.HandshakeTurns;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -16,7 +16,7 @@ final class NettyLoop implements EventLoop {
   private final String name;
   private final FaultHandler faults;
   private final LoopMemory memory;
-  private final HandshakeTurns handshakes;
+  private final LoopScheduler scheduler = new LoopScheduler(this::executeAfterPoll, System::nanoTime);
   private final DirectSends sends = new DirectSends();
 
   NettyLoop(FairLoop netty, String name, FaultHandler faults, LoopMemory memory) {
@@ -24,7 +24,7 @@ final class NettyLoop implements EventLoop {
     this.name = name;
     this.faults = faults;
     this.memory = memory;
-    this.handshakes = new HandshakeTurns(netty, System::nanoTime);
+    netty.attach(scheduler);
   }
 
   FairLoop netty() {
@@ -45,8 +45,9 @@ final class NettyLoop implements EventLoop {
     sends.close();
   }
 
-  HandshakeTurns handshakes() {
-    return handshakes;
+  @Override
+  public LoopScheduler scheduler() {
+    return scheduler;
   }
 
   @Override
@@ -62,6 +63,11 @@ final class NettyLoop implements EventLoop {
   @Override
   public void execute(Runnable step) {
     netty.post(() -> run(step));
+  }
+
+  @Override
+  public void executeAfterPoll(Runnable step) {
+    netty.executeAfterPoll(() -> run(step));
   }
 
   @Override

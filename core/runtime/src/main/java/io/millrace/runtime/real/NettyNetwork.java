@@ -102,7 +102,7 @@ final class NettyNetwork implements Network {
                   protected void initChannel(Channel channel) {
                     NettyLoop loop = loopOf(channel);
                     if (tls != null) {
-                      tls.channels().encrypt(channel, loop.handshakes());
+                      tls.channels().encrypt(channel, loop.scheduler());
                     }
                     attach(loop, channel, handlers.get());
                   }

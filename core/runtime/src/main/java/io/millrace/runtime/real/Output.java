@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Netty counts a file region as no bytes at all, so the count here is our own: up when bytes are
 /// committed, down when Netty reports a message as sent.
 ///
-/// Direct memory is held for a megabyte or so, whatever is queued: a larger answer is encoded on
-/// the heap and copied part by part as the peer takes it, and while something is on its way, small
-/// answers gather in the tail.
+/// Direct memory is limited by the loop's [SendWindow], whatever is queued: large responses and
+/// encrypted records are copied piece by piece as the peer takes them.
 final class Output implements ChannelFutureListener {
 
   /// Handed to Netty in advance of the socket.
@@ -40,23 +39,10 @@ final class Output implements ChannelFutureListener {
   /// The same in messages: each part of a file among them keeps a descriptor open.
   private static final int AHEAD_MESSAGES = 32;
 
-  /// File slices are probed, read and sent in parts of this size.
-  private static final int PART_BYTES = 1 << 20;
+  /// Files and large responses are copied to direct memory in pieces up to this size.
+  private static final int COPY_BYTES = 128 * 1024;
 
-  /// The same where they are encrypted, and so copied to direct memory.
-  private static final int ENCRYPTED_PART_BYTES = 128 * 1024;
-
-  /// What any connection may encrypt at a time.
-  private static final int LEAST_ENCRYPTED_AHEAD_BYTES = 2 * ENCRYPTED_PART_BYTES;
-
-  /// What some may: a socket that gets so much at a time takes a seventh less CPU.
-  static final int MOST_ENCRYPTED_AHEAD_BYTES = 8 * ENCRYPTED_PART_BYTES;
-
-  /// Answers larger than [Connection#HIGH_MARK] are copied to direct memory in parts of this size,
-  /// a few ahead of the socket.
-  private static final int COPY_BYTES = 64 * 1024;
-
-  private static final long COPIED_AHEAD_BYTES = 4L * COPY_BYTES;
+  private static final long HEAP_AHEAD_BYTES = 2L * COPY_BYTES;
 
   /// Parts of one connection that are read from the device at the same time.
   private static final int PARTS_AHEAD = 3;
@@ -65,14 +51,12 @@ final class Output implements ChannelFutureListener {
 
   private final Channel channel;
   private final ReadAhead pages;
-  private final BulkTurns turns;
+  private final BacklogTurn backlog;
   private final DirectSends sends;
   private final boolean encrypts;
-  private final @Nullable LoopMemory encryptedMemory;
-  private final int partBytes;
-  private long aheadBytes;
+  private final SendWindow window;
   private final Runnable onWritable;
-  private final Runnable takeTurn = this::takeTurn;
+  private final Runnable resume = this::goOn;
 
   private final ArrayDeque<Object> held = new ArrayDeque<>();
 
@@ -91,11 +75,16 @@ final class Output implements ChannelFutureListener {
   private long elsewhereBytes;
 
   private boolean aboveMark;
+  private boolean reportsEmpty;
 
   /// The peer has not taken what was flushed before.
   private boolean stuck;
 
-  private boolean awaitsTurn;
+  /// This connection's part of the window's budget.
+  private long chargedBytes;
+
+  /// Copies that were made within the window, and that Netty has not sent.
+  private long copiedBytes;
 
   /// Netty has got a part of a file since the last flush.
   private boolean hasUnflushedPart;
@@ -108,33 +97,34 @@ final class Output implements ChannelFutureListener {
   /// Where a large answer is being encoded.
   private @Nullable ByteBuffer large;
 
-  /// @param encryptedMemory the loop's, where the channel encrypts, so that the kernel cannot send
-  ///   files by itself; else null
-  Output(
-      Channel channel,
-      ColdReads coldReads,
-      BulkTurns turns,
-      DirectSends sends,
-      @Nullable LoopMemory encryptedMemory,
-      Runnable onWritable) {
+  /// @param encrypts whether the channel encrypts, so that the kernel cannot send files by itself
+  Output(Channel channel, NettyLoop loop, ColdReads coldReads, boolean encrypts, Runnable onWritable) {
     this.channel = channel;
     this.pages = new ReadAhead(coldReads);
-    this.turns = turns;
-    this.sends = sends;
-    this.encryptedMemory = encryptedMemory;
-    this.encrypts = encryptedMemory != null;
-    this.partBytes = encrypts ? ENCRYPTED_PART_BYTES : PART_BYTES;
-    this.aheadBytes = encrypts ? LEAST_ENCRYPTED_AHEAD_BYTES : AHEAD_BYTES;
+    this.backlog = new BacklogTurn(loop.scheduler(), resume);
+    this.sends = loop.sends();
+    this.window = loop.memory().sendWindow();
+    this.encrypts = encrypts;
     this.onWritable = onWritable;
+  }
+
+  BacklogTurn backlog() {
+    return backlog;
   }
 
   long queuedBytes() {
     return queuedBytes;
   }
 
-  /// Direct memory for what is queued.
+  /// Direct memory for what is queued, except the part that the window can reduce.
   long heldBytes() {
-    return queuedBytes - elsewhereBytes;
+    return Math.max(0, queuedBytes - elsewhereBytes - Math.max(0, copiedBytes - SendWindow.MIN_BYTES));
+  }
+
+  private void chargeWindow() {
+    long directBytes = closed ? 0 : queuedBytes - elsewhereBytes;
+    window.add(directBytes - chargedBytes);
+    chargedBytes = directBytes;
   }
 
   /// Why sending failed, if it did.
@@ -142,14 +132,15 @@ final class Output implements ChannelFutureListener {
     return failure;
   }
 
+  ByteBuffer reserveOnHeap(int bytes) {
+    ByteBuffer onHeap = ByteBuffer.allocate(bytes);
+    large = onHeap;
+    return onHeap;
+  }
+
   ByteBuffer reserve(int bytes) {
-    if (closed) {
-      return ByteBuffer.allocate(bytes); // Nobody will see it.
-    }
-    if (bytes > Connection.HIGH_MARK) {
-      ByteBuffer onHeap = ByteBuffer.allocate(bytes);
-      large = onHeap;
-      return onHeap;
+    if (closed || bytes > Connection.HIGH_MARK) {
+      return reserveOnHeap(bytes);
     }
     Buffer into = tail;
     if (into == null || into.bytes().writableBytes() < bytes) {
@@ -202,7 +193,7 @@ final class Output implements ChannelFutureListener {
       return;
     }
     if (length <= Connection.COPIED_BYTES
-        && heldBytes() < AHEAD_BYTES
+        && chargedBytes < window.bytes()
         && (recent || file.isResident(position, length))) {
       copy(file, position, length, recent);
       return;
@@ -212,13 +203,13 @@ final class Output implements ChannelFutureListener {
     queued(length);
     long at = position;
     int left = length;
-    while (left > partBytes) {
+    while (left > FilePart.MAX_BYTES) {
       file.retain();
-      held.add(new Part(file, at, partBytes, recent));
-      at += partBytes;
-      left -= partBytes;
+      held.add(new FilePart(pages, file, at, FilePart.MAX_BYTES, recent));
+      at += FilePart.MAX_BYTES;
+      left -= FilePart.MAX_BYTES;
     }
-    held.add(new Part(file, at, left, recent));
+    held.add(new FilePart(pages, file, at, left, recent));
     drain();
   }
 
@@ -226,7 +217,7 @@ final class Output implements ChannelFutureListener {
     try {
       ByteBuffer into = reserve(length);
       if ((recent ? file.readRecent(into, position) : file.read(into, position)) < length) {
-        throw endsWithin(file);
+        throw FilePart.truncated(file);
       }
       commit();
     } catch (IOException e) {
@@ -234,10 +225,6 @@ final class Output implements ChannelFutureListener {
     } finally {
       file.release();
     }
-  }
-
-  private static IOException endsWithin(DiskFile file) {
-    return new IOException(file.path() + " ends within a slice that was to be sent");
   }
 
   void flush() {
@@ -249,6 +236,7 @@ final class Output implements ChannelFutureListener {
     } // Else it would only wait behind the others, in a buffer of its own.
     flushHanded();
     stuck = !handed.isEmpty() || !held.isEmpty();
+    reportsEmpty |= stuck;
   }
 
   /// Gives the tail to the socket where nothing is queued before it.
@@ -294,7 +282,7 @@ final class Output implements ChannelFutureListener {
   ///
   /// @return whether it has flushed
   private boolean flushChannel() {
-    if (awaitsTurn && !hasUnflushedPart) {
+    if (backlog.isWaiting() && !hasUnflushedPart) {
       return false;
     }
     hasUnflushedPart = false;
@@ -316,16 +304,15 @@ final class Output implements ChannelFutureListener {
       tail = null;
     }
     for (Object message : held) {
-      if (message instanceof Part part) {
-        part.file.release();
+      if (message instanceof FilePart part) {
+        part.release();
       } else if (message instanceof ByteBuf bytes) {
         bytes.release();
       }
     }
     held.clear();
-    if (encryptedMemory != null) {
-      endAhead(encryptedMemory);
-    }
+    backlog.cancel();
+    chargeWindow();
     large = null;
     handedBytes -= unwatchedBytes;
     unwatchedBytes = 0;
@@ -334,6 +321,7 @@ final class Output implements ChannelFutureListener {
 
   private void queued(int bytes) {
     queuedBytes += bytes;
+    chargeWindow();
     if (queuedBytes > Connection.HIGH_MARK) {
       aboveMark = true;
     }
@@ -344,7 +332,7 @@ final class Output implements ChannelFutureListener {
     if (tail == null) {
       return;
     }
-    ByteBuf full = tail.bytes();
+    ByteBuf full = held.isEmpty() ? tail.bytes() : sends.trim(tail);
     tail = null;
     if (!full.isReadable() || closed) {
       full.release();
@@ -359,68 +347,28 @@ final class Output implements ChannelFutureListener {
     }
   }
 
-  /// Much is to be encrypted: the socket gets it in as large portions as the loop can spare.
-  private void beginAhead(LoopMemory memory) {
-    if (aheadBytes == LEAST_ENCRYPTED_AHEAD_BYTES
-        && elsewhereBytes > LEAST_ENCRYPTED_AHEAD_BYTES
-        && memory.maySendAhead()) {
-      aheadBytes = MOST_ENCRYPTED_AHEAD_BYTES;
-    }
-  }
-
-  private void endAhead(LoopMemory memory) {
-    if (aheadBytes == MOST_ENCRYPTED_AHEAD_BYTES) {
-      aheadBytes = LEAST_ENCRYPTED_AHEAD_BYTES;
-      memory.endsAhead();
-    }
-  }
-
   /// Hands Netty what it may have. Does not flush.
   private void drain() {
-    if (encryptedMemory != null) {
-      beginAhead(encryptedMemory);
-    }
-    while (handedBytes < aheadBytes && handed.size() < AHEAD_MESSAGES) {
-      Object head = held.peek();
-      if (head == null) {
-        return;
+    long windowBytes = window.bytes();
+    try {
+      boolean progress = true;
+      while (progress && handedBytes < AHEAD_BYTES && handed.size() < AHEAD_MESSAGES) {
+        int room = (int) Math.min(COPY_BYTES, windowBytes - copiedBytes);
+        progress =
+            switch (held.peek()) {
+              case null -> false;
+              case FilePart part -> handOverFile(part, room);
+              case ByteBuffer onHeap -> handOverHeap(onHeap, room);
+              default -> {
+                ByteBuf bytes = (ByteBuf) held.remove();
+                handOver(bytes, bytes.readableBytes());
+                yield true;
+              }
+            };
       }
-      if (head instanceof Part part) {
-        if (!part.maySend()) {
-          warmNextParts();
-          return;
-        }
-        if (!part.recent && !hasTurn(part.length)) {
-          return;
-        }
-        held.remove();
-        handOver(part);
-      } else if (head instanceof ByteBuffer onHeap) {
-        if (handedBytes >= COPIED_AHEAD_BYTES || !copyPart(onHeap)) {
-          return;
-        }
-        if (!onHeap.hasRemaining()) {
-          held.remove();
-        }
-      } else {
-        held.remove();
-        ByteBuf bytes = (ByteBuf) head;
-        handOver(bytes, bytes.readableBytes());
-      }
+    } catch (IOException | DirectMemoryFullException e) {
+      fail(e);
     }
-  }
-
-  private boolean hasTurn(int bytes) {
-    if (!awaitsTurn && !turns.take(bytes)) {
-      awaitsTurn = true;
-      turns.await(takeTurn);
-    }
-    return !awaitsTurn;
-  }
-
-  private void takeTurn() {
-    awaitsTurn = false;
-    goOn();
   }
 
   /// What the first part has waited for is there.
@@ -431,24 +379,23 @@ final class Output implements ChannelFutureListener {
     }
   }
 
-  private boolean copyPart(ByteBuffer onHeap) {
-    int length = Math.min(COPY_BYTES, onHeap.remaining());
-    ByteBuf copy;
-    try {
-      copy = DirectBuffers.make(channel.alloc(), length);
-    } catch (DirectMemoryFullException e) {
-      fail(e);
+  private boolean handOverHeap(ByteBuffer onHeap, int room) {
+    if (room <= 0 || handedBytes >= HEAP_AHEAD_BYTES) {
       return false;
     }
+    int length = Math.min(room, onHeap.remaining());
+    ByteBuf copy = DirectBuffers.make(channel.alloc(), length);
     copy.writeBytes(onHeap.slice(onHeap.position(), length));
-    onHeap.position(onHeap.position() + length);
-    elsewhereBytes -= length;
-    handOver(copy, length);
+    if (!onHeap.position(onHeap.position() + length).hasRemaining()) {
+      held.remove();
+    }
+    handOverCopy(copy);
     return true;
   }
 
   private void fail(Throwable why) {
     failure = why;
+    close();
     channel.close();
   }
 
@@ -456,49 +403,41 @@ final class Output implements ChannelFutureListener {
   private void warmNextParts() {
     int ahead = 0;
     for (Object message : held) {
-      if (message instanceof Part part && !part.maySend() && ++ahead == PARTS_AHEAD) {
+      if (message instanceof FilePart part && !part.ensureCached(channel.eventLoop(), resume) && ++ahead == PARTS_AHEAD) {
         return;
       }
     }
   }
 
-  private void handOver(Part part) {
+  private boolean handOverFile(FilePart part, int room) throws IOException {
+    if (!part.ensureCached(channel.eventLoop(), resume)) {
+      warmNextParts();
+      return false;
+    }
+    boolean copies = encrypts || !part.supportsSendfile();
+    int length = copies ? Math.min(room, part.remaining()) : part.remaining();
+    if ((copies && room <= 0) || (!part.isRecent() && !backlog.tryTake(length))) {
+      return false;
+    }
     hasUnflushedPart = true;
-    if (!part.recent) {
-      pages.onSending(part.file, part.position, part.length, part.warming);
+    Object message = copies ? part.takeCopy(channel.alloc(), length) : part.takeRegion();
+    if (part.remaining() == 0) {
+      held.remove();
+      part.release();
     }
-    DiskFile file = part.file;
-    if (MonitoredFile.unwrap(file) instanceof NioFile && !encrypts) {
-      try {
-        handOver(new SliceRegion(file, part.position, part.length), -part.length);
-      } catch (IOException e) {
-        file.release();
-        fail(e);
-      }
-      return;
+    if (message instanceof ByteBuf copy) {
+      handOverCopy(copy);
+    } else {
+      handOver(message, -length);
     }
-    ByteBuf copy;
-    try {
-      copy = DirectBuffers.make(channel.alloc(), part.length);
-    } catch (DirectMemoryFullException e) {
-      part.file.release();
-      fail(e);
-      return;
-    }
-    try {
-      ByteBuffer into = copy.nioBuffer(0, part.length);
-      int n = MonitoredFile.readRaw(file, raw -> raw.read(into, part.position));
-      if (n < part.length) {
-        throw endsWithin(part.file);
-      }
-      elsewhereBytes -= n;
-      handOver(copy.writerIndex(n), n);
-    } catch (IOException e) {
-      MonitoredFile.afterCalls(file, copy::release);
-      fail(e);
-    } finally {
-      part.file.release();
-    }
+    return true;
+  }
+
+  private void handOverCopy(ByteBuf copy) {
+    elsewhereBytes -= copy.readableBytes();
+    copiedBytes += copy.readableBytes();
+    chargeWindow();
+    handOver(copy, copy.readableBytes());
   }
 
   /// @param bytes those of a file with a minus
@@ -519,6 +458,8 @@ final class Output implements ChannelFutureListener {
     }
     handedBytes -= bytes;
     queuedBytes -= bytes;
+    copiedBytes = Math.min(copiedBytes, handedBytes);
+    chargeWindow();
     if (!future.isSuccess()) {
       if (failure == null && !closed) {
         failure = future.cause();
@@ -539,48 +480,11 @@ final class Output implements ChannelFutureListener {
   }
 
   private void onLess() {
-    if (encryptedMemory != null && queuedBytes == 0) {
-      endAhead(encryptedMemory);
-    }
-    if (aboveMark && queuedBytes < Connection.HIGH_MARK / 2) {
+    chargeWindow();
+    if (aboveMark ? queuedBytes < Connection.HIGH_MARK / 2 : reportsEmpty && queuedBytes == 0) {
       aboveMark = false;
+      reportsEmpty = queuedBytes > 0;
       onWritable.run();
-    }
-  }
-
-  /// A part of a slice that waits, with one reference to its file.
-  private final class Part {
-    private final DiskFile file;
-    private final long position;
-    private final int length;
-    private final boolean recent;
-    private boolean warm;
-    private boolean warming;
-
-    Part(DiskFile file, long position, int length, boolean recent) {
-      this.file = file;
-      this.position = position;
-      this.length = length;
-      this.recent = recent;
-      this.warm = recent;
-    }
-
-    /// Whether it can be sent without waiting for the device; if not, sees to it that it can.
-    boolean maySend() {
-      if (!warm && !warming) {
-        if (pages.isWarm(file, position, length)) {
-          warm = true;
-        } else {
-          warming = true;
-          pages.warm(file, position, length, () -> channel.eventLoop().execute(this::warmed));
-        }
-      }
-      return warm;
-    }
-
-    private void warmed() {
-      warm = true;
-      goOn();
     }
   }
 }

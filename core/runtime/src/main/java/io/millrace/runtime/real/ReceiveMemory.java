@@ -27,6 +27,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   private @Nullable Block block;
   private int readIndex;
   private int needed;
+  private boolean paused;
 
   /// The peer has sent a frame that standard memory did not hold. Its next ones begin in wide
   /// memory, where they need not move.
@@ -45,6 +46,15 @@ final class ReceiveMemory implements RecvByteBufAllocator {
 
   int readableBytes() {
     return block == null ? 0 : block.netty.writerIndex() - readIndex;
+  }
+
+  /// While the handler takes nothing, reads only fill the present memory.
+  void setPaused(boolean now) {
+    paused = now;
+  }
+
+  boolean hasRoom() {
+    return block != null && block.netty.isWritable();
   }
 
   /// Shows the received bytes to a handler.
@@ -76,6 +86,11 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     int unfinished = readableBytes();
     if (unfinished == 0) {
       release();
+    } else if (held != null && paused && Math.max(needed, unfinished) <= LEAST_ROOM) {
+      // Thousands of connections may wait for their turn. The spare half takes pipelined requests.
+      if (held.capacity() >= LoopMemory.STANDARD_BYTES) {
+        moveTo(memory.takeSmall(2 * unfinished), held, unfinished);
+      }
     } else if (held != null && (memory.isScarce() || held.isOverflow())) {
       shrink(held, unfinished);
     }
@@ -130,7 +145,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     int missing = Math.max(needed - unfinished, 1);
     int room = into.netty.writableBytes();
     boolean endsHere = needed > unfinished && into.capacity() > LoopMemory.STANDARD_BYTES;
-    if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing)) {
+    if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing) || (paused && room > 0)) {
       return into.netty;
     }
     if (outgoing && needed > Math.max(LoopMemory.WIDE_BYTES, into.capacity())) {
@@ -224,7 +239,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
 
     @Override
     public boolean continueReading() {
-      return wanted && count < READS_IN_A_ROW && last > 0 && last == attempted;
+      return wanted && !paused && count < READS_IN_A_ROW && last > 0 && last == attempted;
     }
 
     @Override

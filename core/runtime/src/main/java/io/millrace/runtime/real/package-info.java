@@ -13,7 +13,7 @@
 /// for peers that send such frames.
 ///
 /// **Sending.** Answers are encoded into the connection's output buffer and leave with one send a
-/// read burst; file slices leave by `sendfile` ([Output], [BulkTurns]). The output hands Netty
+/// read burst; file slices leave by `sendfile` ([Output], [BacklogTurn]). The output hands Netty
 /// about a megabyte at a time and keeps the rest itself, so that residency is judged right before
 /// sending and a slow reader costs queue entries, not buffers.
 ///

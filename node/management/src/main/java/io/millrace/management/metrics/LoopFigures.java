@@ -1,5 +1,6 @@
 package io.millrace.management.metrics;
 
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.traffic.ConnectionCounts;
@@ -29,23 +30,27 @@ final class LoopFigures {
   static void gather(List<LoopContext> loops, Consumer<LoopFigures> then) {
     LoopFigures sum = new LoopFigures(loops.size());
     for (LoopContext loop : loops) {
-      loop.mailbox()
-          .post(() -> {
+      Runnable finish = () -> {
             if (sum.add(loop)) {
               then.accept(sum);
             }
-          });
+          };
+      loop.mailbox().post(() -> loop.connections().scan(sum::count, finish));
     }
+  }
+
+  private synchronized void count(WireConnection connection) {
+    connections.addOpen(connection.software());
+    connection.pauses().reasons().forEach(reason -> pauses[reason.ordinal()]++);
+    waitingProduces += connection.responses().waiting(ApiKeys.PRODUCE.id);
+    waitingFetches += connection.responses().waiting(ApiKeys.FETCH.id);
   }
 
   /// @return whether it was the last one
   private synchronized boolean add(LoopContext loop) {
     traffic.add(loop.traffic());
-    connections.add(loop.connections());
-    loop.countPauses(pauses);
+    connections.add(loop.connections().counts());
     heldBytes += loop.heldBytes();
-    waitingProduces += loop.waitingRequests(ApiKeys.PRODUCE);
-    waitingFetches += loop.waitingRequests(ApiKeys.FETCH);
     return --missing == 0;
   }
 

@@ -21,6 +21,7 @@ public final class ClientClusterView implements ClusterView, ImageListener {
   private final String clusterId;
   private final KRaftMetadataCache cache;
   private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();
+  private volatile Runnable onTopicChange = () -> {};
   private volatile int quorumLeader = -1;
 
   public ClientClusterView(String clusterId, int nodeId, Supplier<KRaftVersion> kraftVersion) {
@@ -32,6 +33,14 @@ public final class ClientClusterView implements ClusterView, ImageListener {
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     cache.setImage(image);
     arrived(image.highestOffsetAndEpoch().offset()).forEach(Runnable::run);
+    if (delta.topicsDelta() != null) {
+      onTopicChange.run();
+    }
+  }
+
+  /// Sets the step that runs after each image that changes a topic or partition.
+  public void onTopicChange(Runnable step) {
+    onTopicChange = step;
   }
 
   /// Runs `then` once everything in the metadata log up to `offset`, inclusive, shows here: at

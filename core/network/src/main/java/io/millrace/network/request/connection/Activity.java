@@ -21,19 +21,20 @@ final class Activity {
   }
 
   /// The client has sent something.
-  void note() {
-    lastNanos = clock.nanos();
+  void note(long nowNanos) {
+    lastNanos = nowNanos;
   }
 
   /// A client that reads its responses is active, though it sends nothing, and so is one that the
-  /// node has wait for memory or for its quota.
+  /// node has wait for memory, its turn or its quota.
   void noteReading() {
     long unread = connection.transport().queuedBytes();
     if (unread != unreadBytes
         || connection.memory().isWaiting()
+        || connection.pauses().reasons().contains(Pause.SCHEDULED)
         || connection.throttle().isMuted()) {
       unreadBytes = unread;
-      note();
+      note(clock.nanos());
     }
   }
 

@@ -76,14 +76,22 @@ final class Admission implements ConnectionGate.Arrival {
     }
     admitted = true;
     sinceNanos = path.clock().nanos();
-    connection.activity().note();
+    connection.activity().note(sinceNanos);
     path.counters().onOpened();
+    onIdentity();
     if (!path.isServing(connection.listener().role())) {
       connection.pauses().begin(Pause.NOT_SERVING);
     }
     connection.pauses().end(Pause.NOT_ADMITTED);
     if (gate.isOverfull()) {
       path.shed(connection.listener().role());
+    }
+  }
+
+  /// The connection's application is known, or has changed.
+  void onIdentity() {
+    if (!connection.isClosed()) {
+      connection.context().connections().onIdentity(connection);
     }
   }
 

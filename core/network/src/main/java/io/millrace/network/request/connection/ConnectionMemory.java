@@ -64,7 +64,7 @@ final class ConnectionMemory {
       return Math.min(frameBytes, FIRST_BYTES);
     }
     if (ofRequests.held() == 0 && !ofRequests.waits()) {
-      requests = connection.isOfStranger() ? path.strangerMemory() : path.requestMemory();
+      requests = connection.isAuthenticated() ? path.requestMemory() : path.strangerMemory();
     }
     int room = frameBytes;
     while (room / 4 > have && room / 4 >= FIRST_BYTES) {
@@ -160,7 +160,7 @@ final class ConnectionMemory {
   /// Tells the loop how much memory the connection holds.
   void recount() {
     Connection transport = connection.transport();
-    if (connection.responses().isEmpty() && transport.queuedBytes() <= Connection.HIGH_MARK / 2) {
+    if (ofHeap.held() > 0 && connection.responses().isEmpty() && transport.queuedBytes() <= transport.maxDirectBytes() / 2) {
       answersTaken();
     }
     // Large requests have a share of their own.

@@ -1,5 +1,7 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.security.ClientIdentity;
+import io.millrace.security.Caller;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -52,6 +54,10 @@ final class Dispatcher {
   private final WireHeader wireHeader = new WireHeader();
   private final ClientIds clientIds = new ClientIds();
 
+  // The request whose header was read last.
+  private ApiTable.@Nullable Row current;
+  private int headerBytes;
+
   Dispatcher(
       WireConnection connection,
       RequestPath path,
@@ -91,11 +97,10 @@ final class Dispatcher {
         .respond(request.response(sizes));
   }
 
-  /// Handles the request of `size` bytes at `start`.
-  ///
-  /// @param first false where a deferred request is handled again
-  /// @throws MalformedRequestException where the connection is to be closed for it
-  void dispatch(short apiId, ByteBuffer bytes, int start, int size, boolean first) {
+  /// Parses the header of the request of `size` bytes at `start`. This method and the next two throw
+  /// [MalformedRequestException] if the connection must be closed.
+  ApiKeys readHeader(ByteBuffer bytes, int start, int size) {
+    short apiId = bytes.getShort(start);
     ApiTable.Row row = apis.get().row(apiId);
     short version = bytes.getShort(start + 2);
     if (row == null) {
@@ -118,56 +123,70 @@ final class Dispatcher {
               + row.maxVersion()
               + " are)");
     }
+    WireReader reader = connection.context().reader().reset(bytes, start, size);
+    reader.skip(4);
+    wireHeader.version = version;
+    wireHeader.correlationId = reader.int32();
+    wireHeader.clientId = clientIds.read(reader);
+    if (row.api().requestHeaderVersion(version) >= 2) {
+      reader.skipTaggedFields();
+    }
+    headerBytes = reader.position() - start;
+    current = row;
+    ClientIdentity identity = connection.identity();
+    // Kafka's message classes read a missing client id as an empty one.
+    String clientId = wireHeader.clientId == null && row.wire() == null ? "" : wireHeader.clientId;
+    wireHeader.caller = identity.caller(row.api(), clientId, wireHeader.caller);
+    connection.account().identify(identity, wireHeader.clientId);
+    return row.api();
+  }
+
+  /// Calls the handler of the request whose header was read last.
+  void dispatch(ByteBuffer bytes, int start, int size) {
+    ApiTable.Row row = Invariant.present(current, "request");
+    short apiId = row.api().id;
+    connection.account().usage().onRequest(size);
+    connection.responses().onRequest(apiId);
     SaslSession sasl = connection.sasl();
     if (sasl != null && !sasl.admits(row.api(), connection.activity().lastNanos())) {
       // Larger requests of an unauthenticated client are not worth decoding.
       if (size > RequestMeter.FREE_BYTES || !sasl.abortExchange()) {
         throw new MalformedRequestException(row.api() + " from an unauthenticated client");
       }
-      connection.responses().onRequest(apiId);
       handleMessage(row, FailedSignIn.unexpectedRequest(sasl), bytes, start, size);
       return;
     }
-    connection.responses().onRequest(apiId);
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
     wireHeader.followerFetch = apiId == ApiKeys.FETCH.id && row.wire() == null;
     try {
-      handle(row, version, bytes, start, size, first);
+      handle(row, bytes, start, size);
     } finally {
-      if (first) {
-        short countedAs = wireHeader.followerFetch ? LoopTraffic.FOLLOWER_FETCH : apiId;
-        connection.context().traffic().onRequest(countedAs, version, size);
-      }
+      short countedAs = wireHeader.followerFetch ? LoopTraffic.FOLLOWER_FETCH : apiId;
+      connection.context().traffic().onRequest(countedAs, wireHeader.version, size);
+    }
+    if (wireHeader.followerFetch) {
+      connection.account().onFollowerFetch();
     }
   }
 
-  private void handle(
-      ApiTable.Row row, short version, ByteBuffer bytes, int start, int size, boolean first) {
+  /// Continues a request that its [WireHandler] has suspended. Its bytes may have moved.
+  void resume(ByteBuffer bytes, int start, int size) {
+    connection.throttle().onRequest(wireHeader.caller(), 0);
+    handleWire(Invariant.present(current, "request"), bytes, start, size);
+  }
+
+  private void handle(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
     RebootstrapRule rule = path.rebootstrapRule();
-    if (rule != null && listener.role() == Request.ListenerRole.BROKER) {
-      readHeader(row, connection.context().reader().reset(bytes, start, size), version);
-      if (rule.appliesTo(wireHeader.caller())) {
-        requireRebootstrap(row, version);
-        return;
-      }
-    }
-    WireHandler wire = row.wire();
-    if (wire != null) {
-      if (size > RequestMeter.FREE_WIRE_BYTES) {
-        String refusal = refusal(row, version, bytes, start, size);
-        if (refusal != null) {
-          throw new MalformedRequestException(row.api() + " is refused: " + refusal);
-        }
-      }
-      handleWire(row, wire, bytes, start, size, version, first);
+    if (rule != null && listener.role() == Request.ListenerRole.BROKER && rule.appliesTo(wireHeader.caller())) {
+      requireRebootstrap(row, wireHeader.version);
+    } else if (row.message() instanceof ApiHandler<ApiMessage> handler) {
+      handleMessage(row, handler, bytes, start, size);
+    } else if (size > RequestMeter.FREE_WIRE_BYTES
+        && RequestMeter.ofThread().refusal(row.api(), wireHeader.version, bytes, start, size, true) instanceof String refusal) {
+      throw new MalformedRequestException(row.api() + " is refused: " + refusal);
     } else {
-      String refusal =
-          size > RequestMeter.FREE_BYTES ? refusal(row, version, bytes, start, size) : null;
-      if (refusal == null) {
-        handleMessage(row, Invariant.present(row.message(), "handler"), bytes, start, size);
-      } else {
-        refuse(row, version, bytes, start, size, refusal);
-      }
+      connection.throttle().onRequest(wireHeader.caller(), size);
+      handleWire(row, bytes, start, size);
     }
   }
 
@@ -192,131 +211,91 @@ final class Dispatcher {
             });
   }
 
-  private @Nullable String refusal(
-      ApiTable.Row row, short version, ByteBuffer bytes, int start, int size) {
-    return connection
-        .context()
-        .meter()
-        .refusal(row.api(), version, bytes, start, size, row.wire() != null);
-  }
-
-  /// Answers a request that would take too much without decoding its body. Where its API has no
-  /// place for an error of the whole request, the connection is closed.
-  private void refuse(
-      ApiTable.Row row, short version, ByteBuffer bytes, int start, int size, String refusal) {
-    AbstractResponse error =
-        row.supports(version)
-            ? ErrorResponses.whole(row.api(), version, new InvalidRequestException(refusal))
-            : null;
-    if (error == null) {
-      throw new MalformedRequestException(row.api() + " is refused: " + refusal);
-    }
-    path.counters().onMalformed();
-    connection
-        .context()
-        .warn(LOG, "refusing {} v{} from {}: {}", row.api(), version, connection.id(), refusal);
-    readHeader(row, connection.context().reader().reset(bytes, start, size), version);
-    enqueueUndecoded(row, version).respond(error.data());
-  }
-
   /// Queues the response to the request whose header was read last.
   private MessageAnswer enqueueUndecoded(ApiTable.Row row, short version) {
-    MessageAnswer answer =
-        new MessageAnswer(
-            connection,
-            identify(
-                new RequestHeader(
-                    row.api(), version, wireHeader.clientId, wireHeader.correlationId)),
-            () -> ErrorResponses.empty(row.api(), version),
-            null);
-    answer.decode();
+    Caller caller = connection.identity().caller(row.api(), wireHeader.clientId, null);
+    MessageAnswer answer = new MessageAnswer(connection, request(caller, version));
     connection.responses().add(answer);
     return answer;
   }
 
-  private void handleWire(
-      ApiTable.Row row,
-      WireHandler wire,
-      ByteBuffer bytes,
-      int start,
-      int size,
-      short version,
-      boolean first) {
-    WireReader reader = connection.context().reader().reset(bytes, start, size);
-    readHeader(row, reader, version);
-    connection.throttle().onRequest(wireHeader.caller(), first ? size : 0);
+  private void handleWire(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
+    WireReader body = connection.context().reader().reset(bytes, start + headerBytes, size - headerBytes);
     try {
-      wire.handle(connection, wireHeader, reader);
+      Invariant.present(row.wire(), "handler").handle(connection, wireHeader, body);
     } catch (MalformedRequestException e) {
       throw e;
     } catch (RuntimeException | Error e) {
       // One poisonous request must not take the node, nor walk on to the next one.
       Faults.contain(e);
       path.counters().onHandlerFault();
-      LOG.error("{} v{} from {} failed: closing", row.api(), version, connection.id(), e);
+      LOG.error("{} v{} from {} failed: closing", row.api(), wireHeader.version, connection.id(), e);
       connection.close();
-    }
-  }
-
-  private void readHeader(ApiTable.Row row, WireReader reader, short version) {
-    reader.skip(4);
-    wireHeader.version = version;
-    wireHeader.correlationId = reader.int32();
-    wireHeader.clientId = clientIds.read(reader);
-    wireHeader.caller =
-        connection.identity().caller(row.api(), wireHeader.clientId, wireHeader.caller);
-    if (row.api().requestHeaderVersion(version) >= 2) {
-      reader.skipTaggedFields();
     }
   }
 
   private void handleMessage(
       ApiTable.Row row, ApiHandler<ApiMessage> handler, ByteBuffer bytes, int start, int size) {
     // A copy of its own: message classes keep views of their bytes, and answers may come later.
-    byte[] frame = new byte[size];
-    bytes.get(start, frame);
-
-    Executor elsewhere;
-    ByteBuffer buffer = ByteBuffer.wrap(frame);
-    MessageAnswer answer;
-    try {
-      Request request = identify(RequestHeader.parse(buffer));
-      connection.throttle().onRequest(request.caller(), size);
-      elsewhere = size > DECODED_ON_LOOP ? handler.largeRequests(request) : null;
-      answer =
-          new MessageAnswer(
-              connection, request, () -> parse(row, request, handler, buffer), handler);
-      if (elsewhere == null) {
-        answer.decode();
-      }
-    } catch (RuntimeException | Error e) {
-      Faults.contain(e);
-      throw new MalformedRequestException(row.api() + " cannot be decoded: " + e);
-    }
+    ByteBuffer frame = ByteBuffer.allocate(size).put(0, bytes, start, size).position(headerBytes);
+    Request request = request(wireHeader.caller(), wireHeader.version);
+    connection.throttle().onRequest(request.caller(), size);
+    MessageAnswer answer = new MessageAnswer(connection, request);
     connection.responses().add(answer);
-    if (elsewhere == null) {
-      answer.handle();
+    Executor workers = size > DECODED_ON_LOOP ? handler.largeRequests(request) : null;
+    if (workers == null) {
+      decodeAndHandle(row, handler, request, frame, answer);
     } else {
-      elsewhere.execute(connection.counted(answer::decodeAndHandle));
+      workers.execute(connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer)));
     }
   }
 
-  private Request identify(RequestHeader header) {
-    return Request.of(
-        connection.identity().caller(header.apiKey(), header.clientId(), null),
-        header,
-        connection,
-        listener.role(),
-        path.clock().wallMs());
-  }
-
-  private static AbstractRequest parse(
-      ApiTable.Row row, Request request, ApiHandler<ApiMessage> handler, ByteBuffer buffer) {
+  /// Any thread.
+  private void decodeAndHandle(
+      ApiTable.Row row, ApiHandler<ApiMessage> handler, Request request, ByteBuffer frame, MessageAnswer answer) {
     short version = request.header().apiVersion();
-    if (!row.supports(version)) {
-      // KIP-511: an ApiVersions request of the future is answered as one of the past.
-      return new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0);
+    AbstractRequest body;
+    try {
+      if (frame.limit() > RequestMeter.FREE_BYTES
+          && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit(), false) instanceof String refusal) {
+        connection.onLoop(() -> refuse(row, version, refusal, answer));
+        return;
+      }
+      // KIP-511: an ApiVersions request of an unknown version is answered in version 0.
+      body =
+          row.supports(version)
+              ? handler.decode(row.api(), version, frame)
+              : new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0);
+    } catch (RuntimeException | Error e) {
+      connection.onLoop(() -> {
+        Faults.contain(e);
+        connection.closeMalformed(row.api() + " cannot be decoded: " + e);
+      });
+      return;
     }
-    return handler.decode(row.api(), version, buffer);
+    answer.handle(handler, body);
+  }
+
+  /// Answers a request that is too expensive to decode. If its API has no error for a whole request,
+  /// the connection is closed.
+  private void refuse(ApiTable.Row row, short version, String refusal, MessageAnswer answer) {
+    AbstractResponse error =
+        row.supports(version)
+            ? ErrorResponses.whole(row.api(), version, new InvalidRequestException(refusal))
+            : null;
+    if (error == null) {
+      connection.closeMalformed(row.api() + " is refused: " + refusal);
+      return;
+    }
+    path.counters().onMalformed();
+    connection
+        .context()
+        .warn(LOG, "refusing {} v{} from {}: {}", row.api(), version, connection.id(), refusal);
+    answer.respond(error.data());
+  }
+
+  private Request request(Caller caller, short version) {
+    var header = new RequestHeader(caller.api(), version, caller.clientId(), wireHeader.correlationId);
+    return Request.of(caller, header, connection, listener.role(), path.clock().wallMs());
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.traffic.ApplicationTable;
+import java.util.Set;
 import io.millrace.network.limits.HeapShares;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.Request;
@@ -29,14 +31,12 @@ public final class LoopContext {
   private final ClientWarnings warnings = new ClientWarnings();
   private final Mailbox mailbox;
   private final ArrayList<WireConnection> unflushed = new ArrayList<>();
-  private final LinkedHashSet<WireConnection> connections = new LinkedHashSet<>();
+  private final LoopConnections connections;
+  private final ApplicationTable applications = new ApplicationTable();
+  private final Set<MetadataWait> metadataWaits = new LinkedHashSet<>();
   private final MemoryWatch memory;
   private final RequestCounters counters;
   private final WireReader reader = new WireReader();
-  private final RequestMeter meter = new RequestMeter(HeapShares.requestBytes());
-  private final ConnectionCounts counts = new ConnectionCounts();
-  private final Strangers strangers;
-  private boolean sweeping;
   private boolean inStep;
   private boolean flushPosted;
   private final Runnable onFlushPosted = () -> flushPosted = false;
@@ -45,8 +45,8 @@ public final class LoopContext {
     this.loop = loop;
     this.clock = clock;
     this.counters = path.counters();
+    this.connections = new LoopConnections(loop, clock);
     this.memory = new MemoryWatch(loop, clock, connections, path);
-    this.strangers = new Strangers(loop, clock, connections);
     this.mailbox = new Mailbox(loop, this::flushAll);
   }
 
@@ -78,29 +78,18 @@ public final class LoopContext {
     return counters;
   }
 
-  /// Adds up the connections of this loop that are not read, by reason. On the loop.
-  ///
-  /// @param counts by [Pause#ordinal]; a connection counts under each of its reasons
-  public void countPauses(int[] counts) {
-    for (WireConnection connection : connections) {
-      for (Pause reason : connection.pauses().reasons()) {
-        counts[reason.ordinal()]++;
-      }
-    }
+  /// On the loop only.
+  public LoopConnections connections() {
+    return connections;
   }
 
-  /// The connections of this loop, as they are now. On the loop.
-  public ConnectionCounts connections() {
-    ConnectionCounts copy = new ConnectionCounts();
-    copy.add(counts);
-    for (WireConnection connection : connections) {
-      copy.addOpen(connection.software());
-    }
-    return copy;
+  /// On the loop only.
+  public ApplicationTable applications() {
+    return applications;
   }
 
-  Strangers strangers() {
-    return strangers;
+  Set<MetadataWait> metadataWaits() {
+    return metadataWaits;
   }
 
   MemoryWatch memory() {
@@ -115,97 +104,6 @@ public final class LoopContext {
 
   WireReader reader() {
     return reader;
-  }
-
-  RequestMeter meter() {
-    return meter;
-  }
-
-  void opened(WireConnection connection, long sweepNanos) {
-    connections.add(connection);
-    counts.onOpened(connection.listener().name().value());
-    if (!sweeping && sweepNanos > 0) {
-      sweeping = true;
-      loop.schedule(sweepNanos, () -> sweep(sweepNanos));
-    }
-  }
-
-  void closed(WireConnection connection) {
-    if (connections.remove(connection)) {
-      counts.onClosed(connection.listener().name().value());
-    }
-  }
-
-  void onFailedAuthentication(WireConnection connection) {
-    counts.onFailedAuthentication(connection.listener().name().value());
-  }
-
-  /// Counts the requests of an API whose response is not ready. On the loop.
-  public int waitingRequests(ApiKeys api) {
-    int waiting = 0;
-    for (WireConnection connection : connections) {
-      waiting += connection.responses().waiting(api.id);
-    }
-    return waiting;
-  }
-
-  void resumeAll() {
-    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
-      connection.pauses().review();
-    }
-  }
-
-  void disconnectClients(BooleanSupplier stillNeeded) {
-    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
-      connection.disconnectClient(stillNeeded);
-    }
-  }
-
-  /// Closes every connection of this loop that came in by a listener of `role`.
-  void closeAll(Request.ListenerRole role) {
-    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
-      if (connection.listener().role() == role) {
-        connection.close();
-      }
-    }
-  }
-
-  /// Closes connections of this loop while there are too many: those that nobody has signed in on,
-  /// then the one that was idle longest, and so on.
-  void shed(Request.ListenerRole role, ConnectionGate gate) {
-    while (gate.isOverfull()) {
-      WireConnection idlest = null;
-      for (WireConnection connection : connections) {
-        if (connection.admission().isAdmitted()
-            && connection.listener().role() == role
-            && gate.isExpendable(connection.listener().name())
-            && (idlest == null || isLessWorth(connection, idlest))) {
-          idlest = connection;
-        }
-      }
-      if (idlest == null) {
-        return;
-      }
-      idlest.close();
-    }
-  }
-
-  private static boolean isLessWorth(WireConnection one, WireConnection other) {
-    return one.isOfStranger() == other.isOfStranger()
-        ? one.activity().lastNanos() < other.activity().lastNanos()
-        : one.isOfStranger();
-  }
-
-  /// Closes connections that have been idle too long; goes on while there are any.
-  private void sweep(long sweepNanos) {
-    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
-      connection.activity().closeIfIdle();
-    }
-    if (connections.isEmpty()) {
-      sweeping = false;
-    } else {
-      loop.schedule(sweepNanos, () -> sweep(sweepNanos));
-    }
   }
 
   /// Runs a step of this loop that may answer requests (a timer), then flushes what it answered.

@@ -1,5 +1,8 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.connection.LoopConnections.Candidate;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
@@ -11,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /// Sees to it that clients that do not go on hold no memory that others need. One for each loop.
 ///
-/// - Small unfinished requests and unread answers are added up. Over the loop's share, connections
-///   are closed: those of clients that have not signed in first, then those silent longest.
+/// - Small unfinished requests and unread answers are added up. Over the loop's share, stalled connections
+///   are closed: those of clients that have not signed in first, then those silent longest. Others are closed only beyond twice the share.
 /// - While somebody waits for a [io.millrace.network.request.memory.MemoryShare], those that hold
 ///   some of it have to go on.
 final class MemoryWatch {
@@ -21,9 +24,12 @@ final class MemoryWatch {
 
   private static final long SECOND_NANOS = 1_000_000_000L;
 
+  /// The kernel reports a slow reader's progress only when a third of its send buffer is free.
+  private static final long SEND_STALL_NANOS = 30 * SECOND_NANOS;
+
   private final EventLoop loop;
   private final Clock clock;
-  private final Collection<WireConnection> connections;
+  private final LoopConnections connections;
   private final RequestPath path;
   private final long limit;
   private long held;
@@ -37,7 +43,7 @@ final class MemoryWatch {
   private long watchingSince;
 
   MemoryWatch(
-      EventLoop loop, Clock clock, Collection<WireConnection> connections, RequestPath path) {
+      EventLoop loop, Clock clock, LoopConnections connections, RequestPath path) {
     this.loop = loop;
     this.clock = clock;
     this.connections = connections;
@@ -50,44 +56,53 @@ final class MemoryWatch {
     return held;
   }
 
+  /// Whether more requests should not be kept in memory.
+  boolean isShort() {
+    return held > limit / 4 * 3;
+  }
+
   /// A connection holds more, or less.
   void add(long bytes) {
     held += bytes;
-    if (held > (timed ? 2 * limit : limit) && !relieving) {
-      relieving = true;
-      loop.execute(this::relieve);
+    if (held > (timed ? 2 * limit : limit)) {
+      maybeRelieve();
     }
   }
 
-  private void relieve() {
-    relieving = false;
-    List<WireConnection> holders = new ArrayList<>();
-    for (WireConnection connection : connections) {
-      connection.memory().recount();
-      connection.activity().noteReading();
-      if (connection.memory().counted() > 0) {
-        holders.add(connection);
-      }
+  private void maybeRelieve() {
+    if (!relieving) {
+      relieving = true;
+      var holders = new PriorityQueue<>(Candidate.ORDER);
+      loop.execute(() -> connections.scan(it -> collect(it, holders), () -> relieve(holders)));
     }
-    long now = clock.nanos();
+  }
+
+  private void collect(WireConnection connection, Queue<Candidate> holders) {
+    connection.memory().recount();
+    connection.activity().noteReading();
+    if (connection.memory().counted() > 0 && (held > 2 * limit || isStalled(connection))) {
+      holders.add(new Candidate(connection));
+    }
+  }
+
+  private boolean isStalled(WireConnection connection) {
+    boolean receiving = connection.transport().queuedBytes() == 0 && connection.pauses().isEmpty();
+    return clock.nanos() - connection.activity().lastNanos() >= (receiving ? SECOND_NANOS : SEND_STALL_NANOS);
+  }
+
+  private void relieve(Queue<Candidate> holders) {
     int closed = 0;
     if (held > limit) {
       long enoughForActive = held > 2 * limit ? limit / 2 * 3 : 2 * limit;
-      holders.sort(
-          Comparator.comparing((WireConnection it) -> !it.isOfStranger())
-              .thenComparingLong(it -> it.activity().lastNanos()));
-      for (WireConnection connection : holders) {
-        boolean isSilent = now - connection.activity().lastNanos() >= SECOND_NANOS;
-        if (held <= limit / 4 * 3) {
-          break;
+      while (isShort() && holders.poll() instanceof Candidate next) {
+        WireConnection connection = next.connection();
+        if (connection.memory().counted() > 0 && (held > enoughForActive || isStalled(connection))) {
+          connection.close();
+          closed++;
         }
-        if (!isSilent && held <= enoughForActive) {
-          continue;
-        }
-        connection.close();
-        closed++;
       }
     }
+    relieving = false;
     report(closed, "unfinished requests and unread responses");
     if (held > limit && !timed) {
       timed = true;
@@ -95,7 +110,7 @@ final class MemoryWatch {
           SECOND_NANOS,
           () -> {
             timed = false;
-            relieve();
+            maybeRelieve();
           });
     }
   }
@@ -111,13 +126,18 @@ final class MemoryWatch {
 
   private void closeTooSlow() {
     long now = clock.nanos();
-    int closed = 0;
-    for (WireConnection connection : connections.toArray(WireConnection[]::new)) {
-      if (connection.memory().isTooSlow(now, watchingSince)) {
-        connection.close();
-        closed++;
-      }
-    }
+    List<WireConnection> slow = new ArrayList<>();
+    connections.scan(
+        connection -> {
+          if (connection.memory().isTooSlow(now, watchingSince)) {
+            connection.close();
+            slow.add(connection);
+          }
+        },
+        () -> afterClosing(slow.size()));
+  }
+
+  private void afterClosing(int closed) {
     report(closed, "large requests or responses, and stalled while other connections waited");
     if (path.isMemoryShort()) {
       loop.schedule(SECOND_NANOS, this::closeTooSlow);

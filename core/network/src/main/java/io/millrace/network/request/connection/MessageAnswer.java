@@ -39,11 +39,10 @@ final class MessageAnswer extends Answer implements Responder {
 
   private final WireConnection connection;
   private final Request request;
-  private final Supplier<AbstractRequest> decoder;
   private @Nullable AbstractRequest parsed;
 
   /// What answers the request; null where it was refused before it was decoded.
-  private final @Nullable ApiHandler<ApiMessage> handler;
+  private @Nullable ApiHandler<ApiMessage> handler;
 
   private @Nullable ApiMessage response;
   private List<SliceRecords> slices = List.of();
@@ -59,16 +58,10 @@ final class MessageAnswer extends Answer implements Responder {
   /// The whole response with its length, where another thread has made a large one.
   private byte @Nullable [] encoded;
 
-  MessageAnswer(
-      WireConnection connection,
-      Request request,
-      Supplier<AbstractRequest> decoder,
-      @Nullable ApiHandler<ApiMessage> handler) {
-    this.handler = handler;
+  MessageAnswer(WireConnection connection, Request request) {
     this.header = new ResponseHeaderData().setCorrelationId(request.header().correlationId());
     this.connection = connection;
     this.request = request;
-    this.decoder = decoder;
   }
 
   @Override
@@ -107,10 +100,12 @@ final class MessageAnswer extends Answer implements Responder {
   /// Where the failure is a broken invariant, the loop throws it and the node ends.
   @Override
   public void fail(Throwable cause) {
-    onLoop(() -> {
+    // On the calling thread, because an error response grows with its request.
+    ApiMessage message = errorResponse(ErrorResponses.unwrap(cause));
+    connection.onLoop(() -> {
       Faults.contain(cause);
       connection.context().traffic().onFailure(request.api().id);
-      ApiMessage message = failure(cause);
+      logIfUnexpected(ErrorResponses.unwrap(cause));
       if (message == null) {
         connection
             .context()
@@ -121,18 +116,21 @@ final class MessageAnswer extends Answer implements Responder {
                 request.peer(),
                 cause);
         connection.close();
-      } else {
-        accept(message);
       }
     });
+    if (message != null) {
+      respond(message);
+    }
   }
 
-  private @Nullable ApiMessage failure(Throwable thrown) {
-    Throwable cause = ErrorResponses.unwrap(thrown);
+  private void logIfUnexpected(Throwable cause) {
     if (!(cause instanceof org.apache.kafka.common.errors.ApiException)) {
       connection.context().counters().onHandlerFault();
       LOG.error("{} v{} from {} failed", request.api(), request.version(), request.peer(), cause);
     }
+  }
+
+  private @Nullable ApiMessage errorResponse(Throwable cause) {
     try {
       AbstractResponse error = parsed().getErrorResponse(0, cause);
       return error == null ? null : error.data();
@@ -140,14 +138,6 @@ final class MessageAnswer extends Answer implements Responder {
       // Some of Kafka's classes cannot refuse what they can read, such as a null list.
       LOG.debug("cannot build an error response to {} v{}", request.api(), request.version(), e);
       return null;
-    }
-  }
-
-  private void onLoop(Runnable step) {
-    if (connection.loop().inLoop()) {
-      step.run();
-    } else {
-      connection.context().mailbox().post(step);
     }
   }
 
@@ -165,31 +155,18 @@ final class MessageAnswer extends Answer implements Responder {
     connection.responses().ready(this);
   }
 
-  /// Reads the request's body. Fails where it breaks the protocol.
-  void decode() {
-    parsed = decoder.get();
-  }
-
   private AbstractRequest parsed() {
     return Invariant.present(parsed, "decoded request");
   }
 
-  /// Does both on another thread than the loop.
-  void decodeAndHandle() {
-    try {
-      decode();
-    } catch (RuntimeException | Error e) {
-      onLoop(() -> {
-        Faults.contain(e);
-        connection.closeMalformed(request.api() + " cannot be decoded: " + e);
-      });
-      return;
-    }
+  /// Calls the handler, on any thread. What it throws before answering is a failure.
+  void handle(ApiHandler<ApiMessage> apiHandler, AbstractRequest body) {
+    handler = apiHandler;
+    parsed = body;
     handle();
   }
 
-  /// Calls the handler. What it throws before answering is a failure.
-  void handle() {
+  private void handle() {
     try {
       Invariant.present(handler, "handler").handle(request, parsed().data(), this);
     } catch (RuntimeException | Error e) {
@@ -300,7 +277,8 @@ final class MessageAnswer extends Answer implements Responder {
       encodeWithSlices(out);
       return;
     }
-    ByteBuffer buffer = out.reserve(encodedBytes());
+    int bytes = encodedBytes();
+    ByteBuffer buffer = ResponseQueue.needsHeap(bytes, out) ? out.reserveOnHeap(bytes) : out.reserve(bytes);
     byte[] ahead = encoded;
     if (ahead != null && throttleMs == 0) {
       buffer.put(ahead);

@@ -20,6 +20,9 @@ public enum Pause {
   /// The next request starts when earlier ones are answered.
   UNANSWERED_REQUESTS,
 
+  /// The loop is busy, and the connection waits for its turn.
+  SCHEDULED,
+
   /// A request needs metadata that this broker will have in a moment.
   METADATA,
 
@@ -31,18 +34,12 @@ public enum Pause {
   /// A worker appends a batch to a slow disk.
   SLOW_DISK;
 
-  /// Whether the connection waits with a request that a handler has seen, and will see again.
-  boolean holdsRequest() {
-    return switch (this) {
-      case METADATA, COORDINATOR, DECOMPRESSION, SLOW_DISK -> true;
-      case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES, THROTTLED, UNANSWERED_REQUESTS ->
-          false;
-    };
-  }
-
   /// Whether requests that wait for this reason are still handled after their client has
   /// disconnected. The other reasons are shortages, which closing the connection relieves.
   boolean outlastsClient() {
-    return holdsRequest() || this == THROTTLED || this == UNANSWERED_REQUESTS;
+    return switch (this) {
+      case THROTTLED, UNANSWERED_REQUESTS, SCHEDULED, METADATA, COORDINATOR, DECOMPRESSION, SLOW_DISK -> true;
+      case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES -> false;
+    };
   }
 }

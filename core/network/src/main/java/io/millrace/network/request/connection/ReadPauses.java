@@ -7,18 +7,18 @@ import java.util.Set;
 /// to the connection's loop.
 ///
 /// Reasons that follow from the connection's state are looked at again by [#review]. Those that a
-/// handler has named end by [#release]; the request is then handled again, from the same bytes.
+/// handler has named end by [#release]; its request then resumes.
 public final class ReadPauses {
-
-  /// Between two attempts of a request that waits for metadata.
-  static final long METADATA_STEP_NANOS = 2_000_000L;
 
   private final WireConnection connection;
   private final RequestPath path;
   private final ConnectionMemory memory;
   private final ResponseQueue responses;
-  private final MetadataPatience metadata = new MetadataPatience();
+  private final MetadataWait metadata;
   private final EnumSet<Pause> reasons = EnumSet.noneOf(Pause.class);
+
+  /// Whether the running handler has suspended its request.
+  private boolean suspended;
 
   ReadPauses(
       WireConnection connection,
@@ -29,6 +29,7 @@ public final class ReadPauses {
     this.path = path;
     this.memory = memory;
     this.responses = responses;
+    this.metadata = new MetadataWait(connection);
   }
 
   boolean isEmpty() {
@@ -36,7 +37,7 @@ public final class ReadPauses {
   }
 
   /// For logs and figures.
-  Set<Pause> reasons() {
+  public Set<Pause> reasons() {
     return reasons;
   }
 
@@ -49,31 +50,35 @@ public final class ReadPauses {
 
   /// The reason is over.
   void end(Pause reason) {
-    if (reasons.remove(reason)) {
-      readOn();
+    if (reasons.remove(reason) && mayRead()) {
+      connection.transport().setReading(true);
+    }
+  }
+
+  void onTurn() {
+    if (reasons.remove(Pause.SCHEDULED) && mayRead()) {
+      connection.transport().resumeNow();
     }
   }
 
   /// Looks whether all reasons are over.
   void review() {
-    if (!reasons.isEmpty()) {
-      readOn();
+    if (!reasons.isEmpty() && mayRead()) {
+      connection.transport().setReading(true);
     }
   }
 
-  /// Reads on, unless a reason is left or has come up meanwhile. Where a request may start behind
+  /// Updates the reasons that follow from the state. Where a request may start behind
   /// others, the receive buffer is offered again, and its API decides.
-  private void readOn() {
+  private boolean mayRead() {
     if (connection.isClosed()) {
-      return;
+      return false;
     }
     set(Pause.NOT_SERVING, !path.isServing(connection.listener().role()));
     set(Pause.MEMORY, memory.isWaiting());
     set(Pause.UNREAD_RESPONSES, responses.isUnread());
     set(Pause.UNANSWERED_REQUESTS, !responses.mayStartAny());
-    if (reasons.isEmpty()) {
-      connection.transport().setReading(true);
-    }
+    return reasons.isEmpty();
   }
 
   private void set(Pause reason, boolean holds) {
@@ -84,40 +89,43 @@ public final class ReadPauses {
     }
   }
 
-  /// Has the request that a [WireHandler] handles wait for metadata that is on its way: the client
-  /// could only ask again, later. The handler returns without having changed or added anything, and
-  /// is given the request again in a moment. On the loop.
+  /// Suspends the current request of a [WireHandler] until the next metadata image or a timeout.
   ///
-  /// @return false where the request has waited long enough
+  /// @return false if the request has waited long enough
   public boolean awaitMetadata() {
-    if (!metadata.allows(path.clock().nanos())) {
+    if (!metadata.tryBegin()) {
       return false;
     }
-    begin(Pause.METADATA);
-    connection.loop().schedule(METADATA_STEP_NANOS, () -> end(Pause.METADATA));
+    hold(Pause.METADATA);
     return true;
   }
 
-  /// Has the request that a [WireHandler] handles wait, and those behind it, until [#release]. The
-  /// handler returns without having added a response, and is given the request again, from the same
-  /// bytes. On the loop.
+  /// Suspends the current request of a [WireHandler], and those behind it, until [#release]. The
+  /// handler returns without a response.
   public void hold(Pause reason) {
+    suspended = true;
     begin(reason);
   }
 
-  /// What a request was held for is there. On the loop, outside of the handler.
+  /// Suspends the current request of a [WireHandler] until the connection's next turn.
+  public void yieldTurn() {
+    suspended = true;
+    connection.turns().awaitTurn();
+  }
+
+  /// Resumes a suspended request. On the loop, outside of the handler.
   public void release(Pause reason) {
-    metadata.reset();
+    metadata.end();
     end(reason);
   }
 
-  /// Whether the request that a handler returned from waits, to be handled again. If not, it is
-  /// over.
-  boolean holdRequest() {
-    if (!reasons.isEmpty() && reasons.stream().anyMatch(Pause::holdsRequest)) {
+  /// @return whether the handler has suspended its request
+  boolean onHandlerReturned() {
+    if (suspended) {
+      suspended = false;
       return true;
     }
-    metadata.reset();
+    metadata.end();
     return false;
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import java.util.function.Consumer;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -84,7 +85,7 @@ public final class RequestPath {
   ///
   /// @param apis asked when the first request comes, which is not before [#serve]
   public ConnectionHandler accept(ListenerSettings listener, Supplier<ApiTable> apis) {
-    return new WireConnection(this, listener, apis);
+    return new AcceptedSocket(socket -> new WireConnection(this, listener, apis, socket));
   }
 
   /// The context of one of the world's loops.
@@ -109,16 +110,31 @@ public final class RequestPath {
       case BROKER -> serving = true;
       case CONTROLLER -> servingControllers = true;
     }
+    forEachConnection(connection -> connection.pauses().review());
+  }
+
+  /// Resumes the requests that wait for metadata, once the partitions have applied it. Any thread.
+  public void onMetadata() {
+    onEachLoop(context -> context.metadataWaits().forEach(MetadataWait::wake));
+  }
+
+  private void onEachLoop(Consumer<LoopContext> step) {
     for (LoopContext context : contexts) {
-      context.mailbox().post(context::resumeAll);
+      context.mailbox().post(() -> step.accept(context));
     }
+  }
+
+  private void forEachConnection(Consumer<WireConnection> visitor) {
+    onEachLoop(context -> context.connections().scan(visitor, () -> {}));
   }
 
   /// Closes the connections that came in by listeners of this role. Any thread.
   public void close(Request.ListenerRole role) {
-    for (LoopContext context : contexts) {
-      context.mailbox().post(() -> context.closeAll(role));
-    }
+    forEachConnection(connection -> {
+ if (connection.listener().role() == role) {
+ connection.close();
+ }
+ });
   }
 
   /// Disconnects the broker's clients, each with a request in flight: after losing an idle
@@ -126,9 +142,7 @@ public final class RequestPath {
   ///
   /// @param stillNeeded checked when an idle connection receives its next request
   public void disconnectClients(BooleanSupplier stillNeeded) {
-    for (LoopContext context : contexts) {
-      context.mailbox().post(() -> context.disconnectClients(stillNeeded));
-    }
+    forEachConnection(connection -> connection.disconnectClient(stillNeeded));
   }
 
   /// Takes effect with each connection's next request. Any thread.
@@ -161,17 +175,13 @@ public final class RequestPath {
 
   /// Closes the connections that were idle longest while there are more than allowed. Any thread.
   public void shed(Request.ListenerRole role) {
-    for (LoopContext context : contexts) {
-      context.mailbox().post(() -> context.shed(role, gate(role)));
-    }
+    onEachLoop(context -> context.connections().shed(role, gate(role)));
   }
 
   /// Closes connections that nobody has signed in on, while others wait for their place. Any
   /// thread.
   void makeRoom(Request.ListenerRole role) {
-    for (LoopContext context : contexts) {
-      context.mailbox().post(() -> context.strangers().makeRoom(gate(role)));
-    }
+    onEachLoop(context -> context.connections().makeRoom(gate(role)));
   }
 
   /// What counts for which client, and what was used of it.
@@ -216,9 +226,7 @@ public final class RequestPath {
 
   /// Somebody waits for memory: those that have it are to go on. Any thread.
   void watchMemory() {
-    for (LoopContext context : contexts) {
-      context.mailbox().post(context.memory()::start);
-    }
+    onEachLoop(context -> context.memory().start());
   }
 
   /// Which clients that could not sign in the log has told of.

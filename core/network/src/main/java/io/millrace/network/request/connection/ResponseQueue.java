@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.message.Overlap;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
@@ -52,7 +53,7 @@ public final class ResponseQueue {
   }
 
   /// How many responses of this API are not ready.
-  int waiting(short api) {
+  public int waiting(short api) {
     int waiting = 0;
     for (Answer answer : pending) {
       waiting += answer.api() == api && !answer.isReady() ? 1 : 0;
@@ -167,17 +168,18 @@ public final class ResponseQueue {
   private boolean encode(Answer answer, Connection out) {
     try {
       int bytes = answer.encodedBytes();
-      if (bytes > Connection.HIGH_MARK && !memory.mayEncode(bytes, isLast(out))) {
+      if (needsHeap(bytes, out) && !memory.mayEncode(bytes, isLast(out))) {
         answer.postpone();
         path.watchMemory();
         return false;
       }
       pending.poll();
-      owner
-          .context()
-          .traffic()
-          .onAnswer(answer.countedAs(), answer.begunNanos(), answer.heldNanos());
+      LoopTraffic traffic = owner.context().traffic();
+      traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.heldNanos());
+      long queuedBefore = out.queuedBytes();
+      long errorsBefore = traffic.errors();
       answer.encode(out, owner.throttle().onAnswer(answer));
+      owner.account().usage().onResponse(Math.max(0, out.queuedBytes() - queuedBefore), traffic.errors() - errorsBefore);
       return true;
     } catch (DirectMemoryFullException e) {
       path.counters().onClosedForMemory(1);
@@ -191,8 +193,13 @@ public final class ResponseQueue {
     return false;
   }
 
+  /// Whether a response is encoded on the heap, where it may have to wait for memory.
+  static boolean needsHeap(int bytes, Connection out) {
+    return bytes > Connection.COPIED_BYTES && bytes > out.maxDirectBytes();
+  }
+
   private boolean isLast(Connection out) {
-    return pending.size() == 1 && out.queuedBytes() <= Connection.HIGH_MARK / 2;
+    return pending.size() == 1 && out.queuedBytes() <= out.maxDirectBytes() / 2;
   }
 
   /// The connection is gone.

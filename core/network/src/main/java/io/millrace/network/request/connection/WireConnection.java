@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection, from its beginning to its end. [Admission] lets it in, [FrameCutter]
+/// One client's connection, from its beginning to its end. [Admission] lets it in, [RequestReader]
 /// takes its requests, [ResponseQueue] sends the responses, and [ReadPauses] says why nothing is
 /// read.
 ///
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// 5. What a large request or response needs is taken from the node's
 ///    [io.millrace.network.request.memory.MemoryShares] before; the connection waits for it while
 ///    it holds no more than it has got.
-public final class WireConnection implements ConnectionHandler, ClientConnection {
+public final class WireConnection implements ClientConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
 
@@ -58,12 +58,15 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private final ResponseQueue responses;
   private final ReadPauses pauses;
   private final Throttle throttle;
-  private final FrameCutter frames;
-  private Connection connection = NotOpen.INSTANCE;
-  private @Nullable LoopContext context;
+  private final RequestReader requests;
+  private final Connection connection;
+  private final LoopContext context;
+  private final ClientAccount account;
+  private final ConnectionTurns turns;
+  private final String id;
+
   private @Nullable ClientIdentity identity;
   private @Nullable SaslSession sasl;
-  private String id = "";
   private boolean closed;
   private @Nullable Timer drainTimeout;
   private boolean replica;
@@ -71,7 +74,10 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
-  WireConnection(RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis) {
+  WireConnection(RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis, Connection connection) {
+    this.connection = connection;
+    this.context = path.context(connection.loop());
+    this.id = text(connection.local()) + "-" + text(connection.remote()) + "-" + path.nextConnectionId();
     this.path = path;
     this.listener = listener;
     this.admission = new Admission(this, path);
@@ -82,16 +88,13 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     this.responses = new ResponseQueue(this, path, memory);
     this.pauses = new ReadPauses(this, path, memory, responses);
     this.throttle = new Throttle(this, path.quotas());
-    this.frames = new FrameCutter(this, path, new Dispatcher(this, path, listener, apis));
+    this.account = new ClientAccount(this);
+    this.turns = new ConnectionTurns(this, path.clock());
+    this.requests = new RequestReader(this, path, new Dispatcher(this, path, listener, apis));
   }
 
-  @Override
-  public void onOpen(Connection opened) {
-    connection = opened;
-    context = path.context(opened.loop());
-    activity.note();
-    id = text(opened.local()) + "-" + text(opened.remote()) + "-" + path.nextConnectionId();
-    context().opened(this, Math.max(1, listener.maxIdleMs() / 4) * 1_000_000L);
+  void open() {
+    context.connections().add(this);
     deadline.begin();
     admission.arrive();
   }
@@ -114,35 +117,34 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
       }
       return true;
     } catch (KafkaException e) {
-      context().onFailedAuthentication(this);
-      context().warn(LOG, "closing {}: {}", id, e.getMessage());
+      context.connections().onFailedAuthentication(this);
+      context.warn(LOG, "closing {}: {}", id, e.getMessage());
       close();
       return false;
     }
   }
 
-  @Override
-  public int onReceive(ReceiveBuffer in) {
+  int onReceive(ReceiveBuffer in) {
     responses.setReceiving(true);
-    context().enter();
-    activity.note();
+    context.enter();
+    turns.beginReceive();
     try {
       if (closeOnReceive != null && closeOnReceive.getAsBoolean()) {
         close();
         return 0;
       }
-      return identity != null || authenticate() ? frames.cut(in) : 0;
+      return identity != null || authenticate() ? requests.read(in) : 0;
     } finally {
+      turns.endReceive();
       responses.setReceiving(false);
     }
   }
 
-  @Override
-  public void onReceiveComplete() {
+  void onReceiveComplete() {
     if (!closed) {
       connection.flushSoon(recount);
     }
-    context().leave();
+    context.leave();
   }
 
   /// The end of a step in which responses were encoded.
@@ -154,8 +156,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     }
   }
 
-  @Override
-  public void onWritable() {
+  void onWritable() {
     memory.recount();
     pauses.review();
   }
@@ -163,7 +164,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   /// Closes a connection whose client does not follow the protocol.
   void closeMalformed(@Nullable String what) {
     path.counters().onMalformed();
-    context().warn(LOG, "closing {} ({}): {}", id, identity().software(), what);
+    context.warn(LOG, "closing {} ({}): {}", id, identity().software(), what);
     close();
   }
 
@@ -180,10 +181,9 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
 
   /// Clients may disconnect right after a request whose response they do not need, such as
   /// LeaveGroup or Produce with `acks=0`.
-  @Override
-  public boolean beginDraining() {
+  boolean beginDraining() {
     if (listener.role() != ListenerRole.BROKER
-        || isOfStranger()
+        || !isAuthenticated()
         || !pauses.reasons().stream().allMatch(Pause::outlastsClient)) {
       return false;
     }
@@ -209,15 +209,14 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
                 });
   }
 
-  @Override
-  public void onClose(@Nullable Throwable cause) {
+  void onClose(@Nullable Throwable cause) {
     if (cause instanceof DirectMemoryFullException) {
       path.counters().onClosedForMemory(1);
-      context().warn(LOG, "closing {}: {}", id, cause.getMessage());
+      context.warn(LOG, "closing {}: {}", id, cause.getMessage());
     } else if (cause instanceof SSLException) {
       String reason = "TLS has failed: " + cause.getMessage();
       if (refused(reason)) {
-        context().warn(LOG, "closing {}: {}", id, reason);
+        context.warn(LOG, "closing {}: {}", id, reason);
       }
     } else if (cause != null) {
       LOG.debug("{} is gone", id, cause);
@@ -240,11 +239,11 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     responses.discard();
     throttle.close();
     memory.close();
-    if (context != null) {
-      memory.recount();
-      context.closed(this);
-      admission.leave();
-    }
+    memory.recount();
+    turns.close();
+    account.close();
+    context.connections().remove(this);
+    admission.leave();
   }
 
   /// Where wire handlers leave their responses.
@@ -274,11 +273,39 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     return memory;
   }
 
-  /// Whether the client has yet to say who it is, where it must.
-  boolean isOfStranger() {
+  ClientAccount account() {
+    return account;
+  }
+
+  ConnectionTurns turns() {
+    return turns;
+  }
+
+  /// Wraps a step of a delayed request, so that it waits for its turn if the loop is busy. Calls
+  /// during that wait are merged, and the step may run after the connection has closed.
+  public Runnable scheduled(Runnable step) {
+    return turns.scheduled(step);
+  }
+
+  /// Runs a step on the loop: at once if the caller is there.
+  void onLoop(Runnable step) {
+    if (loop().inLoop()) {
+      step.run();
+    } else {
+      context.mailbox().post(step);
+    }
+  }
+
+  /// Whether the client has disconnected, and its remaining writes are being handled.
+  boolean isDraining() {
+    return drainTimeout != null;
+  }
+
+  /// Whether the client has completed the handshakes that its listener requires.
+  boolean isAuthenticated() {
     return sasl == null
-        ? identity == null && listener.protocol() != SecurityProtocol.PLAINTEXT
-        : !sasl.hasSignedIn();
+        ? identity != null || listener.protocol() == SecurityProtocol.PLAINTEXT
+        : sasl.hasSignedIn();
   }
 
   Connection transport() {
@@ -287,7 +314,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
 
   /// The context of the connection's loop.
   public LoopContext context() {
-    return Invariant.present(context, "open connection");
+    return context;
   }
 
   /// What a wire handler keeps with the connection (caches, objects it uses again); null at first.
@@ -362,7 +389,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
     String user = sasl == null ? null : sasl.triedUser();
     RefusedSignIn refusal = new RefusedSignIn(peer(), listener.name().value(), user, reason);
     listener.authentication().refused(refusal);
-    context().onFailedAuthentication(this);
+    context.connections().onFailedAuthentication(this);
     return path.refusals().isNew(refusal.ofAnyUser());
   }
 
@@ -372,7 +399,7 @@ public final class WireConnection implements ConnectionHandler, ClientConnection
   }
 
   /// What the client says that it is, as far as it has said so.
-  ClientInformation software() {
+  public ClientInformation software() {
     ClientIdentity known = identity;
     return known == null ? ClientInformation.EMPTY : known.software();
   }

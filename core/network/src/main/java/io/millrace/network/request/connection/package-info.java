@@ -6,7 +6,9 @@
 /// | class | job |
 /// |---|---|
 /// | [Admission] | the limits on connections let it in |
-/// | [FrameCutter] | bytes become requests |
+/// | [RequestReader] | bytes become requests |
+/// | [ClientAccount] | the application that is charged |
+/// | [ConnectionTurns] | on a busy loop, a request waits for its application's turn |
 /// | [Dispatcher] | a request is decoded and goes to the handler that [ApiTable] names |
 /// | [ResponseQueue] | responses leave in the order of their requests |
 /// | [ReadPauses] | when nothing is read, and for what [Pause] |

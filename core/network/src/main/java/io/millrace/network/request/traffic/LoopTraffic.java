@@ -30,6 +30,8 @@ public final class LoopTraffic {
   private short[] apis = new short[64];
   private int pending;
 
+  private long errors;
+
   public void onRequest(short api, short version, int bytes) {
     of(api).onRequest(version, bytes);
   }
@@ -42,6 +44,12 @@ public final class LoopTraffic {
   /// An answer says that something went wrong.
   public void onError(short api, Errors error) {
     of(api).onError(error);
+    errors++;
+  }
+
+  /// The number of [#onError] calls.
+  public long errors() {
+    return errors;
   }
 
   /// @param begun when the request was read

@@ -1,5 +1,8 @@
 package io.millrace.runtime.real.tls;
 
+import io.millrace.runtime.Application;
+import io.millrace.runtime.scheduling.WorkClass;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,14 +18,19 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   /// Memory for what comes in pieces grows by doubling.
   private static final int ROOM = 2;
 
-  private final HandshakeTurns turns;
+  private static final byte HANDSHAKE_RECORD = 22;
+
+  private final LoopScheduler scheduler;
+  private final Application application;
+  private final LoopScheduler.Task turn = new LoopScheduler.Task(this::takeTurn);
   private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
   private @Nullable ChannelHandlerContext context;
   private long received;
   private boolean begun;
 
-  HandshakeBytes(HandshakeTurns turns) {
-    this.turns = turns;
+  HandshakeBytes(LoopScheduler scheduler, Application application) {
+    this.scheduler = scheduler;
+    this.application = application;
   }
 
   /// Memory that the handshake may hold.
@@ -39,30 +47,17 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext from, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     received += bytes.readableBytes();
-    if (!held.isEmpty() || !turns.mayStep(this)) {
-      held.add(bytes);
-    } else {
-      step(from, message);
-    }
+    held.add(bytes);
+    scheduler.submit(turn, begun ? WorkClass.METADATA : WorkClass.NEW_CONNECTION, application);
   }
 
-  /// What has come is handed on. On the loop.
-  void takeTurn() {
+  private void takeTurn() {
     ChannelHandlerContext to = context;
     if (to != null) {
-      step(to, all());
+      begun = true;
+      handOn(to);
       to.fireChannelReadComplete();
     }
-  }
-
-  /// Whether it has had a turn.
-  boolean hasBegun() {
-    return begun;
-  }
-
-  private void step(ChannelHandlerContext to, Object message) {
-    begun = true;
-    turns.step(to, message);
   }
 
   /// In one piece: the handshake may be over with it, and this handler with the handshake.
@@ -78,10 +73,13 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The client has left. What it has sent last may say why.
+  /// The client has left. What it has sent last may say why, but a ClientHello is not worth a signature.
   @Override
   public void channelInactive(ChannelHandlerContext from) {
-    turns.leave(this);
+    scheduler.cancel(turn);
+    if (!begun && held.peek() instanceof ByteBuf first && first.getByte(first.readerIndex()) == HANDSHAKE_RECORD) {
+      all().release();
+    }
     handOn(from);
     from.fireChannelInactive();
   }
@@ -89,7 +87,7 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
   /// The handshake is over.
   @Override
   public void handlerRemoved(ChannelHandlerContext from) {
-    turns.leave(this);
+    scheduler.cancel(turn);
     handOn(from);
   }
 }

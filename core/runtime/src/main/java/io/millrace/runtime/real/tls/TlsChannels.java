@@ -1,5 +1,8 @@
 package io.millrace.runtime.real.tls;
 
+import java.net.InetSocketAddress;
+import io.millrace.runtime.Application;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.millrace.runtime.TlsSettings;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -49,9 +52,10 @@ public final class TlsChannels {
 
   /// Encrypts an accepted channel whose pipeline is still empty.
   ///
-  /// @param turns of the channel's loop
-  public void encrypt(Channel channel, HandshakeTurns turns) {
-    channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(turns));
+  /// @param scheduler of the channel's loop
+  public void encrypt(Channel channel, LoopScheduler scheduler) {
+    Application application = channel.remoteAddress() instanceof InetSocketAddress peer ? Application.unidentified(peer.getAddress()) : Application.UNKNOWN;
+    channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(scheduler, application));
     encrypt(channel);
   }
 

@@ -35,9 +35,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 /// their own image holds it.
 final class Envelopes {
 
-  /// For the loops of all connections: envelopes are rare.
-  private static final RequestMeter METER = new RequestMeter(HeapShares.requestBytes());
-
   private Envelopes() {}
 
   /// A request taken out of its envelope.
@@ -113,10 +110,7 @@ final class Envelopes {
     }
     ApiKeys api = ApiKeys.forId(request.getShort(request.position()));
     short version = request.getShort(request.position() + 2);
-    String refusal;
-    synchronized (METER) {
-      refusal = METER.refusal(api, version, request, request.position(), size, false);
-    }
+    String refusal = RequestMeter.ofThread().refusal(api, version, request, request.position(), size, false);
     if (refusal != null) {
       throw new InvalidRequestException(refusal);
     }

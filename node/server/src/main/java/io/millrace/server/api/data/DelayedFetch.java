@@ -55,11 +55,12 @@ final class DelayedFetch extends Answer {
     this.reader = new FetchReader(request, context, topics, authorization, readable);
     this.encoder = new FetchEncoder(request, context, topics, connection.listener().name());
     this.deadline = new Deadline(connection.context(), clock, this::onExpiration);
+    Runnable tryComplete = connection.scheduled(this::tryComplete);
     this.watcher =
         new ProgressWatcher(connection.context().mailbox()) {
           @Override
           protected void onProgress() {
-            tryComplete();
+            tryComplete.run();
           }
         };
     connection.whenClosed(this, this::discard);

@@ -99,11 +99,11 @@ class ThrottleTest {
   void aRequestThatIsHeldDoesNotWaitForTheQuota() {
     quotas.set(null, "test", "producer_byte_rate", 100.0);
     Client client = stage.connect();
-    apis.early = 3;
+    apis.early = 1;
     client.send(produce(1, 5_000));
     long from = stage.server.clock().nanos();
     stage.until(() -> apis.produces.size() == 1);
-    assertThat(apis.looks).isEqualTo(4);
+    assertThat(apis.looks).isEqualTo(2);
     assertThat(stage.server.clock().nanos() - from).isLessThan(SECOND);
     answerAll();
     stage.until(() -> client.frames.size() == 1);

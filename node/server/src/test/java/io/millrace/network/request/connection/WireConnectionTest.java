@@ -99,11 +99,16 @@ class WireConnectionTest {
   }
 
   @Test
-  void looksAgainAtWhatCameTooEarlyAndKeepsTheOrder() {
+  void eachImageResumesAnEarlyRequestAndKeepsTheOrder() {
     Client client = stage.connect();
     apis.early = 3;
     client.send(produce(1), produce(2));
-    stage.until(() -> apis.produces.size() == 2);
+    for (int images = 0; images < 3; images++) {
+      stage.pass(20);
+      assertThat(apis.looks).isEqualTo(images + 1);
+      stage.path.onMetadata();
+    }
+    stage.pass(1);
     assertThat(apis.looks).isEqualTo(5);
     apis.produces.forEach(TestApis.HeldAnswer::release);
     stage.until(() -> client.frames.size() == 2);
@@ -117,7 +122,7 @@ class WireConnectionTest {
     client.send(produce(1));
     stage.until(() -> apis.produces.size() == 1);
     int looks = apis.looks;
-    assertThat(looks).isBetween(40, 60);
+    assertThat(looks).isEqualTo(2);
     client.send(produce(2), produce(3));
     stage.until(() -> apis.produces.size() == 3);
     assertThat(apis.looks).isEqualTo(looks + 2);

@@ -108,11 +108,10 @@ final class WireStage {
               .listen(
                   "",
                   port,
-                  () -> {
-                    WireConnection connection = (WireConnection) path.accept(settings, () -> table);
-                    accepted.add(connection);
-                    return connection;
-                  });
+                  () -> new AcceptedSocket(socket -> {
+                    accepted.add(new WireConnection(path, settings, () -> table, socket));
+                    return accepted.getLast();
+                  }));
       gate.attach(name, acceptor);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

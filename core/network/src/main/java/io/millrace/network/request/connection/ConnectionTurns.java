@@ -1,0 +1,124 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.message.WorkClasses;
+import io.millrace.runtime.Clock;
+import io.millrace.runtime.scheduling.LoopScheduler;
+import io.millrace.runtime.scheduling.WorkClass;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// One connection's use of its [LoopScheduler]. Confined to its loop.
+///
+/// On a busy loop a request waits in the receive buffer for its turn. Records that are too large to
+/// keep there are appended on credit instead: the connection is not read again until a turn has paid
+/// for them. So the backlog of an overloaded node stays in the kernel and with the producers.
+final class ConnectionTurns {
+
+  private static final int MAX_QUEUED_PRODUCE_BYTES = 32 * 1024;
+  private static final long MAX_DEBT_NANOS = 500_000;
+
+  private final WireConnection connection;
+  private final ClientAccount account;
+  private final LoopScheduler scheduler;
+  private final Clock clock;
+  private final LoopScheduler.Task turn = new LoopScheduler.Task(this::onTurn);
+
+  private WorkClass workClass = WorkClass.METADATA;
+  private boolean inTurn;
+  private boolean onCredit;
+  private long debtNanos;
+
+  /// The start of the work that is not recorded yet.
+  private long sinceNanos;
+
+  ConnectionTurns(WireConnection connection, Clock clock) {
+    this.connection = connection;
+    this.account = connection.account();
+    this.scheduler = connection.loop().scheduler();
+    this.clock = clock;
+  }
+
+  void beginReceive() {
+    sinceNanos = clock.nanos();
+    // The time of a queued request counts from its arrival.
+    if (!inTurn) {
+      connection.activity().note(sinceNanos);
+    }
+  }
+
+  /// Whether the next request may run now. If not, the connection waits for its turn.
+  ///
+  /// @param bufferedBytes of this request and those behind it
+  boolean tryStart(ApiKeys api, int bufferedBytes) {
+    workClass = account.isNode() ? WorkClass.CLUSTER : WorkClasses.of(api);
+    onCredit = !scheduler.mayRun(workClass);
+    if (onCredit && !mayRunOnCredit(api, bufferedBytes)) {
+      awaitTurn();
+      return false;
+    }
+    return true;
+  }
+
+  private boolean mayRunOnCredit(ApiKeys api, int bufferedBytes) {
+    return api == ApiKeys.PRODUCE
+        && (connection.context().memory().isShort() || (bufferedBytes > MAX_QUEUED_PRODUCE_BYTES && debtNanos < MAX_DEBT_NANOS && !inTurn));
+  }
+
+  void onHandlerReturned() {
+    long nowNanos = clock.nanos();
+    long nanos = nowNanos - sinceNanos;
+    sinceNanos = nowNanos;
+    record(nanos);
+    if (onCredit) {
+      debtNanos += nanos;
+    }
+  }
+
+  private void record(long nanos) {
+    scheduler.record(nanos);
+    account.usage().onLoopTime(nanos);
+  }
+
+  void endReceive() {
+    if (debtNanos > 0) {
+      awaitTurn();
+    }
+  }
+
+  void awaitTurn() {
+    if (!connection.isClosed()) {
+      connection.pauses().begin(Pause.SCHEDULED);
+      scheduler.submit(turn, workClass, account.application());
+    }
+  }
+
+  private void onTurn() {
+    long paidNanos = debtNanos;
+    debtNanos = 0;
+    inTurn = true;
+    connection.pauses().onTurn();
+    inTurn = false;
+    scheduler.record(paidNanos);
+  }
+
+  /// See [WireConnection#scheduled].
+  Runnable scheduled(Runnable step) {
+    Runnable timed =
+        () -> {
+          long startNanos = clock.nanos();
+          step.run();
+          record(clock.nanos() - startNanos);
+        };
+    var task = new LoopScheduler.Task(() -> connection.context().step(timed));
+    return () -> {
+      if (scheduler.mayRun(workClass)) {
+        timed.run();
+      } else {
+        scheduler.submit(task, workClass, account.application());
+      }
+    };
+  }
+
+  void close() {
+    scheduler.cancel(turn);
+  }
+}

@@ -1,0 +1,58 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.runtime.Timer;
+import org.jspecify.annotations.Nullable;
+
+/// A request's wait for new metadata, which the next image or a timeout ends. After a timeout no
+/// request of the connection waits for a while, so a client that asks the wrong broker pays once.
+/// Confined to the connection's loop.
+final class MetadataWait {
+
+  /// A Java client that is refused waits for `retry.backoff.ms`, 100 by default.
+  private static final long TIMEOUT_NANOS = 100_000_000L;
+
+  private static final long COOLDOWN_NANOS = 1_000_000_000L;
+
+  private final WireConnection connection;
+  private final LoopContext context;
+  private long allowedFromNanos;
+
+  /// Spans all images that one request waits for.
+  private @Nullable Timer timeout;
+
+  MetadataWait(WireConnection connection) {
+    this.connection = connection;
+    this.context = connection.context();
+    this.allowedFromNanos = context.nanos();
+  }
+
+  /// @return whether the current request may wait
+  boolean tryBegin() {
+    if (context.nanos() - allowedFromNanos < 0) {
+      return false;
+    }
+    if (timeout == null) {
+      timeout = context.loop().schedule(TIMEOUT_NANOS, this::onTimeout);
+      context.metadataWaits().add(this);
+    }
+    return true;
+  }
+
+  void wake() {
+    connection.pauses().end(Pause.METADATA);
+  }
+
+  private void onTimeout() {
+    allowedFromNanos = context.nanos() + COOLDOWN_NANOS;
+    end();
+    wake();
+  }
+
+  void end() {
+    if (timeout != null) {
+      timeout.cancel();
+      timeout = null;
+      context.metadataWaits().remove(this);
+    }
+  }
+}
