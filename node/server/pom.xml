@@ -21,6 +21,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-management</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

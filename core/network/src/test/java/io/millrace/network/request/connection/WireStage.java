@@ -142,7 +142,11 @@ final class WireStage {
 
   /// A request as a client frames it.
   static byte[] frame(ApiKeys api, int version, int correlationId, ApiMessage body) {
-    RequestHeader header = new RequestHeader(api, (short) version, "test", correlationId);
+    return frame("test", api, version, correlationId, body);
+  }
+
+  static byte[] frame(String clientId, ApiKeys api, int version, int correlationId, ApiMessage body) {
+    RequestHeader header = new RequestHeader(api, (short) version, clientId, correlationId);
     ObjectSerializationCache cache = new ObjectSerializationCache();
     int size =
         header.data().size(cache, header.headerVersion()) + body.size(cache, (short) version);
