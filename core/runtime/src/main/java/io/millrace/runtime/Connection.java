@@ -80,9 +80,8 @@ public interface Connection {
   }
 
   /// Stops offering bytes to the handler, and starts again. The receive buffer does not grow
-  /// meanwhile, so TCP slows the peer down.
-  /// Idempotent. After `setReading(true)`, bytes that are already in the receive buffer are offered
-  /// to the handler again in a later step.
+  /// meanwhile, so TCP slows the peer down. Idempotent. After `setReading(true)`, bytes that are
+  /// already in the receive buffer are offered to the handler again in a later step.
   void setReading(boolean reading);
 
   /// Like `setReading(true)`, but offers the buffered bytes in this step. Not for use within a call

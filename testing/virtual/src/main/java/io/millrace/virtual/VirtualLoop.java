@@ -1,8 +1,8 @@
 package io.millrace.virtual;
 
-import io.millrace.runtime.scheduling.LoopScheduler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import java.util.ArrayDeque;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

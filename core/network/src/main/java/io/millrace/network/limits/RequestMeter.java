@@ -28,7 +28,8 @@ public final class RequestMeter {
 
   private static final int VERSIONS = 64;
 
-  private static final ThreadLocal<RequestMeter> OF_THREAD = ThreadLocal.withInitial(() -> new RequestMeter(HeapShares.requestBytes()));
+  private static final ThreadLocal<RequestMeter> OF_THREAD =
+      ThreadLocal.withInitial(() -> new RequestMeter(HeapShares.requestBytes()));
 
   private final long limit;
   private final @Nullable Shape[] headers = new Shape[3];

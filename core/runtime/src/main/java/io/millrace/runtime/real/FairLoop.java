@@ -1,9 +1,8 @@
 package io.millrace.runtime.real;
 
-import io.millrace.runtime.scheduling.LoopScheduler;
-import java.util.ArrayDeque;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.runtime.real.stall.Watchdog;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -11,14 +10,15 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's loop, made to look at its sockets often: between the rounds of its scheduler, and after a
-/// millisecond of tasks. Netty's own runs tasks for a second.
+/// Netty's loop, made to look at its sockets often: between the rounds of its scheduler, and after
+/// a millisecond of tasks. Netty's own runs tasks for a second.
 final class FairLoop extends SingleThreadIoEventLoop {
 
   private static final long TASKS_MS = 1;

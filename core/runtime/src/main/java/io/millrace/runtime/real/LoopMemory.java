@@ -1,8 +1,8 @@
 package io.millrace.runtime.real;
 
-import io.netty.buffer.ByteBufAllocator;
 import io.millrace.runtime.CacheLines;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.lang.foreign.Arena;
@@ -205,7 +205,8 @@ final class LoopMemory {
       int whole = bytes + CacheLines.SLACK_BYTES;
       this.arena = arena;
       // Each queued request takes a small block, so those come from Netty's pool.
-      ByteBufAllocator allocator = bytes <= MAX_POOLED_BYTES ? ByteBufAllocator.DEFAULT : UnpooledByteBufAllocator.DEFAULT;
+      ByteBufAllocator allocator =
+          bytes <= MAX_POOLED_BYTES ? ByteBufAllocator.DEFAULT : UnpooledByteBufAllocator.DEFAULT;
       netty =
           arena == null
               ? DirectBuffers.make(allocator, whole)

@@ -1,7 +1,6 @@
 package io.millrace.runtime.real;
 
 import io.millrace.runtime.Application;
-import io.millrace.runtime.scheduling.WorkClass;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
@@ -13,6 +12,7 @@ import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.tls.FirstBytes;
 import io.millrace.runtime.real.tls.HandshakeBytes;
 import io.millrace.runtime.real.tls.TlsChannels;
+import io.millrace.runtime.scheduling.WorkClass;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -75,7 +75,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.burst = loop.netty().burst();
     this.handshake = channel.pipeline().get(HandshakeBytes.class);
     this.received = new ReceiveMemory(loop.memory(), channel.parent() == null);
-    this.output = new Output(channel, loop, coldReads, encrypted, () -> loop.execute(this::writable));
+    this.output =
+        new Output(channel, loop, coldReads, encrypted, () -> loop.execute(this::writable));
     if (!encrypted) {
       channel.config().setRecvByteBufAllocator(received);
     } // Else what is read is encrypted, and is received once it is not.
@@ -349,7 +350,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   /// A paused socket stays in the poll set while its buffer has room, so most pauses cost no system
   /// call.
   private void updateReadInterest() {
-    if (!draining && !closed && channel.config().isAutoRead() != reading && (reading || !received.hasRoom())) {
+    if (!draining
+        && !closed
+        && channel.config().isAutoRead() != reading
+        && (reading || !received.hasRoom())) {
       channel.config().setAutoRead(reading);
     }
   }

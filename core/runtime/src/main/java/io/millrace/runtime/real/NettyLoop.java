@@ -16,7 +16,8 @@ final class NettyLoop implements EventLoop {
   private final String name;
   private final FaultHandler faults;
   private final LoopMemory memory;
-  private final LoopScheduler scheduler = new LoopScheduler(this::executeAfterPoll, System::nanoTime);
+  private final LoopScheduler scheduler =
+      new LoopScheduler(this::executeAfterPoll, System::nanoTime);
   private final DirectSends sends = new DirectSends();
 
   NettyLoop(FairLoop netty, String name, FaultHandler faults, LoopMemory memory) {

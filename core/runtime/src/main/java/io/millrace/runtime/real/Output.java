@@ -5,10 +5,7 @@ import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.real.DirectSends.Buffer;
 import io.millrace.runtime.real.file.ColdReads;
-import io.millrace.runtime.real.file.NioFile;
 import io.millrace.runtime.real.file.ReadAhead;
-import io.millrace.runtime.real.file.SliceRegion;
-import io.millrace.runtime.real.stall.MonitoredFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -98,7 +95,8 @@ final class Output implements ChannelFutureListener {
   private @Nullable ByteBuffer large;
 
   /// @param encrypts whether the channel encrypts, so that the kernel cannot send files by itself
-  Output(Channel channel, NettyLoop loop, ColdReads coldReads, boolean encrypts, Runnable onWritable) {
+  Output(
+      Channel channel, NettyLoop loop, ColdReads coldReads, boolean encrypts, Runnable onWritable) {
     this.channel = channel;
     this.pages = new ReadAhead(coldReads);
     this.backlog = new BacklogTurn(loop.scheduler(), resume);
@@ -118,7 +116,8 @@ final class Output implements ChannelFutureListener {
 
   /// Direct memory for what is queued, except the part that the window can reduce.
   long heldBytes() {
-    return Math.max(0, queuedBytes - elsewhereBytes - Math.max(0, copiedBytes - SendWindow.MIN_BYTES));
+    return Math.max(
+        0, queuedBytes - elsewhereBytes - Math.max(0, copiedBytes - SendWindow.MIN_BYTES));
   }
 
   private void chargeWindow() {
@@ -403,7 +402,9 @@ final class Output implements ChannelFutureListener {
   private void warmNextParts() {
     int ahead = 0;
     for (Object message : held) {
-      if (message instanceof FilePart part && !part.ensureCached(channel.eventLoop(), resume) && ++ahead == PARTS_AHEAD) {
+      if (message instanceof FilePart part
+          && !part.ensureCached(channel.eventLoop(), resume)
+          && ++ahead == PARTS_AHEAD) {
         return;
       }
     }

@@ -145,7 +145,9 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     int missing = Math.max(needed - unfinished, 1);
     int room = into.netty.writableBytes();
     boolean endsHere = needed > unfinished && into.capacity() > LoopMemory.STANDARD_BYTES;
-    if (room >= Math.max(missing, LEAST_ROOM) || (endsHere && room >= missing) || (paused && room > 0)) {
+    if (room >= Math.max(missing, LEAST_ROOM)
+        || (endsHere && room >= missing)
+        || (paused && room > 0)) {
       return into.netty;
     }
     if (outgoing && needed > Math.max(LoopMemory.WIDE_BYTES, into.capacity())) {

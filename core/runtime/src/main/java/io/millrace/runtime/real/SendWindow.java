@@ -2,8 +2,8 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.Connection;
 
-/// How much a connection may copy to direct memory ahead of its socket. The rest of a response waits
-/// in its files or on the heap. One per loop.
+/// How much a connection may copy to direct memory ahead of its socket. The rest of a response
+/// waits in its files or on the heap. One per loop.
 ///
 /// The window shrinks as slow readers use up the loop's budget. It never closes, so stalled readers
 /// cannot block the others.

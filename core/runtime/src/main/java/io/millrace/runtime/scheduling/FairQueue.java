@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// FIFO flow. A flow is served until it has been charged a quantum, and skips one round for each
 /// further quantum. Not thread-safe.
 ///
-/// An empty flow is kept until it has paid its debt. Otherwise a client with one expensive item at a
-/// time would never pay.
+/// An empty flow is kept until it has paid its debt. Otherwise a client with one expensive item at
+/// a time would never pay.
 public final class FairQueue<K, T> {
 
   /// A pause of the whole process must not cost one flow many rounds.

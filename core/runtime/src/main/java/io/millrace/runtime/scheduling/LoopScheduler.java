@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///        +-----------------------------------------------------------+
 /// ```
 ///
-/// The scheduler only orders work: the loop never sleeps while a task is queued. A task is queued at
-/// most once, and a connection has a fixed number of them, which bounds the queues.
+/// The scheduler only orders work: the loop never sleeps while a task is queued. A task is queued
+/// at most once, and a connection has a fixed number of them, which bounds the queues.
 public final class LoopScheduler {
 
   static final long INLINE_NANOS = 1_000_000;

@@ -65,7 +65,9 @@ class LoopSchedulerTest {
     saturate(DATA, "expensive", 3_000_000);
     saturate(DATA, "small", 10_000);
     runOneSecond();
-    assertThat(used.values()).hasSize(3).allSatisfy(it -> assertThat(it).isCloseTo(SECOND / 3, withinPercentage(3)));
+    assertThat(used.values())
+        .hasSize(3)
+        .allSatisfy(it -> assertThat(it).isCloseTo(SECOND / 3, withinPercentage(3)));
   }
 
   @Test
@@ -77,7 +79,8 @@ class LoopSchedulerTest {
     }
     runOneSecond();
     for (WorkClass workClass : WorkClass.values()) {
-      assertThat(used.get(workClass.name())).isCloseTo(SECOND * workClass.weight / weights, withinPercentage(3));
+      assertThat(used.get(workClass.name()))
+          .isCloseTo(SECOND * workClass.weight / weights, withinPercentage(3));
     }
   }
 
@@ -104,7 +107,12 @@ class LoopSchedulerTest {
 
   @Test
   void aFailingTaskDoesNotStopTheOthers() {
-    scheduler.submit(new Task(() -> { throw new IllegalStateException(); }), DATA, "a");
+    scheduler.submit(
+        new Task(() -> {
+          throw new IllegalStateException();
+        }),
+        DATA,
+        "a");
     saturate(DATA, "b", 10_000);
     assertThatThrownBy(rounds.remove()::run).isInstanceOf(IllegalStateException.class);
     rounds.remove().run();

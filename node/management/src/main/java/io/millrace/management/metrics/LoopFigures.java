@@ -1,8 +1,8 @@
 package io.millrace.management.metrics;
 
-import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.LoopTraffic;
 import java.util.List;
@@ -30,7 +30,8 @@ final class LoopFigures {
   static void gather(List<LoopContext> loops, Consumer<LoopFigures> then) {
     LoopFigures sum = new LoopFigures(loops.size());
     for (LoopContext loop : loops) {
-      Runnable finish = () -> {
+      Runnable finish =
+          () -> {
             if (sum.add(loop)) {
               then.accept(sum);
             }

@@ -8,8 +8,8 @@ import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
-/// The application that a connection's time, traffic and file descriptor are charged to: that of its
-/// latest request. Confined to the connection's loop.
+/// The application that a connection's time, traffic and file descriptor are charged to: that of
+/// its latest request. Confined to the connection's loop.
 final class ClientAccount {
 
   /// The software name that nodes give each other.
@@ -47,7 +47,9 @@ final class ClientAccount {
   /// Compares by identity, because a connection reuses these objects while they are unchanged.
   @SuppressWarnings("ReferenceEquality")
   void identify(ClientIdentity identity, @Nullable String newClientId) {
-    if (newClientId == clientId && identity.principal() == principal && identity.software() == software) {
+    if (newClientId == clientId
+        && identity.principal() == principal
+        && identity.software() == software) {
       return;
     }
     clientId = newClientId;
@@ -69,7 +71,9 @@ final class ClientAccount {
   }
 
   private void publish() {
-    connection.transport().scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);
+    connection
+        .transport()
+        .scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);
     connection.admission().onIdentity();
   }
 

@@ -160,7 +160,9 @@ final class ConnectionMemory {
   /// Tells the loop how much memory the connection holds.
   void recount() {
     Connection transport = connection.transport();
-    if (ofHeap.held() > 0 && connection.responses().isEmpty() && transport.queuedBytes() <= transport.maxDirectBytes() / 2) {
+    if (ofHeap.held() > 0
+        && connection.responses().isEmpty()
+        && transport.queuedBytes() <= transport.maxDirectBytes() / 2) {
       answersTaken();
     }
     // Large requests have a share of their own.

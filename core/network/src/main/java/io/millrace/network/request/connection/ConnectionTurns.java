@@ -2,6 +2,7 @@ package io.millrace.network.request.connection;
 
 import io.millrace.network.request.message.WorkClasses;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.Connection;
 import io.millrace.runtime.scheduling.LoopScheduler;
 import io.millrace.runtime.scheduling.WorkClass;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -9,8 +10,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// One connection's use of its [LoopScheduler]. Confined to its loop.
 ///
 /// On a busy loop a request waits in the receive buffer for its turn. Records that are too large to
-/// keep there are appended on credit instead: the connection is not read again until a turn has paid
-/// for them. So the backlog of an overloaded node stays in the kernel and with the producers.
+/// keep there are appended on credit instead: the connection is not read again until a turn has
+/// paid for them. So the backlog of an overloaded node stays in the kernel and with the producers.
 final class ConnectionTurns {
 
   private static final int MAX_QUEUED_PRODUCE_BYTES = 32 * 1024;
@@ -60,16 +61,26 @@ final class ConnectionTurns {
 
   private boolean mayRunOnCredit(ApiKeys api, int bufferedBytes) {
     return api == ApiKeys.PRODUCE
-        && (connection.context().memory().isShort() || (bufferedBytes > MAX_QUEUED_PRODUCE_BYTES && debtNanos < MAX_DEBT_NANOS && !inTurn));
+        && (connection.context().memory().isShort()
+            || (bufferedBytes > MAX_QUEUED_PRODUCE_BYTES && debtNanos < MAX_DEBT_NANOS && !inTurn));
   }
 
   void onHandlerReturned() {
+    flushIfLarge();
     long nowNanos = clock.nanos();
     long nanos = nowNanos - sinceNanos;
     sinceNanos = nowNanos;
     record(nanos);
     if (onCredit) {
       debtNanos += nanos;
+    }
+  }
+
+  /// Sending is most of the cost of a large response, so it is part of the recorded time.
+  private void flushIfLarge() {
+    if (workClass != WorkClass.CLUSTER
+        && connection.transport().queuedBytes() > Connection.COPIED_BYTES) {
+      connection.transport().flush();
     }
   }
 
@@ -106,6 +117,7 @@ final class ConnectionTurns {
         () -> {
           long startNanos = clock.nanos();
           step.run();
+          flushIfLarge();
           record(clock.nanos() - startNanos);
         };
     var task = new LoopScheduler.Task(() -> connection.context().step(timed));

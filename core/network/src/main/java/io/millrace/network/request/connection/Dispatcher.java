@@ -1,7 +1,5 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.security.ClientIdentity;
-import io.millrace.security.Caller;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -15,6 +13,8 @@ import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
+import io.millrace.security.Caller;
+import io.millrace.security.ClientIdentity;
 import io.millrace.security.SaslSession;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
@@ -97,8 +97,8 @@ final class Dispatcher {
         .respond(request.response(sizes));
   }
 
-  /// Parses the header of the request of `size` bytes at `start`. This method and the next two throw
-  /// [MalformedRequestException] if the connection must be closed.
+  /// Parses the header of the request of `size` bytes at `start`. This method and the next two
+  /// throw [MalformedRequestException] if the connection must be closed.
   ApiKeys readHeader(ByteBuffer bytes, int start, int size) {
     short apiId = bytes.getShort(start);
     ApiTable.Row row = apis.get().row(apiId);
@@ -177,12 +177,15 @@ final class Dispatcher {
 
   private void handle(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
     RebootstrapRule rule = path.rebootstrapRule();
-    if (rule != null && listener.role() == Request.ListenerRole.BROKER && rule.appliesTo(wireHeader.caller())) {
+    if (rule != null
+        && listener.role() == Request.ListenerRole.BROKER
+        && rule.appliesTo(wireHeader.caller())) {
       requireRebootstrap(row, wireHeader.version);
     } else if (row.message() instanceof ApiHandler<ApiMessage> handler) {
       handleMessage(row, handler, bytes, start, size);
     } else if (size > RequestMeter.FREE_WIRE_BYTES
-        && RequestMeter.ofThread().refusal(row.api(), wireHeader.version, bytes, start, size, true) instanceof String refusal) {
+        && RequestMeter.ofThread().refusal(row.api(), wireHeader.version, bytes, start, size, true)
+            instanceof String refusal) {
       throw new MalformedRequestException(row.api() + " is refused: " + refusal);
     } else {
       connection.throttle().onRequest(wireHeader.caller(), size);
@@ -220,7 +223,8 @@ final class Dispatcher {
   }
 
   private void handleWire(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
-    WireReader body = connection.context().reader().reset(bytes, start + headerBytes, size - headerBytes);
+    WireReader body =
+        connection.context().reader().reset(bytes, start + headerBytes, size - headerBytes);
     try {
       Invariant.present(row.wire(), "handler").handle(connection, wireHeader, body);
     } catch (MalformedRequestException e) {
@@ -229,7 +233,8 @@ final class Dispatcher {
       // One poisonous request must not take the node, nor walk on to the next one.
       Faults.contain(e);
       path.counters().onHandlerFault();
-      LOG.error("{} v{} from {} failed: closing", row.api(), wireHeader.version, connection.id(), e);
+      LOG.error(
+          "{} v{} from {} failed: closing", row.api(), wireHeader.version, connection.id(), e);
       connection.close();
     }
   }
@@ -246,18 +251,24 @@ final class Dispatcher {
     if (workers == null) {
       decodeAndHandle(row, handler, request, frame, answer);
     } else {
-      workers.execute(connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer)));
+      workers.execute(
+          connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer)));
     }
   }
 
   /// Any thread.
   private void decodeAndHandle(
-      ApiTable.Row row, ApiHandler<ApiMessage> handler, Request request, ByteBuffer frame, MessageAnswer answer) {
+      ApiTable.Row row,
+      ApiHandler<ApiMessage> handler,
+      Request request,
+      ByteBuffer frame,
+      MessageAnswer answer) {
     short version = request.header().apiVersion();
     AbstractRequest body;
     try {
       if (frame.limit() > RequestMeter.FREE_BYTES
-          && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit(), false) instanceof String refusal) {
+          && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit(), false)
+              instanceof String refusal) {
         connection.onLoop(() -> refuse(row, version, refusal, answer));
         return;
       }
@@ -276,8 +287,8 @@ final class Dispatcher {
     answer.handle(handler, body);
   }
 
-  /// Answers a request that is too expensive to decode. If its API has no error for a whole request,
-  /// the connection is closed.
+  /// Answers a request that is too expensive to decode. If its API has no error for a whole
+  /// request, the connection is closed.
   private void refuse(ApiTable.Row row, short version, String refusal, MessageAnswer answer) {
     AbstractResponse error =
         row.supports(version)
@@ -295,7 +306,8 @@ final class Dispatcher {
   }
 
   private Request request(Caller caller, short version) {
-    var header = new RequestHeader(caller.api(), version, caller.clientId(), wireHeader.correlationId);
+    var header =
+        new RequestHeader(caller.api(), version, caller.clientId(), wireHeader.correlationId);
     return Request.of(caller, header, connection, listener.role(), path.clock().wallMs());
   }
 }

@@ -10,7 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
-/// The connections of one loop, and the scans over them, which run in slices. Confined to that loop.
+/// The connections of one loop, and the scans over them, which run in slices. Confined to that
+/// loop.
 public final class LoopConnections {
 
   private static final int SLICE = 128;
@@ -84,7 +85,8 @@ public final class LoopConnections {
     scan(open.toArray(WireConnection[]::new), 0, visitor, then);
   }
 
-  private void scan(WireConnection[] all, int from, Consumer<WireConnection> visitor, Runnable then) {
+  private void scan(
+      WireConnection[] all, int from, Consumer<WireConnection> visitor, Runnable then) {
     int to = Math.min(all.length, from + SLICE);
     for (int i = from; i < to; i++) {
       if (!all[i].isClosed()) {
@@ -115,7 +117,9 @@ public final class LoopConnections {
     var candidates = new PriorityQueue<>(Candidate.ORDER);
     scan(
         it -> {
-          if (it.admission().isAdmitted() && it.listener().role() == role && gate.isExpendable(it.listener().name())) {
+          if (it.admission().isAdmitted()
+              && it.listener().role() == role
+              && gate.isExpendable(it.listener().name())) {
             candidates.add(new Candidate(it));
           }
         },

@@ -1,13 +1,7 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.traffic.ApplicationTable;
-import java.util.Set;
-import io.millrace.network.limits.HeapShares;
-import io.millrace.network.limits.RequestMeter;
-import io.millrace.network.request.Request;
-import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.traffic.ClientWarnings;
-import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.traffic.RequestCounters;
 import io.millrace.network.request.wire.WireReader;
@@ -16,8 +10,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.protocol.ApiKeys;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -1,21 +1,20 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.connection.LoopConnections.Candidate;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sees to it that clients that do not go on hold no memory that others need. One for each loop.
 ///
-/// - Small unfinished requests and unread answers are added up. Over the loop's share, stalled connections
-///   are closed: those of clients that have not signed in first, then those silent longest. Others are closed only beyond twice the share.
+/// - Small unfinished requests and unread answers are added up. Over the loop's share, stalled
+///   connections are closed: those of clients that have not signed in first, then those silent
+///   longest. Others are closed only beyond twice the share.
 /// - While somebody waits for a [io.millrace.network.request.memory.MemoryShare], those that hold
 ///   some of it have to go on.
 final class MemoryWatch {
@@ -34,6 +33,9 @@ final class MemoryWatch {
   private final long limit;
   private long held;
 
+  /// Responses on the heap that wait for their turn.
+  private long queuedResponseBytes;
+
   /// Whether [#relieve] was posted, and whether it comes in a second.
   private boolean relieving;
 
@@ -42,8 +44,7 @@ final class MemoryWatch {
   private boolean watching;
   private long watchingSince;
 
-  MemoryWatch(
-      EventLoop loop, Clock clock, LoopConnections connections, RequestPath path) {
+  MemoryWatch(EventLoop loop, Clock clock, LoopConnections connections, RequestPath path) {
     this.loop = loop;
     this.clock = clock;
     this.connections = connections;
@@ -59,6 +60,18 @@ final class MemoryWatch {
   /// Whether more requests should not be kept in memory.
   boolean isShort() {
     return held > limit / 4 * 3;
+  }
+
+  boolean tryQueueResponse(int bytes) {
+    if (queuedResponseBytes + bytes > path.shares().heapBytes() / 8 / path.contexts().size()) {
+      return false;
+    }
+    queuedResponseBytes += bytes;
+    return true;
+  }
+
+  void onResponseDequeued(int bytes) {
+    queuedResponseBytes -= bytes;
   }
 
   /// A connection holds more, or less.
@@ -87,7 +100,8 @@ final class MemoryWatch {
 
   private boolean isStalled(WireConnection connection) {
     boolean receiving = connection.transport().queuedBytes() == 0 && connection.pauses().isEmpty();
-    return clock.nanos() - connection.activity().lastNanos() >= (receiving ? SECOND_NANOS : SEND_STALL_NANOS);
+    return clock.nanos() - connection.activity().lastNanos()
+        >= (receiving ? SECOND_NANOS : SEND_STALL_NANOS);
   }
 
   private void relieve(Queue<Candidate> holders) {
@@ -96,7 +110,8 @@ final class MemoryWatch {
       long enoughForActive = held > 2 * limit ? limit / 2 * 3 : 2 * limit;
       while (isShort() && holders.poll() instanceof Candidate next) {
         WireConnection connection = next.connection();
-        if (connection.memory().counted() > 0 && (held > enoughForActive || isStalled(connection))) {
+        if (connection.memory().counted() > 0
+            && (held > enoughForActive || isStalled(connection))) {
           connection.close();
           closed++;
         }

@@ -15,7 +15,6 @@ import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -78,17 +77,31 @@ final class MessageAnswer extends Answer implements Responder {
             && !(message instanceof PreparedResponse)
             && request.api() != ApiKeys.SHARE_FETCH;
     byte[] ahead = takesLong ? encoded(message, measured, bytes) : null;
-    connection
-        .context()
-        .mailbox()
-        .post(() -> {
+    Runnable deliver =
+        () -> {
           if (!answered) {
             cache = measured;
             size = bytes;
             encoded = ahead;
           }
           accept(message);
-        });
+        };
+    connection.onLoop(bytes > ENCODED_ON_LOOP ? () -> deliverInTurn(deliver, bytes) : deliver);
+  }
+
+  /// Copying and sending a large response takes a turn, if there is memory for it to wait.
+  private void deliverInTurn(Runnable deliver, int bytes) {
+    MemoryWatch memory = connection.context().memory();
+    if (!memory.tryQueueResponse(bytes)) {
+      deliver.run();
+      return;
+    }
+    Runnable dequeue =
+        () -> {
+          memory.onResponseDequeued(bytes);
+          deliver.run();
+        };
+    connection.scheduled(dequeue).run();
   }
 
   private byte[] encoded(ApiMessage message, ObjectSerializationCache measured, int bytes) {
@@ -278,7 +291,8 @@ final class MessageAnswer extends Answer implements Responder {
       return;
     }
     int bytes = encodedBytes();
-    ByteBuffer buffer = ResponseQueue.needsHeap(bytes, out) ? out.reserveOnHeap(bytes) : out.reserve(bytes);
+    ByteBuffer buffer =
+        ResponseQueue.needsHeap(bytes, out) ? out.reserveOnHeap(bytes) : out.reserve(bytes);
     byte[] ahead = encoded;
     if (ahead != null && throttleMs == 0) {
       buffer.put(ahead);

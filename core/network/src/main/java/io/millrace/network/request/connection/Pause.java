@@ -38,7 +38,14 @@ public enum Pause {
   /// disconnected. The other reasons are shortages, which closing the connection relieves.
   boolean outlastsClient() {
     return switch (this) {
-      case THROTTLED, UNANSWERED_REQUESTS, SCHEDULED, METADATA, COORDINATOR, DECOMPRESSION, SLOW_DISK -> true;
+      case THROTTLED,
+          UNANSWERED_REQUESTS,
+          SCHEDULED,
+          METADATA,
+          COORDINATOR,
+          DECOMPRESSION,
+          SLOW_DISK ->
+          true;
       case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES -> false;
     };
   }

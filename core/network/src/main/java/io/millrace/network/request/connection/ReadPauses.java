@@ -68,8 +68,8 @@ public final class ReadPauses {
     }
   }
 
-  /// Updates the reasons that follow from the state. Where a request may start behind
-  /// others, the receive buffer is offered again, and its API decides.
+  /// Updates the reasons that follow from the state. Where a request may start behind others, the
+  /// receive buffer is offered again, and its API decides.
   private boolean mayRead() {
     if (connection.isClosed()) {
       return false;

@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import java.util.function.Consumer;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,10 +131,10 @@ public final class RequestPath {
   /// Closes the connections that came in by listeners of this role. Any thread.
   public void close(Request.ListenerRole role) {
     forEachConnection(connection -> {
- if (connection.listener().role() == role) {
- connection.close();
- }
- });
+      if (connection.listener().role() == role) {
+        connection.close();
+      }
+    });
   }
 
   /// Disconnects the broker's clients, each with a request in flight: after losing an idle

@@ -1,7 +1,7 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.message.ReadOnlyApis;
 import io.millrace.network.request.memory.RequestSizes;
+import io.millrace.network.request.message.ReadOnlyApis;
 import io.millrace.network.request.wire.ForeignProtocol;
 import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.runtime.ReceiveBuffer;
@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Splits one connection's receive buffer into requests, and advances the first one. It stays in the
-/// buffer until its handler is done with it. Confined to the connection's loop.
+/// Splits one connection's receive buffer into requests, and advances the first one. It stays in
+/// the buffer until its handler is done with it. Confined to the connection's loop.
 ///
 /// ```
 /// RECEIVING --complete, and earlier requests allow it: the header is parsed--> READY
@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class RequestReader {
 
   private enum State {
- RECEIVING, READY, SUSPENDED
- }
+    RECEIVING,
+    READY,
+    SUSPENDED
+  }
 
   private final WireConnection connection;
   private final RequestPath path;
@@ -136,7 +138,9 @@ final class RequestReader {
     }
     if (state == State.SUSPENDED) {
       dispatcher.resume(bytes, start, size);
-    } else if (size > ConnectionMemory.FREE_BYTES && dispatcher.decodes(currentApi.id) && !memory.mayDecode(size)) {
+    } else if (size > ConnectionMemory.FREE_BYTES
+        && dispatcher.decodes(currentApi.id)
+        && !memory.mayDecode(size)) {
       waitForMemory();
       return false;
     } else {
@@ -154,7 +158,8 @@ final class RequestReader {
   /// Whether the request only reads, for a client that has disconnected.
   private boolean isAbandoned(short api) {
     return connection.isDraining()
-        && (api == ApiKeys.FETCH.id || (ApiKeys.hasId(api) && ReadOnlyApis.contains(ApiKeys.forId(api))));
+        && (api == ApiKeys.FETCH.id
+            || (ApiKeys.hasId(api) && ReadOnlyApis.contains(ApiKeys.forId(api))));
   }
 
   private void onInvalidSize(ReceiveBuffer in, int size, String problem) {

@@ -1,7 +1,7 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.message.Overlap;
+import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.Faults;
@@ -179,7 +179,11 @@ public final class ResponseQueue {
       long queuedBefore = out.queuedBytes();
       long errorsBefore = traffic.errors();
       answer.encode(out, owner.throttle().onAnswer(answer));
-      owner.account().usage().onResponse(Math.max(0, out.queuedBytes() - queuedBefore), traffic.errors() - errorsBefore);
+      owner
+          .account()
+          .usage()
+          .onResponse(
+              Math.max(0, out.queuedBytes() - queuedBefore), traffic.errors() - errorsBefore);
       return true;
     } catch (DirectMemoryFullException e) {
       path.counters().onClosedForMemory(1);

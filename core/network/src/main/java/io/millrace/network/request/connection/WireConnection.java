@@ -3,7 +3,6 @@ package io.millrace.network.request.connection;
 import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.runtime.Connection;
-import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
@@ -74,10 +73,12 @@ public final class WireConnection implements ClientConnection {
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
-  WireConnection(RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis, Connection connection) {
+  WireConnection(
+      RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis, Connection connection) {
     this.connection = connection;
     this.context = path.context(connection.loop());
-    this.id = text(connection.local()) + "-" + text(connection.remote()) + "-" + path.nextConnectionId();
+    this.id =
+        text(connection.local()) + "-" + text(connection.remote()) + "-" + path.nextConnectionId();
     this.path = path;
     this.listener = listener;
     this.admission = new Admission(this, path);

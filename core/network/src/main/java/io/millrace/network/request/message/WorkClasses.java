@@ -10,25 +10,28 @@ public final class WorkClasses {
 
   private static final Set<ApiKeys> COORDINATION =
       EnumSet.of(
-ApiKeys.JOIN_GROUP,
-ApiKeys.SYNC_GROUP,
-ApiKeys.HEARTBEAT,
-ApiKeys.LEAVE_GROUP,
-ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-ApiKeys.SHARE_GROUP_HEARTBEAT,
-ApiKeys.STREAMS_GROUP_HEARTBEAT,
-ApiKeys.OFFSET_COMMIT,
-ApiKeys.OFFSET_FETCH,
-ApiKeys.INIT_PRODUCER_ID,
-ApiKeys.ADD_PARTITIONS_TO_TXN,
-ApiKeys.ADD_OFFSETS_TO_TXN,
-ApiKeys.TXN_OFFSET_COMMIT,
-ApiKeys.END_TXN);
+          ApiKeys.JOIN_GROUP,
+          ApiKeys.SYNC_GROUP,
+          ApiKeys.HEARTBEAT,
+          ApiKeys.LEAVE_GROUP,
+          ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+          ApiKeys.SHARE_GROUP_HEARTBEAT,
+          ApiKeys.STREAMS_GROUP_HEARTBEAT,
+          ApiKeys.OFFSET_COMMIT,
+          ApiKeys.OFFSET_FETCH,
+          ApiKeys.INIT_PRODUCER_ID,
+          ApiKeys.ADD_PARTITIONS_TO_TXN,
+          ApiKeys.ADD_OFFSETS_TO_TXN,
+          ApiKeys.TXN_OFFSET_COMMIT,
+          ApiKeys.END_TXN);
 
   private WorkClasses() {}
 
   public static WorkClass of(ApiKeys api) {
-    if (api == ApiKeys.PRODUCE || api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH || api == ApiKeys.SHARE_ACKNOWLEDGE) {
+    if (api == ApiKeys.PRODUCE
+        || api == ApiKeys.FETCH
+        || api == ApiKeys.SHARE_FETCH
+        || api == ApiKeys.SHARE_ACKNOWLEDGE) {
       return WorkClass.DATA;
     }
     // DescribeQuorum is marked as a cluster action, but admin clients send it.

@@ -10,8 +10,8 @@ import java.util.SequencedSet;
 
 /// The usage of one loop by application. Confined to that loop.
 ///
-/// An application has an entry while it has a connection, so the connection budget bounds those.
-/// Of the others, the latest [#MAX_DISCONNECTED] are kept.
+/// An application has an entry while it has a connection, so the connection budget bounds those. Of
+/// the others, the latest [#MAX_DISCONNECTED] are kept.
 public final class ApplicationTable {
 
   static final int MAX_DISCONNECTED = 256;

@@ -91,6 +91,15 @@ public final class ApplicationUsage {
   }
 
   public Snapshot snapshot() {
-    return new Snapshot(application, connections, List.copyOf(addresses), List.copyOf(software), requests, bytesIn, bytesOut, loopNanos, errors);
+    return new Snapshot(
+        application,
+        connections,
+        List.copyOf(addresses),
+        List.copyOf(software),
+        requests,
+        bytesIn,
+        bytesOut,
+        loopNanos,
+        errors);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.network.request.wire.WireReader;
-import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +39,9 @@ class SchedulingTest {
                   ApiKeys.METADATA,
                   (request, _, out) -> {
                     work(request.clientId());
-                    out.respond(new MetadataResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+                    out.respond(
+                        new MetadataResponseData()
+                            .setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
                   })
               .build());
 
@@ -63,7 +64,8 @@ class SchedulingTest {
   }
 
   private static byte[][] writes(String clientId, int count, int bytes) {
-    byte[] request = Arrays.copyOf(frame(clientId, ApiKeys.PRODUCE, 3, 0, new ProduceRequestData()), bytes);
+    byte[] request =
+        Arrays.copyOf(frame(clientId, ApiKeys.PRODUCE, 3, 0, new ProduceRequestData()), bytes);
     ByteBuffer.wrap(request).putInt(bytes - 4);
     return IntStream.range(0, count).mapToObj(_ -> request).toArray(byte[][]::new);
   }

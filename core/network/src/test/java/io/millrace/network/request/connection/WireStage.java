@@ -108,10 +108,11 @@ final class WireStage {
               .listen(
                   "",
                   port,
-                  () -> new AcceptedSocket(socket -> {
-                    accepted.add(new WireConnection(path, settings, () -> table, socket));
-                    return accepted.getLast();
-                  }));
+                  () ->
+                      new AcceptedSocket(socket -> {
+                        accepted.add(new WireConnection(path, settings, () -> table, socket));
+                        return accepted.getLast();
+                      }));
       gate.attach(name, acceptor);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -145,7 +146,8 @@ final class WireStage {
     return frame("test", api, version, correlationId, body);
   }
 
-  static byte[] frame(String clientId, ApiKeys api, int version, int correlationId, ApiMessage body) {
+  static byte[] frame(
+      String clientId, ApiKeys api, int version, int correlationId, ApiMessage body) {
     RequestHeader header = new RequestHeader(api, (short) version, clientId, correlationId);
     ObjectSerializationCache cache = new ObjectSerializationCache();
     int size =

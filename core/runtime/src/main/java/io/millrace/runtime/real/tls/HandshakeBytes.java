@@ -1,8 +1,8 @@
 package io.millrace.runtime.real.tls;
 
 import io.millrace.runtime.Application;
-import io.millrace.runtime.scheduling.WorkClass;
 import io.millrace.runtime.scheduling.LoopScheduler;
+import io.millrace.runtime.scheduling.WorkClass;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -73,11 +73,14 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The client has left. What it has sent last may say why, but a ClientHello is not worth a signature.
+  /// The client has left. What it has sent last may say why, but a ClientHello is not worth a
+  /// signature.
   @Override
   public void channelInactive(ChannelHandlerContext from) {
     scheduler.cancel(turn);
-    if (!begun && held.peek() instanceof ByteBuf first && first.getByte(first.readerIndex()) == HANDSHAKE_RECORD) {
+    if (!begun
+        && held.peek() instanceof ByteBuf first
+        && first.getByte(first.readerIndex()) == HANDSHAKE_RECORD) {
       all().release();
     }
     handOn(from);

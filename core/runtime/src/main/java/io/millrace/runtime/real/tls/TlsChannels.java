@@ -1,14 +1,14 @@
 package io.millrace.runtime.real.tls;
 
-import java.net.InetSocketAddress;
 import io.millrace.runtime.Application;
-import io.millrace.runtime.scheduling.LoopScheduler;
 import io.millrace.runtime.TlsSettings;
+import io.millrace.runtime.scheduling.LoopScheduler;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,10 @@ public final class TlsChannels {
   ///
   /// @param scheduler of the channel's loop
   public void encrypt(Channel channel, LoopScheduler scheduler) {
-    Application application = channel.remoteAddress() instanceof InetSocketAddress peer ? Application.unidentified(peer.getAddress()) : Application.UNKNOWN;
+    Application application =
+        channel.remoteAddress() instanceof InetSocketAddress peer
+            ? Application.unidentified(peer.getAddress())
+            : Application.UNKNOWN;
     channel.pipeline().addLast(new FirstBytes(), new HandshakeBytes(scheduler, application));
     encrypt(channel);
   }

@@ -3,7 +3,6 @@ package io.millrace.server.api.controller;
 import io.millrace.metadata.peer.MalformedResponseException;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.metadata.peer.WireTags;
-import io.millrace.network.limits.HeapShares;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.Request;
 import io.millrace.security.Caller;
@@ -110,7 +109,8 @@ final class Envelopes {
     }
     ApiKeys api = ApiKeys.forId(request.getShort(request.position()));
     short version = request.getShort(request.position() + 2);
-    String refusal = RequestMeter.ofThread().refusal(api, version, request, request.position(), size, false);
+    String refusal =
+        RequestMeter.ofThread().refusal(api, version, request, request.position(), size, false);
     if (refusal != null) {
       throw new InvalidRequestException(refusal);
     }
