@@ -62,7 +62,7 @@ export function Groups() {
 }
 
 function headline({ total, behind, complete }: Found): string {
-  if (complete === false) return `${many(total, 'group')} found; a coordinator is unavailable, so there may be more`;
+  if (complete === false) return `${many(total, 'group')} found; the list is incomplete`;
   if (!total) return 'No groups yet';
   return `${many(total, 'group')}, ${behind ? count(behind) : 'none'} lagging`;
 }

@@ -170,7 +170,7 @@ export interface HotKeys {
 export interface Groups {
   total: number;
   behind: number;
-  /** False if groups may be missing because their coordinator is unavailable. */
+  /** False if groups may be missing. */
   complete?: boolean;
   rows: GroupRow[];
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.group.GroupView;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -93,7 +96,10 @@ final class CompactedGroupsTest {
     cluster.start().advance(1_000);
     var client = new GroupClient(cluster);
     assertThat(client.committedError(GROUP)).isEqualTo(Errors.NONE);
-    return client.now(cluster.host().groups());
+    var shard = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
+    return client.now(cluster.host().list(shard, Set.of(), Set.of())).stream()
+        .map(it -> client.now(cluster.host().read(it)))
+        .toList();
   }
 
   private void assign(String member, Integer... partitions) {

@@ -3,7 +3,8 @@ package io.millrace.management;
 import io.millrace.admin.report.CaptureHeartbeat;
 import io.millrace.admin.report.ConnectFailure;
 import io.millrace.admin.report.ConnectReport;
-import io.millrace.coordination.group.GroupView;
+import io.millrace.coordination.group.GroupSummary;
+import io.millrace.management.lag.GroupReports;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -57,14 +57,16 @@ public record ConnectReports(
     return topics.isEmpty()
         ? CompletableFuture.completedFuture(ConnectReport.EMPTY)
         : groups
-            .collect(ConnectReports::addStatusTopic)
+            .listAll()
+            .thenApply(ConnectReports::statusTopics)
             .thenApplyAsync(expected -> scan(topics, expected), workers);
   }
 
-  private static void addStatusTopic(List<String> topics, GroupView group) {
-    if (group.protocol().equals("connect") && GroupState.parse(group.state()) != GroupState.EMPTY) {
-      topics.add(ConnectReport.topicPrefix(group.id()) + "-status");
-    }
+  private static List<String> statusTopics(List<GroupSummary> groups) {
+    return groups.stream()
+        .filter(it -> it.hasMembers() && it.listing().protocolType().equals("connect"))
+        .map(it -> ConnectReport.topicPrefix(it.listing().groupId()) + "-status")
+        .toList();
   }
 
   /// @param expected the default status topic of each worker group that has members

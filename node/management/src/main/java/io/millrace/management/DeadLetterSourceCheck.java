@@ -1,5 +1,6 @@
 package io.millrace.management;
 
+import io.millrace.management.lag.ShareOffsets;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.network.request.ApiHandler;

@@ -2,8 +2,6 @@ package io.millrace.server;
 
 import io.millrace.directories.LogDirectories;
 import io.millrace.management.metrics.BorrowedMetrics;
-import io.millrace.management.metrics.group.GroupFigures;
-import io.millrace.management.metrics.group.PartitionEnds;
 import io.millrace.management.metrics.source.BackgroundMetrics;
 import io.millrace.management.metrics.source.BrokerFigures;
 import io.millrace.management.metrics.source.CompactionFigures;
@@ -14,10 +12,7 @@ import io.millrace.management.metrics.source.JournalMetrics;
 import io.millrace.management.metrics.source.PartitionFigures;
 import io.millrace.management.metrics.source.TransactionFigures;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.session.FetchSessions;
-import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.api.ClusterView;
@@ -28,7 +23,6 @@ final class BrokerMetrics {
 
   private BrokerMetrics() {}
 
-  /// @param brokers the way to other brokers, for the ends of partitions that they lead
   static List<MetricSource> of(
       World world,
       int nodeId,
@@ -36,15 +30,7 @@ final class BrokerMetrics {
       QuorumNode quorum,
       FetchSessions sessions,
       LogDirectories logs,
-      BrokerAssembly broker,
-      Peers brokers) {
-    EventLoop loop = world.internalLoop();
-    PartitionEnds ends =
-        new PartitionEnds(
-            broker::hosted,
-            cluster::image,
-            new BrokerClient(
-                brokers, "lag-" + nodeId, cluster::image, loop, PartitionEnds.TIMEOUT_MS));
+      BrokerAssembly broker) {
     Coordinators coordinators = broker.coordinators();
     return List.of(
         new BrokerFigures(
@@ -60,7 +46,6 @@ final class BrokerMetrics {
         new JournalMetrics(logs),
         new BackgroundMetrics(logs),
         new CompactionFigures(logs.compactor().figures()),
-        new GroupFigures(coordinators.groups()::groups, ends, world.clock()),
         BorrowedMetrics.of(coordinators.groups().metrics(), "kafka_server"),
         new TransactionFigures(nodeId, cluster::image, coordinators.transactions(), world.clock()));
   }

@@ -2,7 +2,6 @@ package io.millrace.server;
 
 import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.change.ChangePlan;
-import io.millrace.admin.group.LagReport;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CapacityStatus;
@@ -21,10 +20,8 @@ import io.millrace.management.CapacityReports;
 import io.millrace.management.ConnectReports;
 import io.millrace.management.DeadLetterSourceCheck;
 import io.millrace.management.DirectoryProbe;
-import io.millrace.management.GroupReports;
 import io.millrace.management.HealthService;
 import io.millrace.management.HotKeyOperations;
-import io.millrace.management.LagHandler;
 import io.millrace.management.LegacyAliases;
 import io.millrace.management.LocalApis;
 import io.millrace.management.ObserverProbe;
@@ -37,6 +34,11 @@ import io.millrace.management.SettingReports;
 import io.millrace.management.TrafficReports;
 import io.millrace.management.VoterRackProbe;
 import io.millrace.management.hot.HotPartitions;
+import io.millrace.management.lag.GroupFigures;
+import io.millrace.management.lag.GroupReports;
+import io.millrace.management.lag.LagHandler;
+import io.millrace.management.lag.LagLookups;
+import io.millrace.management.lag.LagService;
 import io.millrace.management.review.ChangeInterceptor;
 import io.millrace.management.review.ChangeOperation;
 import io.millrace.management.review.ChangeSender;
@@ -52,6 +54,7 @@ import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.ChangeAdapter;
@@ -63,6 +66,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
@@ -98,6 +102,7 @@ final class ManagementAssembly {
       Supplier<MetadataImage> image,
       Authorization authorization,
       ChangeCoordinator.Audit audit,
+      Supplier<TopicTable> hosted,
       LocalApis local) {
     this.world = world;
     this.configs = configs;
@@ -117,8 +122,18 @@ final class ManagementAssembly {
     dispatcher =
         new OperationDispatcher(
             new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
-    lag = new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), image);
-    reviewer = new Reviewer(image, configs.node(), dispatcher, lag);
+    var lookups =
+        new LagLookups(
+            image,
+            hosted,
+            fanOut(LagLookups.TIMEOUT_MS).client(),
+            fanOut(LagLookups.TIMEOUT_MS),
+            fanOut(REPORT_TIMEOUT_MS).client());
+    lag = new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), lookups);
+    lag.register(dispatcher.registry());
+    // Its own connections: a review must not wait behind the lookups of a console.
+    var usage = new LagHandler(dispatcher, fanOut(REPORT_TIMEOUT_MS), lookups);
+    reviewer = new Reviewer(image, configs.node(), dispatcher, usage);
     sender = new ChangeSender(local::call, fanOut(OperationDispatcher.TIMEOUT_MS));
     dispatcher.registry().change(ChangePlan.OPERATION, changes());
     // Its own connections: a slow report must not make a broker appear unresponsive.
@@ -162,7 +177,6 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.TRAFFIC);
     registry.remote(BrokerReports.PARTITIONS);
     registry.remote(BrokerReports.FETCH_POSITIONS);
-    registry.remote(BrokerReports.GROUPS);
     registry.remote(SettingWarning.OPERATION);
     registry.remote(ClockStatus.OPERATION);
     registry.remote(ImpairedDisk.OPERATION);
@@ -184,7 +198,8 @@ final class ManagementAssembly {
       RequestPath path,
       FetchSessions sessions,
       NodeAudit audit,
-      FormatOptions format) {
+      FormatOptions format,
+      Consumer<MetricSource> metrics) {
     OperationRegistry registry = dispatcher.registry();
     Partitions partitions = broker.partitions();
     var traffic = new TrafficReports(partitions, path, world.clock(), loop);
@@ -201,8 +216,12 @@ final class ManagementAssembly {
     broker.growth().register(registry);
     access.register(registry);
     new PartitionReports(partitions, sessions, image).register(registry);
-    var groups = new GroupReports(partitions, broker.coordinators().groups()::groups, loop);
+    var groups = new GroupReports(nodeId, image, broker.coordinators().groups(), loop);
     groups.register(registry);
+    var lagService =
+        new LagService(groups, lag.lookups(), world.clock(), world.memory().heapBytes());
+    lagService.register(registry);
+    metrics.accept(new GroupFigures(lagService, loop, world.clock()));
     registry.perBroker(
         ClockStatus.OPERATION,
         _ -> CompletableFuture.completedFuture(broker.clocks().status()),
@@ -218,7 +237,6 @@ final class ManagementAssembly {
         .register(registry);
     new HotKeyOperations(broker.hotPartitions(), fanOut(HOT_TOPICS_TIMEOUT_MS), image)
         .register(registry);
-    registry.read(LagReport.OPERATION, lag);
     registry.change(
         ReplicaPlan.OPERATION, new ReplicationFactorChange(sender, health.disks(), reviewer));
     registry.read(

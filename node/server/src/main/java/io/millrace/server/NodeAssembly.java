@@ -242,6 +242,7 @@ public final class NodeAssembly {
             this::seen,
             rights(),
             observed::changed,
+            this::hosted,
             userRequests::ask);
     management = assembled;
     NodeApis nodeApis = Invariant.present(apis, "APIs");
@@ -249,7 +250,8 @@ public final class NodeAssembly {
     if (brokerSide == null) {
       assembled.registerForConsole();
     } else {
-      assembled.registerBuiltIn(brokerSide, path, nodeApis.fetchSessions(), observed, format);
+      assembled.registerBuiltIn(
+          brokerSide, path, nodeApis.fetchSessions(), observed, format, metrics::add);
       brokerApis = nodeApis.offloaded(assembled.around(table(ListenerRole.BROKER)));
     }
     controllerApis = controllerApis == null ? null : nodeApis.offloaded(controllerApis);
@@ -368,8 +370,7 @@ public final class NodeAssembly {
               quorumNode,
               nodeApis.fetchSessions(),
               logs,
-              assembled,
-              peers.brokers()));
+              assembled));
     }
     (broker == null ? extensions : broker.features())
         .forEach(feature -> metrics.addAll(feature.metrics()));

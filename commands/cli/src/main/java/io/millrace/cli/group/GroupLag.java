@@ -15,7 +15,6 @@ import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -43,8 +42,7 @@ public final class GroupLag extends AdminCommand {
             ? GroupReader.consumers(Failures.await("groups", admin.listGroups().all()))
             : groups;
     List<GroupSnapshot> snapshots =
-        new GroupReader(admin)
-            .read(ids, Map.of(), (id, e) -> problems.add(Failures.of("group " + id, e)));
+        new GroupReader(admin).read(ids, (id, e) -> problems.add(Failures.of("group " + id, e)));
     var ranges = LogRange.read(admin, GroupSnapshot.partitions(snapshots));
     record Row(GroupSnapshot group, GroupProgress progress) {}
     List<Row> found =

@@ -19,7 +19,8 @@ record Figures(
     List<Broker> brokers,
     List<Topic> topics,
     List<Group> groups,
-    int hidden) {
+    int hidden,
+    boolean allGroups) {
 
   /// A broker.
   ///
@@ -74,6 +75,7 @@ record Figures(
     json.put("topics", topics.stream().map(Figures::json).toList());
     json.put("groups", groups.stream().map(Figures::json).toList());
     json.put("hidden_groups", hidden);
+    json.put("groups_complete", allGroups);
     return json;
   }
 

@@ -156,6 +156,8 @@ record Page(int width, int height, Look look) {
   private void addHidden(Figures figures, List<String> lines) {
     if (figures.hidden() > 0) {
       lines.add("and " + figures.hidden() + " groups with unknown lag");
+    } else if (!figures.allGroups()) {
+      lines.add("groups may be missing: a coordinator is unavailable");
     }
   }
 

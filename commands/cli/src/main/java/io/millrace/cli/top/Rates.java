@@ -62,7 +62,13 @@ final class Rates {
                     broker, traffic.getOrDefault(broker.facts().id(), new double[] {idle, idle})))
             .toList();
     return new Figures(
-        at, now.diagnosis(), brokers, List.copyOf(topics.values()), groups, now.hidden());
+        at,
+        now.diagnosis(),
+        brokers,
+        List.copyOf(topics.values()),
+        groups,
+        now.hidden(),
+        now.allGroups());
   }
 
   /// Replaces the estimate from committed offsets where the brokers count fetched bytes.

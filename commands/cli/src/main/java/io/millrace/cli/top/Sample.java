@@ -1,20 +1,21 @@
 package io.millrace.cli.top;
 
-import io.millrace.admin.group.Arrivals;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.group.AdminLagReader;
 import io.millrace.admin.group.GroupProgress;
-import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.LagReport;
+import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.health.Diagnosis;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.metadata.balance.Volume;
-import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.health.ClusterHealth;
 import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// What the brokers told at one moment.
@@ -42,6 +45,7 @@ record Sample(
     Map<TopicPartition, Extent> partitions,
     List<Group> groups,
     int hidden,
+    boolean allGroups,
     @Nullable FetchCounters fetched) {
 
   /// A broker that does not answer for so long is shown without a time.
@@ -72,7 +76,7 @@ record Sample(
   }
 
   /// Asks for everything that the user may see.
-  static Sample of(Admin admin, Arrivals arrivals) {
+  static Sample of(Admin admin, AdminLagReader fallback) {
     long sizedNs = System.nanoTime();
     ClusterHealth.Look look = ClusterHealth.look(admin);
     Map<TopicPartition, Integer> leaders = leaders(look.cluster());
@@ -83,9 +87,7 @@ record Sample(
     Map<TopicPartition, Extent> partitions = new HashMap<>();
     leaders.forEach((each, leader) ->
         partitions.put(each, new Extent(leader, start.of(each), end.of(each), sizes.get(each))));
-    List<String> ids = GroupReader.consumers(Failures.await("groups", admin.listGroups().all()));
-    List<Group> groups =
-        groups(admin, ids, LogRange.join(start.offsets(), end.offsets()), arrivals);
+    LagSnapshot lag = lag(admin, fallback, LogRange.join(start.offsets(), end.offsets()));
     Map<Integer, Double> answers = answers(admin, look.health().brokers());
     return new Sample(
         sizedNs,
@@ -96,22 +98,34 @@ record Sample(
                 new Broker(broker, look.cluster().disk(broker.id()), answers.get(broker.id())))
             .toList(),
         partitions,
-        groups,
-        ids.size() - groups.size(),
+        groups(lag),
+        lag.omittedGroups() + lag.unreadable().size(),
+        lag.complete() && lag.unreadable().isEmpty(),
         FetchCounters.read(admin));
   }
 
-  private static List<Group> groups(
-      Admin admin, List<String> ids, Map<TopicPartition, LogRange> ranges, Arrivals arrivals) {
-    Map<GroupSnapshot, GroupProgress> groups = new LinkedHashMap<>();
-    new GroupReader(admin)
-        .read(ids, Map.of(), (_, _) -> {})
-        .forEach(group -> groups.put(group, group.progress(ranges)));
-    var timestamps = arrivals.ofGroups(groups.values(), Arrivals.index(admin, PATIENCE_MS));
+  private static LagSnapshot lag(
+      Admin admin, AdminLagReader fallback, Map<TopicPartition, LogRange> ranges) {
+    try {
+      return Futures.get(
+          new ManagementClient(admin, 2 * PATIENCE_MS)
+              .read(LagSnapshot.OPERATION, new LagReport.Request(List.of())));
+    } catch (TimeoutException _) {
+      return LagSnapshot.UNKNOWN;
+    } catch (ApiException _) {
+      return fallback.read(_ -> ranges);
+    }
+  }
+
+  private static List<Group> groups(LagSnapshot lag) {
+    var arrivals = lag.arrivalTimes();
     long nowMs = System.currentTimeMillis();
-    return groups.entrySet().stream()
-        .map(it -> new Group(it.getKey(), it.getValue(), it.getValue().delayMs(timestamps, nowMs)))
-        .toList();
+    List<Group> groups = new ArrayList<>();
+    for (GroupSnapshot group : lag.groups()) {
+      GroupProgress progress = group.progress(lag.ranges());
+      groups.add(new Group(group, progress, progress.delayMs(arrivals, nowMs)));
+    }
+    return groups;
   }
 
   private static Map<TopicPartition, Integer> leaders(ObservedCluster cluster) {

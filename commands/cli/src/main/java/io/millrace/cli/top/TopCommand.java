@@ -1,6 +1,6 @@
 package io.millrace.cli.top;
 
-import io.millrace.admin.group.Arrivals;
+import io.millrace.admin.group.AdminLagReader;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
@@ -55,7 +55,7 @@ public final class TopCommand implements Callable<Integer> {
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
-  private final Arrivals arrivals = new Arrivals();
+  private @Nullable AdminLagReader fallback;
   private @Nullable Sample before;
 
   public TopCommand(Console console) {
@@ -131,7 +131,10 @@ public final class TopCommand implements Callable<Integer> {
   }
 
   private Figures look(Admin admin) {
-    Sample now = Sample.of(admin, arrivals);
+    if (fallback == null) {
+      fallback = new AdminLagReader(() -> admin);
+    }
+    Sample now = Sample.of(admin, fallback);
     Figures figures = Rates.between(before, now, Instant.now());
     before = now;
     return figures;

@@ -150,7 +150,7 @@ class PageTest {
 
   private static Figures with(Figures figures, List<Figures.Group> groups) {
     return new Figures(
-        figures.at(), figures.diagnosis(), figures.brokers(), figures.topics(), groups, 0);
+        figures.at(), figures.diagnosis(), figures.brokers(), figures.topics(), groups, 0, true);
   }
 
   private static Figures figures(Diagnosis diagnosis) {
@@ -164,6 +164,7 @@ class PageTest {
         List.of(
             new Figures.Group("billing", "Stable", 1, 0, true, 0, 1_234),
             new Figures.Group("shipping", "Stable", 2, 2_000_000, false, 200_000, 2.5)),
-        0);
+        0,
+        true);
   }
 }

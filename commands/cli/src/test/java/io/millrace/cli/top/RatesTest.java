@@ -69,6 +69,7 @@ class RatesTest {
         Map.of(ORDERS, extent),
         List.of(new Sample.Group(group, progress, null)),
         0,
+        true,
         null);
   }
 }

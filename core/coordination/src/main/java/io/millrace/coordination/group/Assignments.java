@@ -1,9 +1,9 @@
 package io.millrace.coordination.group;
 
+import io.millrace.coordination.group.GroupView.Member;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,28 +41,42 @@ final class Assignments {
 
   private Assignments() {}
 
-  /// One list per member.
-  static List<List<TopicPartition>> of(
-      GroupCoordinatorShard shard, ListedGroup group, long committedOffset) {
+  static List<Member> of(GroupCoordinatorShard shard, ListedGroup group, long committedOffset) {
     List<String> id = List.of(group.groupId());
     return switch (GroupType.parse(group.groupType())) {
       case CLASSIC ->
           shard.describeGroups(DESCRIBE, id, committedOffset).getFirst().members().stream()
-              .map(member -> classic(group.protocolType(), member.memberAssignment()))
+              .map(member ->
+                  new Member(
+                      member.memberId(),
+                      member.clientId(),
+                      member.clientHost(),
+                      classic(group.protocolType(), member.memberAssignment())))
               .toList();
       case CONSUMER ->
           shard.consumerGroupDescribe(id, committedOffset).getFirst().members().stream()
               .map(member ->
-                  member.assignment().topicPartitions().stream()
-                      .flatMap(topic -> partitions(topic.topicName(), topic.partitions()))
-                      .toList())
+                  new Member(
+                      member.memberId(),
+                      member.clientId(),
+                      member.clientHost(),
+                      member.assignment().topicPartitions().stream()
+                          .flatMap(topic -> partitions(topic.topicName(), topic.partitions()))
+                          .toList()))
               .toList();
       case STREAMS ->
           streams(shard.streamsGroupDescribe(id, committedOffset).describedGroups().getFirst());
-      // Members of a share group own no partitions, and their lag is computed differently.
       case SHARE ->
-          Collections.nCopies(
-              shard.shareGroupDescribe(id, committedOffset).getFirst().members().size(), List.of());
+          shard.shareGroupDescribe(id, committedOffset).getFirst().members().stream()
+              .map(member ->
+                  new Member(
+                      member.memberId(),
+                      member.clientId(),
+                      member.clientHost(),
+                      member.assignment().topicPartitions().stream()
+                          .flatMap(topic -> partitions(topic.topicName(), topic.partitions()))
+                          .toList()))
+              .toList();
       case UNKNOWN -> List.of();
     };
   }
@@ -79,8 +93,7 @@ final class Assignments {
     }
   }
 
-  private static List<List<TopicPartition>> streams(
-      StreamsGroupDescribeResponseData.DescribedGroup group) {
+  private static List<Member> streams(StreamsGroupDescribeResponseData.DescribedGroup group) {
     Map<String, List<String>> inputs = new LinkedHashMap<>();
     if (group.topology() != null && group.topology().subtopologies() != null) {
       for (Subtopology subtopology : group.topology().subtopologies()) {
@@ -89,7 +102,7 @@ final class Assignments {
         inputs.put(subtopology.subtopologyId(), topics);
       }
     }
-    List<List<TopicPartition>> members = new ArrayList<>();
+    List<Member> members = new ArrayList<>();
     for (var member : group.members()) {
       List<TopicPartition> assigned = new ArrayList<>();
       for (var tasks : member.assignment().activeTasks()) {
@@ -97,7 +110,7 @@ final class Assignments {
           partitions(topic, tasks.partitions()).forEach(assigned::add);
         }
       }
-      members.add(assigned);
+      members.add(new Member(member.memberId(), member.clientId(), member.clientHost(), assigned));
     }
     return members;
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -167,18 +168,6 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     return counted;
   }
 
-  /// All groups that this node coordinates, without those of shards that are not loaded. Any
-  /// thread.
-  public CompletableFuture<List<GroupView>> groups() {
-    return concat(runtime.scheduleReadAllOperation("look-at-groups", this::views));
-  }
-
-  private List<GroupView> views(GroupCoordinatorShard shard, long committedOffset) {
-    List<GroupView> views = GroupView.of(shard, committedOffset);
-    views.forEach(view -> InitialOffsets.removeUnused(newest.topics(), view.offsets()));
-    return views;
-  }
-
   /// Omits the shards that fail.
   private static <T> CompletableFuture<List<T>> concat(List<CompletableFuture<List<T>>> shards) {
     List<CompletableFuture<List<T>>> parts =
@@ -187,9 +176,32 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }
 
-  /// The groups of one partition of the offsets topic; fails if it is not loaded here. Any thread.
-  public CompletableFuture<List<GroupView>> groups(TopicPartition shard) {
-    return runtime.scheduleReadOperation("look-at-groups", shard, this::views);
+  /// Lists the groups that are named or may read one of the topics; all if both sets are empty.
+  /// Fails if the shard is not loaded here. Any thread.
+  public CompletableFuture<List<GroupSummary>> list(
+      TopicPartition shard, Set<String> groups, Set<String> topics) {
+    boolean all = groups.isEmpty() && topics.isEmpty();
+    return runtime.scheduleReadOperation(
+        "list-groups",
+        shard,
+        (state, committed) ->
+            state.listGroups(List.of(), List.of(), committed).stream()
+                .filter(it ->
+                    all || groups.contains(it.groupId()) || GroupSummary.mayRead(state, it, topics))
+                .map(listing -> GroupSummary.of(shard, state, listing))
+                .toList());
+  }
+
+  /// Fails if the group's shard is no longer loaded here. Any thread.
+  public CompletableFuture<GroupView> read(GroupSummary group) {
+    return runtime.scheduleReadOperation(
+        "read-group",
+        group.shard(),
+        (state, committed) -> {
+          GroupView view = GroupView.of(state, group.listing(), committed);
+          InitialOffsets.removeUnused(newest.topics(), view.offsets());
+          return view;
+        });
   }
 
   /// Fails if the shard is not loaded here. Any thread.
@@ -300,7 +312,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
             (state, _) ->
                 GroupView.of(state, Long.MAX_VALUE).stream()
                     .filter(selected)
-                    .map(group -> MemberRemoval.of(state, group))
+                    .map(MemberRemoval::of)
                     .toList());
     return found.thenCompose(removals ->
         CompletableFuture.allOf(

@@ -1,9 +1,9 @@
 package io.millrace.coordination.group;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -17,32 +17,43 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 /// @param protocol that its members speak, such as `consumer` or `connect`; empty for none
 /// @param state in Kafka's words: `Stable`, `Empty`, `PreparingRebalance`, `Reconciling` and others
 /// @param offsets that it has committed
-/// @param assigned to its members; may include partitions that do not exist
 public record GroupView(
     String id,
     String type,
     String protocol,
     String state,
     Map<TopicPartition, Long> offsets,
-    int members,
-    List<TopicPartition> assigned) {
+    List<Member> memberList) {
+
+  /// @param assigned may include partitions that do not exist
+  public record Member(String id, String client, String host, List<TopicPartition> assigned) {}
+
+  public int members() {
+    return memberList.size();
+  }
+
+  /// Members of a share group own no partitions.
+  public List<TopicPartition> assigned() {
+    return GroupType.parse(type) == GroupType.SHARE
+        ? List.of()
+        : memberList.stream().flatMap(it -> it.assigned.stream()).toList();
+  }
 
   /// All groups of a shard, as of what is committed. On the shard's loop.
   static List<GroupView> of(GroupCoordinatorShard shard, long committedOffset) {
-    List<GroupView> groups = new ArrayList<>();
-    for (ListedGroup group : shard.listGroups(List.of(), List.of(), committedOffset)) {
-      List<List<TopicPartition>> members = Assignments.of(shard, group, committedOffset);
-      groups.add(
-          new GroupView(
-              group.groupId(),
-              group.groupType(),
-              group.protocolType(),
-              group.groupState(),
-              offsets(shard, group, committedOffset),
-              members.size(),
-              members.stream().flatMap(List::stream).toList()));
-    }
-    return groups;
+    return shard.listGroups(List.of(), List.of(), committedOffset).stream()
+        .map(group -> of(shard, group, committedOffset))
+        .toList();
+  }
+
+  static GroupView of(GroupCoordinatorShard shard, ListedGroup group, long committedOffset) {
+    return new GroupView(
+        group.groupId(),
+        group.groupType(),
+        group.protocolType(),
+        group.groupState(),
+        offsets(shard, group, committedOffset),
+        Assignments.of(shard, group, committedOffset));
   }
 
   private static Map<TopicPartition, Long> offsets(

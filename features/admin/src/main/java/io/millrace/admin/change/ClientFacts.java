@@ -112,10 +112,7 @@ final class ClientFacts implements Facts {
 
   private List<GroupSnapshot> read(List<String> ids) {
     return new GroupReader(admin)
-        .read(
-            ids,
-            Map.of(),
-            (_, failure) -> allGroupsRead &= failure instanceof GroupIdNotFoundException);
+        .read(ids, (_, failure) -> allGroupsRead &= failure instanceof GroupIdNotFoundException);
   }
 
   /// Empty if the broker lacks the request, the user may not send it, or it fails.

@@ -68,32 +68,23 @@ public final class GroupReader {
   public GroupSnapshot read(String id) {
     return read(
             List.of(id),
-            Map.of(),
             (_, failure) -> {
               throw failure;
             })
         .getFirst();
   }
 
-  /// @param committed offsets that the caller already has, by group; they are not fetched again
   /// @param onFailure receives each group that is missing from the result
   public List<GroupSnapshot> read(
-      Collection<String> ids,
-      Map<String, Map<TopicPartition, Long>> committed,
-      BiConsumer<String, KafkaException> onFailure) {
+      Collection<String> ids, BiConsumer<String, KafkaException> onFailure) {
     var described = admin.describeConsumerGroups(ids).describedGroups();
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-    ids.stream()
-        .filter(id -> !committed.containsKey(id))
-        .forEach(id -> specs.put(id, new ListConsumerGroupOffsetsSpec()));
+    ids.forEach(id -> specs.put(id, new ListConsumerGroupOffsetsSpec()));
     var fetched = admin.listConsumerGroupOffsets(specs);
     List<GroupSnapshot> groups = new ArrayList<>();
     for (String id : new LinkedHashSet<>(ids)) {
       try {
-        Map<TopicPartition, Long> offsets = committed.get(id);
-        if (offsets == null) {
-          offsets = offsets(Futures.get(fetched.partitionsToOffsetAndMetadata(id)));
-        }
+        var offsets = offsets(Futures.get(fetched.partitionsToOffsetAndMetadata(id)));
         groups.add(describe(id, described, offsets));
       } catch (InterruptException e) {
         throw e;

@@ -4,10 +4,12 @@ import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -59,12 +61,31 @@ public record GroupSnapshot(
 
   /// All partitions that these groups have committed or are assigned.
   public static Set<TopicPartition> partitions(Collection<GroupSnapshot> groups) {
-    Set<TopicPartition> partitions = new HashSet<>();
+    Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (GroupSnapshot group : groups) {
       partitions.addAll(group.committed.keySet());
       partitions.addAll(group.assigned());
     }
     return partitions;
+  }
+
+  public GroupSnapshot restrictedTo(Predicate<TopicPartition> included) {
+    if (committed.keySet().stream().allMatch(included)
+        && shareLag.keySet().stream().allMatch(included)
+        && assigned().stream().allMatch(included)) {
+      return this;
+    }
+    Map<TopicPartition, Long> offsets = new LinkedHashMap<>(committed);
+    Map<TopicPartition, Long> lags = new LinkedHashMap<>(shareLag);
+    offsets.keySet().removeIf(included.negate());
+    lags.keySet().removeIf(included.negate());
+    List<Member> kept =
+        members.stream()
+            .map(it ->
+                new Member(
+                    it.id, it.client, it.host, it.assigned.stream().filter(included).toList()))
+            .toList();
+    return new GroupSnapshot(id, type, state, assignor, kept, offsets, lags);
   }
 
   private List<TopicPartition> assigned() {

@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 /// order, so slow operations need their own instance. Thread-safe.
 public final class BrokerFanOut implements AutoCloseable {
 
+  public static final String UNSUPPORTED = "the broker does not support this operation";
+
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.network.management.BrokerFanOut");
 
@@ -108,7 +110,7 @@ public final class BrokerFanOut implements AutoCloseable {
     return switch (ErrorResponses.unwrap(failure)) {
       // An earlier release takes the path for a topic name.
       case InvalidTopicException _, TopicAuthorizationException _, ResourceNotFoundException _ ->
-          "the broker does not support this operation";
+          UNSUPPORTED;
       case ApiException expected -> String.valueOf(expected.getMessage());
       case Throwable unexpected -> {
         LOG.warn("Cannot get the report of broker {}", broker, unexpected);

@@ -7,6 +7,7 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.trash.feature.SavedOffsets.Offset;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -37,12 +38,15 @@ record OffsetWriter(BrokerContext broker) {
   CompletableFuture<Boolean> hasOffsets(String group) {
     return broker
         .groups()
-        .groups(shardOf(group))
-        .thenApply(all ->
-            all.stream()
-                .filter(it -> it.id().equals(group))
-                .anyMatch(it ->
-                    !it.offsets().isEmpty() || GroupType.parse(it.type()) == GroupType.SHARE));
+        .list(shardOf(group), Set.of(group), Set.of())
+        .thenCompose(found ->
+            found.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : broker
+                    .groups()
+                    .read(found.getFirst())
+                    .thenApply(it ->
+                        !it.offsets().isEmpty() || GroupType.parse(it.type()) == GroupType.SHARE));
   }
 
   /// For a topic that does not exist yet, so that running consumers find them when it appears.

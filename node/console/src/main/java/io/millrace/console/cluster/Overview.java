@@ -2,6 +2,7 @@ package io.millrace.console.cluster;
 
 import io.millrace.admin.health.Diagnosis;
 import io.millrace.admin.health.Problem;
+import io.millrace.admin.text.Counts;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.figures.ClientLoad;
@@ -80,7 +81,11 @@ final class Overview implements CallHandler {
       troubles.add(
           new Trouble(
               "warn",
-              "Some groups may not be listed: a group coordinator is unavailable.",
+              groups.omitted() > 0
+                  ? "The list omits "
+                      + Counts.of(groups.omitted(), "group")
+                      + ". Active groups come first."
+                  : "Some groups may not be listed: a group coordinator is unavailable.",
               null,
               "See the brokers",
               "/brokers"));

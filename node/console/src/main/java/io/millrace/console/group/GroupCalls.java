@@ -56,7 +56,12 @@ public final class GroupCalls {
     return watch.isThereWithin(patience);
   }
 
-  /// False if [#visible] may lack groups because their coordinator is unavailable.
+  /// The number of groups that [#visible] is known to lack.
+  public int omitted() throws InterruptedException {
+    return watch.omitted();
+  }
+
+  /// False if [#visible] may lack groups.
   public boolean isComplete() throws InterruptedException {
     return watch.isComplete();
   }
@@ -147,7 +152,7 @@ public final class GroupCalls {
     if (!call.visitor().may(AclOperation.DESCRIBE, ResourceType.GROUP, id)) {
       throw CallFailure.notFound("This group");
     }
-    GroupView known = watch.views().get(id);
+    GroupView known = watch.view(id);
     if (known == null) {
       throw isComplete()
           ? CallFailure.notFound("This group")

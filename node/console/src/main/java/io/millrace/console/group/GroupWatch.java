@@ -1,12 +1,11 @@
 package io.millrace.console.group;
 
 import io.millrace.admin.client.ClusterClients;
-import io.millrace.admin.group.Arrivals;
+import io.millrace.admin.group.AdminLagReader;
 import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
-import io.millrace.admin.report.CoordinatedGroup;
-import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
@@ -31,8 +30,9 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.jspecify.annotations.Nullable;
 
 /// How far all groups are, shared by all browsers. What is seen of them between two looks tells who
 /// stands still. Any thread that may block.
@@ -40,12 +40,12 @@ public final class GroupWatch {
 
   private static final int TIMEOUT_MS = 4_000;
 
-  private record Snapshot(Map<String, GroupView> groups, boolean complete) {}
+  private record Snapshot(Map<String, GroupView> groups, boolean complete, int omitted) {}
 
   private final NodeView node;
   private final Reports reports;
   private final ClusterClients clients;
-  private final Arrivals arrivals = new Arrivals();
+  private final AdminLagReader fallback;
   private final Kept<Snapshot> views;
 
   private final Map<String, Progress> progress = new HashMap<>();
@@ -57,6 +57,7 @@ public final class GroupWatch {
     this.reports = reports;
     this.views = Kept.ofAllTopics(node, 2_500, this::look);
     this.clients = clients;
+    this.fallback = new AdminLagReader(clients::admin);
   }
 
   /// All groups by name, the slowest first.
@@ -64,7 +65,35 @@ public final class GroupWatch {
     return views.get().groups();
   }
 
-  /// False if groups may be missing because their coordinator is unavailable.
+  /// Also finds a group that [#views] omits.
+  @Nullable GroupView view(String id) throws InterruptedException {
+    Snapshot all = views.get();
+    if (all.omitted == 0 || all.groups.containsKey(id)) {
+      return all.groups.get(id);
+    }
+    try {
+      LagSnapshot named = reports.lag(List.of(id));
+      return named.groups().isEmpty() ? null : viewOnce(named.groups().getFirst(), named);
+    } catch (ApiException _) {
+      return null;
+    }
+  }
+
+  private static GroupView viewOnce(GroupSnapshot group, LagSnapshot snapshot) {
+    long nowMs = System.currentTimeMillis();
+    GroupProgress lag = group.progress(snapshot.ranges());
+    var seen = new Progress();
+    seen.look(nowMs, group, lag.lag());
+    return new Judgement(
+            nowMs, group, seen, lag, snapshot.arrivalTimes(), Map.of(), Map.of(), Map.of())
+        .view(new History());
+  }
+
+  int omitted() throws InterruptedException {
+    return views.get().omitted();
+  }
+
+  /// False if groups may be missing.
   boolean isComplete() throws InterruptedException {
     return views.get().complete();
   }
@@ -84,21 +113,19 @@ public final class GroupWatch {
 
   /// One at a time: [Kept] sees to it.
   private Snapshot look() throws InterruptedException {
-    var batches = new GroupBatches(clients.admin());
-    List<GroupSnapshot> groups = groups(batches);
-    boolean complete = !batches.omittedGroups() && hasAllCoordinators();
-    Map<TopicPartition, LogRange> ranges = ranges(GroupSnapshot.partitions(groups));
-    List<GroupProgress> lags = groups.stream().map(group -> group.progress(ranges)).toList();
-    Map<Waiting, Long> times = arrivals.ofGroups(lags, Arrivals.index(clients.admin(), TIMEOUT_MS));
+    LagSnapshot snapshot = readLag();
+    List<GroupSnapshot> groups = snapshot.groups();
+    boolean complete =
+        snapshot.complete() && snapshot.unreadable().isEmpty() && hasAllCoordinators();
+    Map<Waiting, Long> times = snapshot.arrivalTimes();
     Set<TopicPartition> overdue = overdue(groups, times);
     Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
     Map<TopicPartition, Long> stable = lastStableOffsets(overdue);
     var windows = windows(groups);
     long nowMs = System.currentTimeMillis();
     List<GroupView> judged = new ArrayList<>();
-    for (int i = 0; i < groups.size(); i++) {
-      GroupSnapshot group = groups.get(i);
-      GroupProgress lag = lags.get(i);
+    for (GroupSnapshot group : groups) {
+      GroupProgress lag = group.progress(snapshot.ranges());
       long behind = lag.lag();
       Progress seen = progress.computeIfAbsent(group.id(), _ -> new Progress());
       long before = seen.committed();
@@ -126,7 +153,7 @@ public final class GroupWatch {
     progress.keySet().retainAll(found.keySet());
     histories.keySet().retainAll(found.keySet());
     lookedMs = nowMs;
-    return new Snapshot(found, complete);
+    return new Snapshot(found, complete, snapshot.omittedGroups());
   }
 
   /// The leaders' reports of share groups, by group.
@@ -150,40 +177,22 @@ public final class GroupWatch {
     return !Leaders.coordinators(node.image()).containsValue(Leaders.NONE);
   }
 
-  /// One report of each coordinator. A broker of an older version gives none.
-  private List<GroupSnapshot> groups(GroupBatches batches) throws InterruptedException {
-    Map<Integer, List<CoordinatedGroup>> told = reports.groups();
-    if (node.image().cluster().brokers().values().stream()
-        .anyMatch(broker -> !broker.fenced() && !told.containsKey(broker.id()))) {
-      return batches.all();
+  private LagSnapshot readLag() throws InterruptedException {
+    try {
+      try {
+        return reports.lag(List.of());
+      } catch (ResourceNotFoundException _) {
+        return fallback.read(
+            all -> LogRange.read(clients.admin(), all.stream().filter(this::hasLeader).toList()));
+      }
+    } catch (ApiException _) {
+      // The overview must still open: it reports the brokers that do not respond.
+      return LagSnapshot.UNKNOWN;
     }
-    // Two brokers may tell of a group whose coordinator is just moving.
-    Map<String, CoordinatedGroup> byId = new HashMap<>();
-    told.values().forEach(groups -> groups.forEach(group -> byId.put(group.id(), group)));
-    return batches.complete(byId.values());
-  }
-
-  /// One report of each leader, which keeps its connections' loops free. ListOffsets finds the
-  /// rest.
-  private Map<TopicPartition, LogRange> ranges(Set<TopicPartition> partitions)
-      throws InterruptedException {
-    Map<TopicPartition, LogRange> found = new HashMap<>();
-    List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
-    for (List<LedPartition> led : reports.partitions(topics).values()) {
-      led.forEach(it -> found.put(it.id(), new LogRange(it.start(), it.end())));
-    }
-    found.putAll(
-        LogRange.read(
-            clients.admin(),
-            partitions.stream().filter(it -> !found.containsKey(it) && hasLeader(it)).toList()));
-    return found;
   }
 
   private boolean hasLeader(TopicPartition partition) {
-    TopicImage topic = node.image().topics().getTopic(partition.topic());
-    PartitionRegistration state =
-        topic == null ? null : topic.partitions().get(partition.partition());
-    return state != null && state.hasLeader();
+    return Leaders.of(node.image(), partition) != Leaders.NONE;
   }
 
   private Map<TopicPartition, Long> lastStableOffsets(Set<TopicPartition> partitions) {

@@ -3,9 +3,10 @@ package io.millrace.console.report;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.group.LagReport;
+import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.report.AuditTail;
 import io.millrace.admin.report.BrokerReports;
-import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.SharePartitionStatus;
@@ -54,8 +55,10 @@ public class Reports {
         : read(BrokerReports.FETCH_POSITIONS, new BrokerReports.Topics(topics));
   }
 
-  public Map<Integer, List<CoordinatedGroup>> groups() throws InterruptedException {
-    return read(BrokerReports.GROUPS, new NoParameters());
+  /// @param groups none for all
+  public LagSnapshot lag(List<String> groups) throws InterruptedException {
+    return await(
+        node.operations().read(NODE, LagSnapshot.OPERATION, new LagReport.Request(groups)));
   }
 
   public List<SharePartitionStatus> sharePartitions() throws InterruptedException {

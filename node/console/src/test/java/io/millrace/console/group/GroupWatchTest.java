@@ -3,8 +3,7 @@ package io.millrace.console.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.millrace.admin.report.CoordinatedGroup;
-import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.group.LagSnapshot;
 import io.millrace.console.TestNodes;
 import io.millrace.console.access.NodeClients;
 import io.millrace.console.report.Reports;
@@ -20,6 +19,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +59,6 @@ class GroupWatchTest {
           .extracting(GroupRow::id, GroupRow::kind, GroupRow::members, GroupRow::behind)
           .containsExactlyInAnyOrder(
               tuple(RESTING, "classic", 0, "2"), tuple("working", "consumer", 1, "1"));
-      assertThat(reports.groups().getOrDefault(1, List.of())).hasSize(reporting ? 2 : 0);
     }
   }
 
@@ -148,13 +147,8 @@ class GroupWatchTest {
   private static Reports withoutReports(Node node) {
     return new Reports(node.view()) {
       @Override
-      public Map<Integer, List<CoordinatedGroup>> groups() {
-        return Map.of();
-      }
-
-      @Override
-      public Map<Integer, List<LedPartition>> partitions(List<String> topics) {
-        return Map.of();
+      public LagSnapshot lag(List<String> groups) {
+        throw new ResourceNotFoundException("unknown operation");
       }
     };
   }

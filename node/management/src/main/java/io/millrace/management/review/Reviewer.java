@@ -15,13 +15,12 @@ import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.config.NodeConfig;
 import io.millrace.config.builtin.Features;
-import io.millrace.network.request.ErrorResponses;
+import io.millrace.management.lag.LagHandler;
 import io.millrace.security.Caller;
 import io.millrace.spi.InternalTopic;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationDispatcher;
-import io.millrace.spi.management.OperationHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
@@ -43,7 +41,7 @@ public record Reviewer(
     Supplier<MetadataImage> images,
     NodeConfig node,
     OperationDispatcher dispatcher,
-    OperationHandler<LagReport.Request, LagReport> lag) {
+    LagHandler lag) {
 
   /// Below the time that the command waits for a review.
   private static final int USAGE_TIMEOUT_MS = 3_500;
@@ -114,9 +112,8 @@ public record Reviewer(
         read(
             !groups.isEmpty() || !topics.isEmpty(),
             () ->
-                lags(
-                    new OperationContext(self, context.authorization(), Set.of()),
-                    topics.isEmpty() && groups.size() == 1 ? groups : List.of()));
+                lag.report(
+                    new OperationContext(self, context.authorization(), Set.of()), groups, topics));
     return ranges.thenCompose(led ->
         lags.thenCombine(
             letters,
@@ -137,15 +134,6 @@ public record Reviewer(
         ? Deadlines.run(dispatcher.loop(), USAGE_TIMEOUT_MS, request)
             .handle((value, _) -> Optional.ofNullable(value))
         : CompletableFuture.completedFuture(Optional.empty());
-  }
-
-  private CompletionStage<LagReport> lags(OperationContext context, List<String> groups) {
-    return lag.handle(context, new LagReport.Request(groups))
-        .exceptionally(failure ->
-            new LagReport(
-                ErrorResponses.unwrap(failure) instanceof GroupIdNotFoundException,
-                List.of(),
-                new TreeMap<>()));
   }
 
   private static Map<TopicPartition, LogRange> ranges(ClusterReport<List<LedPartition>> report) {

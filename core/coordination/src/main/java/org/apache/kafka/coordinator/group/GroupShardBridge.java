@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class GroupShardBridge extends GroupCoordinatorShard {
   private final OffsetMetadataManager offsets;
   private final Map<String, Group> groups;
-  private final Map<String, Map<String, ?>> offsetsByGroup;
+  private final Map<String, Map<String, Map<Integer, OffsetAndMetadata>>> offsetsByGroup;
 
   /// Takes the place of a shard from Kafka's builder.
   protected GroupShardBridge(GroupCoordinatorShard built, LogContext logContext) {
@@ -42,6 +42,11 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
   public final @Nullable OffsetAndMetadata pendingOffset(
       long producerId, String group, String topic, int partition) {
     return offsets.pendingTransactionalOffset(producerId, group, topic, partition);
+  }
+
+  /// By topic and partition. The maps belong to the shard.
+  public final Map<String, Map<Integer, OffsetAndMetadata>> offsets(String group) {
+    return offsetsByGroup.getOrDefault(group, Map.of());
   }
 
   public final int topicsWithOffsets(String group) {

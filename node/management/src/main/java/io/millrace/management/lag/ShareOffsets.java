@@ -1,4 +1,4 @@
-package io.millrace.management;
+package io.millrace.management.lag;
 
 import io.millrace.spi.management.BrokerFanOut;
 import java.util.HashMap;
@@ -16,12 +16,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The start offsets and lags of a share group. They are not part of the `groups` report, because
 /// the coordinator must request them from other brokers.
-record ShareOffsets(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> lags) {
+public record ShareOffsets(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> lags) {
 
   /// The result omits each group that could not be read completely.
   ///
   /// @param groups ids by coordinator
-  static CompletableFuture<Map<String, ShareOffsets>> read(
+  public static CompletableFuture<Map<String, ShareOffsets>> read(
       BrokerFanOut brokers, Map<Integer, List<String>> groups) {
     CompletableFuture<Map<String, ShareOffsets>> all =
         CompletableFuture.completedFuture(new HashMap<>());
