@@ -96,7 +96,9 @@ final class CompactedGroupsTest {
     cluster.start().advance(1_000);
     var client = new GroupClient(cluster);
     assertThat(client.committedError(GROUP)).isEqualTo(Errors.NONE);
-    var shard = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
+    var shard =
+        new TopicPartition(
+            Topic.GROUP_METADATA_TOPIC_NAME, cluster.host().service().partitionFor(GROUP));
     return client.now(cluster.host().list(shard, Set.of(), Set.of())).stream()
         .map(it -> client.now(cluster.host().read(it)))
         .toList();
