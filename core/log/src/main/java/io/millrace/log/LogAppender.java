@@ -92,6 +92,7 @@ final class LogAppender {
         if (origin.isClient()
             && !log.usage.admitsNewProducer()
             && log.producers.isNewProducer(leader.bytes(), leader.position())) {
+          log.usage.onProducerRefused();
           return new AppendOutcome.Refused(
               Errors.KAFKA_STORAGE_ERROR,
               "Too many producer ids: this topic has used its share of "

@@ -50,6 +50,11 @@ public record Application(String principal, String clientId, String address)
     return new Application(principal, pattern, unnamed ? address.getHostAddress() : "");
   }
 
+  /// For state that clients share regardless of their addresses.
+  public static Application of(String principal, String clientId) {
+    return new Application(principal, pattern(clientId), "");
+  }
+
   /// The application of a connection that has sent no request yet.
   public static Application unidentified(InetAddress address) {
     return of(ANONYMOUS, null, address);

@@ -1,66 +1,49 @@
 package io.millrace.sharing;
 
 import io.millrace.admin.report.ShareLimitUsage;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/// Bounds the memory of share groups on one broker. Thread-safe.
-///
-/// @param sessionPartitions the partitions of all sessions together
+/// The budgets of share groups on one broker, and Kafka's limit on their sessions. Thread-safe.
 public record ShareLimits(
-    Limit sessions, Limit sessionPartitions, Limit sharePartitions, Limit ranges) {
+    int maxSessions,
+    AtomicInteger sessions,
+    Budget sessionPartitions,
+    Budget sharePartitions,
+    Budget ranges) {
   public static final int PARTITIONS_PER_SESSION = 10_000;
 
-  /// A share-partition with fewer ranges delivers new records even if others have used up
-  /// [#ranges].
+  /// A share-partition with fewer ranges delivers new records even if [#ranges] admits no more.
   public static final int GUARANTEED_RANGES = 16;
 
-  /// Each kind of object may take about a sixteenth of the heap.
-  public static ShareLimits of(int maxSessions, long heapBytes) {
-    long bytes = heapBytes / 16;
+  public static final int SESSION_PARTITION_BYTES = 128;
+  public static final int SHARE_PARTITION_BYTES = 4_096;
+  public static final int RANGE_BYTES = 128;
+
+  public static ShareLimits of(int maxSessions, Budgets budgets) {
     return new ShareLimits(
-        new Limit(maxSessions),
-        new Limit(bytes / 128),
-        new Limit(bytes / 4096),
-        new Limit(bytes / 128));
+        maxSessions,
+        new AtomicInteger(),
+        budgets.heap("share-sessions"),
+        budgets.heap("share-partitions"),
+        budgets.heap("share-ranges"));
+  }
+
+  public boolean tryOpenSession() {
+    return sessions.getAndUpdate(count -> count < maxSessions ? count + 1 : count) < maxSessions;
   }
 
   public List<ShareLimitUsage> usage() {
     return List.of(
-        sessions.usage(ShareLimitUsage.SESSIONS),
-        sessionPartitions.usage("session-partitions"),
-        sharePartitions.usage("share-partitions"),
-        ranges.usage("offset-ranges"));
+        new ShareLimitUsage(ShareLimitUsage.SESSIONS, sessions.get(), maxSessions),
+        usage("session-partitions", sessionPartitions, SESSION_PARTITION_BYTES),
+        usage("share-partitions", sharePartitions, SHARE_PARTITION_BYTES),
+        usage("offset-ranges", ranges, RANGE_BYTES));
   }
 
-  /// A counter with a maximum.
-  public static final class Limit {
-    private final long max;
-    private final AtomicLong used = new AtomicLong();
-
-    Limit(long max) {
-      this.max = max;
-    }
-
-    public boolean tryAcquire() {
-      return used.getAndUpdate(count -> count < max ? count + 1 : count) < max;
-    }
-
-    /// Changes the count regardless of the maximum.
-    public void add(long delta) {
-      used.addAndGet(delta);
-    }
-
-    public boolean isReached() {
-      return used.get() >= max;
-    }
-
-    public long used() {
-      return used.get();
-    }
-
-    private ShareLimitUsage usage(String name) {
-      return new ShareLimitUsage(name, used(), max);
-    }
+  private static ShareLimitUsage usage(String name, Budget budget, int bytesEach) {
+    return new ShareLimitUsage(name, budget.used() / bytesEach, budget.ownerLimit() / bytesEach);
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.spi;
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.List;
@@ -18,6 +19,9 @@ public interface FeatureInstance extends ImageListener {
 
   /// Adds Kafka APIs to the broker's listeners.
   default void registerHandlers(ApiTable.Builder apis) {}
+
+  /// Adds the budgets of an instance that was created before its node.
+  default void registerBudgets(Budgets budgets) {}
 
   /// Adds operations to the management API.
   default void registerOperations(OperationRegistry registry) {}

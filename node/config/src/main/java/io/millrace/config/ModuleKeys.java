@@ -8,6 +8,7 @@ import io.millrace.log.config.OwnProperties;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.http.UrlAuthority;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.spi.TopicGrowth;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -113,6 +114,10 @@ public final class ModuleKeys {
         all,
         BudgetSettings.PRODUCER_STATE,
         "The heap budget for producer state. -1 means a quarter of the heap.");
+    budget(
+        all,
+        Budgets.MAX_BYTES,
+        "The heap budget for all state that clients create. -1 means 60 % of the heap beyond 48 MiB, and at least a third of it.");
     all.define(
         PIPELINING,
         Type.BOOLEAN,

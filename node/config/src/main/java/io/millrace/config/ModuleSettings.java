@@ -3,6 +3,7 @@ package io.millrace.config;
 import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.directories.scrub.ScrubSettings;
 import io.millrace.log.compact.CompactorSettings;
+import io.millrace.log.config.OwnProperties;
 import io.millrace.log.journal.JournalSettings;
 import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.metadata.config.RegionSettings;
@@ -14,6 +15,9 @@ import io.millrace.replication.limits.ThrottledReplicas;
 import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
 import java.util.Properties;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.server.config.QuotaConfig;
@@ -80,10 +84,20 @@ public final class ModuleSettings {
         clock, values.getInt("quota.window.num"), values.getInt("quota.window.size.seconds"));
   }
 
+  public static void limitClientState(Budgets budgets, KafkaValues values) {
+    long bytes = OwnProperties.number(values.originals(), Budgets.MAX_BYTES, -1, -1);
+    if (bytes >= 0) {
+      budgets.limitHeap(bytes);
+    }
+  }
+
   /// Measures what clients use of their quotas.
-  public static ClientQuotas clientQuotas(Clock clock, KafkaValues values) {
+  public static ClientQuotas clientQuotas(World world, KafkaValues values) {
     return new ClientQuotas(
-        clock, windows(values, "quota.window."), windows(values, "controller.quota.window."));
+        world.clock(),
+        world.budgets().heap("quotas", Budget.FREE_MULTIPLE, 0, world.memory().heapBytes() / 8),
+        windows(values, "quota.window."),
+        windows(values, "controller.quota.window."));
   }
 
   private static Usage.Windows windows(KafkaValues values, String prefix) {

@@ -8,6 +8,7 @@ import io.millrace.export.telemetry.ClientFigures;
 import io.millrace.export.telemetry.ClientTelemetry;
 import io.millrace.export.telemetry.TelemetryForwarding;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.server.NodeView;
 import io.millrace.spi.FeatureInstance;
@@ -96,6 +97,13 @@ public final class Exports implements FeatureInstance {
       sources.addAll(clients.metrics());
     }
     return sources;
+  }
+
+  @Override
+  public void registerBudgets(Budgets budgets) {
+    if (clients != null) {
+      clients.registerBudgets(budgets);
+    }
   }
 
   @Override

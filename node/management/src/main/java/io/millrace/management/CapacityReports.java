@@ -7,6 +7,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Workers;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// Serves `capacity` from cached measurements, and a listing of each directory.
-public record CapacityReports(Partitions partitions, Workers workers) {
+public record CapacityReports(Partitions partitions, Budgets budgets, Workers workers) {
   public void register(OperationRegistry registry) {
     registry.perBroker(
         CapacityStatus.OPERATION,
@@ -32,7 +33,8 @@ public record CapacityReports(Partitions partitions, Workers workers) {
         logs.producerBudget().usedBytes(),
         logs.producerBudget().limitBytes(),
         led(partition -> !partition.hosted().log().usage().admitsNewProducer()),
-        logs.trash().recentEvictions());
+        logs.trash().recentEvictions(),
+        budgets.usage());
   }
 
   private CapacityStatus.Space describe(LogDirectory directory, DirectorySpace space) {

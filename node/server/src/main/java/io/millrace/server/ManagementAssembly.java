@@ -205,7 +205,7 @@ final class ManagementAssembly {
     var traffic = new TrafficReports(partitions, path, world.clock(), loop);
     onClose.add(traffic::close);
     traffic.register(registry);
-    new CapacityReports(partitions, world.workers()).register(registry);
+    new CapacityReports(partitions, world.budgets(), world.workers()).register(registry);
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
     var declared = new OverriddenFormat(format.users(), format.features(), format.releaseVersion());

@@ -6,7 +6,6 @@ import io.millrace.config.NodeConfig;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.controller.LeaderConnection;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.network.limits.HeapShares;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.replication.Partitions;
@@ -102,7 +101,7 @@ final class NodeApis {
             forwardLoop,
             new FetchSessions.Limits(
                 ModuleSettings.fetchSessionSlots(config.values()),
-                HeapShares.fetchSessionBytes(),
+                FetchSessions.budget(world),
                 ModuleSettings.replication(config.values(), world.loops().size())
                     .sessionRefreshNanos()),
             world.entropy().stream("fetch-sessions"));
@@ -211,6 +210,7 @@ final class NodeApis {
         forwarder,
         coordinators.transactions()::shardOf,
         world.clock());
+    features.forEach(feature -> feature.registerBudgets(world.budgets()));
     features.forEach(feature -> feature.registerHandlers(apis));
     ApiTable built = coordinators.relay().around(apis.build());
 

@@ -131,7 +131,8 @@ public final class NodeAssembly {
     this.format = format;
     this.hostName = hostName;
     this.onFault = onFault;
-    this.quotas = ModuleSettings.clientQuotas(world.clock(), config.values());
+    ModuleSettings.limitClientState(world.budgets(), config.values());
+    this.quotas = ModuleSettings.clientQuotas(world, config.values());
     this.path = new RequestPath(world, gate(), gate(), quotas, config.sockets().queuedMaxBytes());
     this.configs = new ConfigView(config);
     this.dutyLoop = world.dedicatedLoop("duties");

@@ -14,7 +14,9 @@ import io.millrace.replication.session.FetchSession;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.session.PartitionData;
 import io.millrace.replication.session.PartitionKey;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.budget.Budget;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Random;
@@ -114,12 +116,12 @@ public final class RequestScenarios {
   }
 
   private static FetchSessions twoSlots(Threads threads) {
-    var limits = new FetchSessions.Limits(2, 1 << 20, 1);
+    var limits = new FetchSessions.Limits(2, new Budget("sessions", Budget.BYTES, 1 << 20), 1);
     return new FetchSessions(threads, threads.newLoop(), limits, new Random(1));
   }
 
   private static FetchContext fetch(FetchSessions sessions, Fetch request) {
-    FetchContext connection = new FetchContext(sessions);
+    FetchContext connection = new FetchContext(sessions, () -> Application.UNKNOWN);
     connection.open(request, 0);
     connection.release();
     return connection;

@@ -54,6 +54,7 @@ final class MetricsReference extends MetricSink {
               "Controller and metadata",
               "kafka_(controller|server_raft|server_broker_|server_metadata)|millrace_(quorum|cluster)",
               "operate/configuration.md#several-nodes"),
+          new Section("Client state", "millrace_budget", "limits.md#client-state"),
           new Section("Quotas", "kafka_server_quota", "secure/quotas.md"),
           new Section("Audit log", "millrace_audit", "secure/audit.md"),
           new Section("Export", "millrace_(export|client_telemetry)", "operate/export.md"),
@@ -66,6 +67,7 @@ final class MetricsReference extends MetricSink {
   /// The labels of families that lack samples on an idle single node. The first match applies.
   private static final List<Map.Entry<String, String>> LABELS =
       List.of(
+          entry("millrace_budget_owner_used", "budget owner"),
           entry("millrace_link_state", "link state"),
           entry("millrace_link_.*", "link"),
           entry("millrace_share_limit_reached", "limit"),

@@ -23,6 +23,7 @@ final class SettingsReference {
           new Section("Logging and export", "log.file|log.format|export", "operate/export.md"),
           new Section("Journal", "log.journal", "internals/log-format.md#the-journal"),
           new Section("Storage", "log|producer", "operate/resources.md#background-work"),
+          new Section("Client state", "client.state", "limits.md#client-state"),
           new Section("Tiered storage", "tier", "operate/tiered-storage.md#stores"),
           new Section(
               "Replication and regions", "min.insync|preferred|replica", "operate/regions.md"),

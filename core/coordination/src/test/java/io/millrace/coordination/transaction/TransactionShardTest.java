@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.budget.Budget;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -87,15 +88,16 @@ class TransactionShardTest implements ShardSurroundings {
 
   private <T> Decision<T> apply(CoordinatorResult<Decision<T>, CoordinatorRecord> result) {
     for (CoordinatorRecord record : result.records()) {
-      byte[] value = serde.serializeValue(record);
-      CoordinatorRecord stored =
-          serde.deserialize(
-              java.nio.ByteBuffer.wrap(serde.serializeKey(record)),
-              value == null ? null : java.nio.ByteBuffer.wrap(value));
-      log.add(stored);
-      shard.replay(log.size(), -1, NONE, stored);
+      log.add(stored(record));
+      shard.replay(log.size(), -1, NONE, stored(record));
     }
     return result.response();
+  }
+
+  private CoordinatorRecord stored(CoordinatorRecord record) {
+    byte[] value = serde.serializeValue(record);
+    return serde.deserialize(
+        ByteBuffer.wrap(serde.serializeKey(record)), value == null ? null : ByteBuffer.wrap(value));
   }
 
   /// Another node takes over.
@@ -103,7 +105,7 @@ class TransactionShardTest implements ShardSurroundings {
     shard.onUnloaded();
     shard = empty();
     for (int i = 0; i < log.size(); i++) {
-      shard.replay(i, -1, NONE, log.get(i));
+      shard.replay(i, -1, NONE, stored(log.get(i)));
     }
     shard.onLoaded(CoordinatorMetadataImage.EMPTY);
   }
@@ -155,8 +157,7 @@ class TransactionShardTest implements ShardSurroundings {
     reload();
     assertThat(budget.used()).isEqualTo(used).isGreaterThan(90_000);
     assertThat(begins("checkout", "new")).isEqualTo(Errors.NONE);
-    // Its first ids, from before it was large, have no recorded owner.
-    begins("leaking", "last");
+
     assertThat(begins("leaking", "another")).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     assertThat(begins("leaking", "made-up-100")).isEqualTo(Errors.NONE);
     assertThat(adds(existing, ORDERS)).isEqualTo(Errors.NONE);

@@ -1,6 +1,7 @@
 package io.millrace.log.budget;
 
 import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.BudgetUsage;
 import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.budget.Charge;
 
@@ -14,7 +15,7 @@ import io.millrace.runtime.budget.Charge;
 /// The owners in its [Budget] are topics, because followers do not know a producer's application.
 /// The state of an active producer is never dropped.
 public final class ProducerBudget {
-  public static final String NAME = "producers";
+
   public static final long SWEEP_INTERVAL_MS = 60_000;
 
   /// Three times the longest default delivery timeout of common clients, so no retry is pending.
@@ -36,7 +37,7 @@ public final class ProducerBudget {
   private final Budget budget;
 
   ProducerBudget(Budgets budgets, long minBytes, long maxBytes) {
-    budget = budgets.heap(NAME, FREE_MULTIPLE, minBytes, maxBytes);
+    budget = budgets.heap(BudgetUsage.PRODUCERS, FREE_MULTIPLE, minBytes, maxBytes);
   }
 
   public long limitBytes() {

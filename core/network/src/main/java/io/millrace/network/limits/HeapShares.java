@@ -11,9 +11,6 @@ public final class HeapShares {
   /// Of one answer.
   private static final int OF_ANSWER = 8;
 
-  /// Of all fetch sessions.
-  private static final int OF_SESSIONS = 8;
-
   private HeapShares() {}
 
   private static long heapBytes() {
@@ -27,10 +24,5 @@ public final class HeapShares {
 
   static long answerBytes() {
     return heapBytes() / OF_ANSWER;
-  }
-
-  /// Heap bytes that all fetch sessions together may take.
-  public static long fetchSessionBytes() {
-    return heapBytes() / OF_SESSIONS;
   }
 }

@@ -2,7 +2,10 @@ package io.millrace.network.quota;
 
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.quota.Usage.Windows;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Charge;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// metadata on the loop `metadata`; any thread may ask.
 public final class ClientQuotas implements ImageListener {
 
-  /// Above that those that were not used lately are forgotten.
-  static final int MANY = 10_000;
+  /// The estimated heap of one usage, without its client id.
+  private static final int USAGE_BYTES = 1_000;
+
+  /// Idle usages are kept until all take this much.
+  private static final int EXPIRY_FROM_BYTES = 1 << 20;
+
+  private static final int EXPIRY_INTERVAL_MS = 100;
+  private static final int EXPIRY_CANDIDATES = 500;
 
   /// Changes whenever connections have to ask anew.
   ///
@@ -35,16 +44,14 @@ public final class ClientQuotas implements ImageListener {
   private static final long ASKED_EVERY_MS = 1_000;
 
   private final Clock clock;
+  private final Budget budget;
   private final Windows windows;
   private final Windows mutationWindows;
 
-  /// Guarded by this.
-  private final Map<Key, Usage> usages = new LinkedHashMap<>();
+  /// The next candidate for expiry comes first. Guarded by this.
+  private final LinkedHashMap<Key, Usage> usages = new LinkedHashMap<>();
 
-  /// Usages that open connections have created again since they were last dropped. These do not
-  /// count towards [#MANY], or that many clients would cause one drop after another. Guarded by
-  /// this.
-  private int restored;
+  private volatile long expiredMs;
 
   private volatile Edition edition = NO_QUOTAS;
   private volatile @Nullable PluggedQuotas plugged;
@@ -52,15 +59,21 @@ public final class ClientQuotas implements ImageListener {
 
   /// @param windows for bytes and time
   /// @param mutationWindows for partitions
-  public ClientQuotas(Clock clock, Windows windows, Windows mutationWindows) {
+  public ClientQuotas(Clock clock, Budget budget, Windows windows, Windows mutationWindows) {
     this.clock = clock;
+    this.budget = budget;
+    this.expiredMs = nowMs();
     this.windows = windows;
     this.mutationWindows = mutationWindows;
   }
 
   /// With the windows that Kafka has by default.
   public static ClientQuotas usual(Clock clock) {
-    return new ClientQuotas(clock, new Windows(11, 1), new Windows(11, 1));
+    return new ClientQuotas(
+        clock,
+        new Budget("quotas", Budget.BYTES, 64 << 20),
+        new Windows(11, 1),
+        new Windows(11, 1));
   }
 
   /// Has a class decide in place of Kafka's order. Before the first image.
@@ -89,8 +102,8 @@ public final class ClientQuotas implements ImageListener {
 
   private synchronized void change(@Nullable QuotaRules rules) {
     if (rules == null) {
+      usages.values().forEach(Usage::expire);
       usages.clear();
-      restored = 0;
     }
     edition = rules == null ? NO_QUOTAS : new Edition(rules);
   }
@@ -107,17 +120,20 @@ public final class ClientQuotas implements ImageListener {
     if (now.rules() instanceof PluggedQuotas deciding) {
       now = renewed(deciding, now);
     }
+    if (budget.used() > EXPIRY_FROM_BYTES && nowMs() - expiredMs >= EXPIRY_INTERVAL_MS) {
+      expireIdle();
+    }
     if (last.isFor(now, principal, clientId)) {
       return last;
     }
-    boolean restores = last.isFor(principal, clientId);
+
     return new ClientShare(
         now,
         principal,
         clientId,
-        usage(ClientQuotaType.PRODUCE, principal, clientId, restores),
-        usage(ClientQuotaType.FETCH, principal, clientId, restores),
-        usage(ClientQuotaType.REQUEST, principal, clientId, restores));
+        usage(ClientQuotaType.PRODUCE, principal, clientId),
+        usage(ClientQuotaType.FETCH, principal, clientId),
+        usage(ClientQuotaType.REQUEST, principal, clientId));
   }
 
   private Edition renewed(PluggedQuotas deciding, Edition now) {
@@ -135,53 +151,53 @@ public final class ClientQuotas implements ImageListener {
   /// What a client and those who share its quota have used of it; null where it has none.
   public @Nullable Usage usage(
       ClientQuotaType type, KafkaPrincipal principal, @Nullable String clientId) {
-    return usage(type, principal, clientId, false);
-  }
 
-  private @Nullable Usage usage(
-      ClientQuotaType type, KafkaPrincipal principal, @Nullable String clientId, boolean restores) {
     QuotaRules rules = edition.rules();
     QuotaRules.Quota quota =
         rules == null ? null : rules.of(type, principal, Objects.requireNonNullElse(clientId, ""));
     if (quota == null) {
       return null;
     }
-    long nowMs = nowMs();
     synchronized (this) {
-      Key key = new Key(type, quota.sharedBy());
-      Usage usage = usages.get(key);
+      Usage usage = usages.get(new Key(type, quota.sharedBy()));
       if (usage == null) {
-        if (restores) {
-          restored++;
-        } else {
-          makeRoom(nowMs);
-        }
-        usage =
-            new Usage(
-                type,
-                quota,
-                type == ClientQuotaType.CONTROLLER_MUTATION ? mutationWindows : windows,
-                nowMs);
-        usages.put(key, usage);
-      } else {
-        usage.limit(quota.limit());
+        return create(type, quota, principal, Objects.requireNonNullElse(clientId, ""));
       }
+      usage.limit(quota.limit());
       return usage;
     }
   }
 
-  /// A client that calls itself by a new name each time must not fill the heap. Connections ask
-  /// anew, so that no two count apart what they share.
-  private void makeRoom(long nowMs) {
-    if (usages.size() - restored < MANY) {
-      return;
+  /// Clients that the budget refuses share one usage with the others of their application that have
+  /// the same limit.
+  private Usage create(
+      ClientQuotaType type, QuotaRules.Quota quota, KafkaPrincipal principal, String clientId) {
+    Charge charge = budget.open(Application.of(principal.toString(), clientId));
+    Key key = new Key(type, quota.sharedBy());
+    if (!charge.tryAdd(USAGE_BYTES + clientId.length())) {
+      key = new Key(type, Map.of(charge.owner(), Double.toString(quota.limit())));
+      if (usages.get(key) instanceof Usage shared) {
+        charge.close();
+        return shared;
+      }
+      charge.add(USAGE_BYTES + clientId.length());
     }
-    restored = 0;
-    usages.values().removeIf(usage -> usage.isIdle(nowMs));
-    if (usages.size() > MANY / 2) {
-      usages.clear();
+    Windows used = type == ClientQuotaType.CONTROLLER_MUTATION ? mutationWindows : windows;
+    var usage = new Usage(type, quota, used, nowMs(), charge);
+    usages.put(key, usage);
+    return usage;
+  }
+
+  private synchronized void expireIdle() {
+    expiredMs = nowMs();
+    for (int left = Math.min(EXPIRY_CANDIDATES, usages.size()); left > 0; left--) {
+      Map.Entry<Key, Usage> candidate = usages.pollFirstEntry();
+      if (candidate.getValue().isIdle(expiredMs)) {
+        candidate.getValue().expire();
+      } else {
+        usages.put(candidate.getKey(), candidate.getValue());
+      }
     }
-    edition = new Edition(edition.rules());
   }
 
   /// Milliseconds on the clock by which usage is counted.

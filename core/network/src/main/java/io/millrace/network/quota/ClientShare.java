@@ -35,12 +35,16 @@ public final class ClientShare {
 
   @SuppressWarnings("ReferenceEquality")
   boolean isFor(ClientQuotas.Edition now, KafkaPrincipal who, @Nullable String id) {
-    return edition == now && isFor(who, id);
+    return edition == now
+        && principal == who
+        && Objects.equals(clientId, id)
+        && isCurrent(produced)
+        && isCurrent(fetched)
+        && isCurrent(time);
   }
 
-  @SuppressWarnings("ReferenceEquality")
-  boolean isFor(KafkaPrincipal who, @Nullable String id) {
-    return edition != null && principal == who && Objects.equals(clientId, id);
+  private static boolean isCurrent(@Nullable Usage usage) {
+    return usage == null || !usage.isExpired();
   }
 
   /// Bytes of Produce requests. Null without a quota, as all of these.

@@ -1,5 +1,6 @@
 package io.millrace.network.quota;
 
+import io.millrace.runtime.budget.Charge;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.metrics.MeasurableStat;
@@ -28,6 +29,7 @@ public final class Usage {
   private final ClientQuotaType type;
   private final Map<String, String> sharedBy;
   private final Windows windows;
+  private final Charge charge;
   private final MeasurableStat used;
   private final Avg throttled = new Avg();
 
@@ -38,8 +40,9 @@ public final class Usage {
   private double limit;
   private long lastMs;
 
-  Usage(ClientQuotaType type, QuotaRules.Quota quota, Windows windows, long nowMs) {
+  Usage(ClientQuotaType type, QuotaRules.Quota quota, Windows windows, long nowMs, Charge charge) {
     this.type = type;
+    this.charge = charge;
     this.sharedBy = quota.sharedBy();
     this.windows = windows;
     this.used = type == ClientQuotaType.CONTROLLER_MUTATION ? new TokenBucket() : new Rate();
@@ -115,6 +118,15 @@ public final class Usage {
   /// Whether all that was used is forgotten by now.
   synchronized boolean isIdle(long nowMs) {
     return nowMs - lastMs > windows.fullMs();
+  }
+
+  /// Connections then look their usage up again, so that those with one quota keep sharing it.
+  void expire() {
+    charge.close();
+  }
+
+  boolean isExpired() {
+    return charge.amount() == 0;
   }
 
   /// What there is to tell a monitoring system.

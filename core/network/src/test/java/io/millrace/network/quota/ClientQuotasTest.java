@@ -109,17 +109,27 @@ class ClientQuotasTest {
   void namesWithoutEndDoNotFillTheMemory() {
     producer(null, "", 1_000);
     ClientShare first = quotas.share(ANN, "first", ClientShare.UNLIMITED);
-    for (int i = 0; i < 3 * ClientQuotas.MANY; i++) {
+    for (int i = 0; i < 70_000; i++) {
       produced(ANN, "app-" + i);
     }
-    assertThat(quotas.read()).hasSizeLessThanOrEqualTo(ClientQuotas.MANY);
-    assertThat(quotas.share(ANN, "first", first)).as("asked anew").isNotSameAs(first);
+    assertThat(produced(ANN, "app-70001")).isSameAs(produced(ANN, "app-70002"));
+    assertThat(produced(ANN, "other-1")).isNotSameAs(produced(ANN, "other-2"));
+    assertThat(quotas.share(ANN, "first", first)).isSameAs(first);
+
+    for (int i = 0; i < 300; i++) {
+      clock.nowMs += 100;
+      quotas.share(ANN, "other-1", ClientShare.UNLIMITED);
+    }
+    assertThat(quotas.read()).hasSizeLessThan(1_100);
+    assertThat(quotas.share(ANN, "first", first).produced())
+        .isNotSameAs(first.produced())
+        .isSameAs(produced(ANN, "first"));
   }
 
   @Test
   void connectedClientsKeepTheirUsageHoweverManyTheyAre() {
     producer(null, "", 1_000);
-    ClientShare[] shares = new ClientShare[3 * ClientQuotas.MANY];
+    ClientShare[] shares = new ClientShare[30_000];
     Arrays.fill(shares, ClientShare.UNLIMITED);
     Runnable requestOfEach =
         () -> Arrays.setAll(shares, i -> quotas.share(ANN, "app-" + i, shares[i]));

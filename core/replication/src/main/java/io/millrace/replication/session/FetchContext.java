@@ -1,8 +1,11 @@
 package io.millrace.replication.session;
 
 import io.millrace.replication.waiting.Watcher;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.budget.Charge;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class FetchContext {
 
   private final FetchSessions sessions;
+  private final Supplier<Application> reader;
 
   private @Nullable FetchSession privateSession;
-  private long privateBytes;
+
+  /// For the private session, from the first full request on.
+  private @Nullable Charge charge;
 
   /// The cached session that this connection used last.
   private @Nullable FetchSession attached;
@@ -29,7 +35,8 @@ public final class FetchContext {
   private boolean incremental;
   private boolean sent;
 
-  public FetchContext(FetchSessions sessions) {
+  public FetchContext(FetchSessions sessions, Supplier<Application> reader) {
+    this.reader = reader;
     this.sessions = sessions;
   }
 
@@ -64,11 +71,15 @@ public final class FetchContext {
     privateSession = session;
     held = session;
     session.acquireFull(this, request, nowNanos);
+    if (charge == null) {
+      charge = sessions.openCharge(reader.get());
+    }
+    long growth = session.heapBytes() - charge.amount();
     if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
-        && sessions.add(session, request.fromFollower(), nowNanos)) {
+        && sessions.add(session, charge, request.fromFollower(), nowNanos)) {
       forgetPrivateSession();
       attach(session);
-    } else if (!reservePrivate(session.heapBytes())) {
+    } else if (growth != 0 && !charge.tryAdd(growth)) {
       // It serves only this request.
       closePrivateSession();
     }
@@ -185,18 +196,13 @@ public final class FetchContext {
   public void close() {
     release();
     closePrivateSession();
+    if (charge != null) {
+      charge.close();
+    }
     if (attached != null) {
       attached.detach(this);
       attached = null;
     }
-  }
-
-  private boolean reservePrivate(long bytes) {
-    if (bytes != privateBytes && !sessions.reservePrivate(bytes - privateBytes)) {
-      return false;
-    }
-    privateBytes = bytes;
-    return true;
   }
 
   private void closePrivateSession() {
@@ -208,6 +214,8 @@ public final class FetchContext {
 
   private void forgetPrivateSession() {
     privateSession = null;
-    reservePrivate(0);
+    if (charge != null) {
+      charge.set(0);
+    }
   }
 }

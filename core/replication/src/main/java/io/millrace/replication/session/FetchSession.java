@@ -2,6 +2,7 @@ package io.millrace.replication.session;
 
 import io.millrace.replication.partition.ReadRequest.Isolation;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.budget.Charge;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -54,7 +55,7 @@ public final class FetchSession {
 
   // Set by FetchSessions, under its monitor.
   volatile int id = FetchMetadata.INVALID_SESSION_ID;
-  volatile long reservedBytes;
+  volatile @Nullable Charge charge;
   boolean ofFollower;
 
   /// @param refreshNanos the time in which [#refresh] reaches all partitions

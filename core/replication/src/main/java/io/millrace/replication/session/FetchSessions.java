@@ -1,17 +1,21 @@
 package io.millrace.replication.session;
 
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
+import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Charge;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A broker's cache of fetch sessions (KIP-227), bounded by memory and optionally by slots.
+/// A broker's cache of fetch sessions (KIP-227), bounded by a budget and optionally by slots.
 ///
 /// A consumer evicts only a session that has been idle for two minutes. A follower uses no slot,
 /// evicts any consumer, and is never evicted. A request that finds no room gets no session. A
@@ -28,9 +32,9 @@ public final class FetchSessions {
   private static final int EVICTION_CANDIDATES = 8;
 
   /// @param slots for consumers; 0 disables all sessions
-  /// @param heapBytes for all sessions. Connections without one may keep half as much in addition
+  /// @param budget for all sessions, including the private ones of connections
   /// @param refreshNanos how long a partition may go unchecked in a session that needs refreshing
-  public record Limits(int slots, long heapBytes, long refreshNanos) {}
+  public record Limits(int slots, Budget budget, long refreshNanos) {}
 
   /// A consumer's fetch offset in one partition.
   ///
@@ -46,24 +50,32 @@ public final class FetchSessions {
   /// Read without the monitor.
   private final Map<Integer, FetchSession> byId = new ConcurrentHashMap<>();
 
-  private final Pool followers = new Pool();
-  private final Pool consumers = new Pool();
-  private final AtomicLong privateBytes = new AtomicLong();
+  private final Map<Integer, FetchSession> followers = new LinkedHashMap<>();
+
+  /// The next candidate for eviction comes first.
+  private final LinkedHashMap<Integer, FetchSession> consumers = new LinkedHashMap<>();
+
   private long evictions;
   private boolean expiryScheduled;
-
-  private static final class Pool {
-    /// The next candidate for eviction comes first.
-    final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
-
-    long bytes;
-  }
 
   public FetchSessions(Clock clock, EventLoop expiryLoop, Limits limits, RandomGenerator random) {
     this.clock = clock;
     this.expiryLoop = expiryLoop;
     this.limits = limits;
     this.random = random;
+  }
+
+  /// The minimum keeps the followers' sessions when other state fills the heap. The maximum keeps
+  /// this cache from displacing that state.
+  public static Budget budget(World world) {
+    long heapBytes = world.memory().heapBytes();
+    return world
+        .budgets()
+        .heap("fetch-sessions", Budget.FREE_MULTIPLE, heapBytes / 8, heapBytes / 5);
+  }
+
+  Charge openCharge(Application reader) {
+    return limits.budget().open(reader);
   }
 
   /// How many partitions of a request or session fit in so much heap.
@@ -84,15 +96,17 @@ public final class FetchSessions {
   }
 
   /// Gives a session that the caller holds an id, if there is room.
-  synchronized boolean add(FetchSession session, boolean follower, long nowNanos) {
-    if (limits.slots() == 0 || !makeRoom(follower, 1, session.heapBytes(), nowNanos)) {
+  synchronized boolean add(FetchSession session, Charge reader, boolean follower, long nowNanos) {
+    Charge charge = follower ? limits.budget().open("followers") : reader.openIn(limits.budget());
+    if (limits.slots() == 0 || !reserve(charge, follower, 1, session.heapBytes(), nowNanos)) {
+      charge.close();
       return false;
     }
     int id;
     do {
       id = 1 + random.nextInt(Integer.MAX_VALUE - 1);
     } while (byId.containsKey(id));
-    register(session, id, follower, session.heapBytes());
+    register(session, id, follower, charge);
     scheduleExpiry();
     return true;
   }
@@ -100,8 +114,8 @@ public final class FetchSessions {
   /// Gives `copy` the id and the reservation of the session that it supersedes.
   synchronized void replace(FetchSession superseded, FetchSession copy) {
     if (isCached(superseded)) {
-      remove(superseded);
-      register(copy, superseded.id, superseded.ofFollower, superseded.reservedBytes);
+      superseded.close();
+      register(copy, superseded.id, superseded.ofFollower, chargeOf(superseded));
     }
   }
 
@@ -111,19 +125,15 @@ public final class FetchSessions {
   /// @return false if the session has no room
   boolean resize(FetchSession session, long nowNanos) {
     long bytes = session.heapBytes();
-    if (bytes <= session.reservedBytes && bytes > session.reservedBytes / 2) {
+    Charge charge = session.charge;
+    if (charge != null && bytes <= charge.amount() && bytes > charge.amount() / 2) {
       return true;
     }
     synchronized (this) {
-      long growth = bytes - session.reservedBytes;
-      if (!isCached(session)
-          || !makeRoom(session.ofFollower, 0, growth, nowNanos)
-          || !isCached(session)) {
-        return false;
-      }
-      poolOf(session).bytes += growth;
-      session.reservedBytes = bytes;
-      return true;
+      return charge != null
+          && isCached(session)
+          && reserve(charge, session.ofFollower, 0, bytes - charge.amount(), nowNanos)
+          && isCached(session);
     }
   }
 
@@ -131,64 +141,70 @@ public final class FetchSessions {
   synchronized void remove(FetchSession session) {
     if (isCached(session)) {
       byId.remove(session.id);
-      poolOf(session).sessions.remove(session.id);
-      poolOf(session).bytes -= session.reservedBytes;
+      poolOf(session).remove(session.id);
+      chargeOf(session).close();
     }
     session.close();
   }
 
-  /// Changes the memory that connections without a session keep between requests.
-  ///
-  /// @return false if there is no room, and nothing has changed
-  boolean reservePrivate(long growth) {
-    if (privateBytes.addAndGet(growth) > limits.heapBytes() / 2 && growth > 0) {
-      privateBytes.addAndGet(-growth);
-      return false;
-    }
-    return true;
+  private static Charge chargeOf(FetchSession cached) {
+    return Invariant.present(cached.charge, "charge");
   }
 
   private boolean isCached(FetchSession session) {
     return byId.get(session.id) == session;
   }
 
-  private Pool poolOf(FetchSession session) {
+  private Map<Integer, FetchSession> poolOf(FetchSession session) {
     return session.ofFollower ? followers : consumers;
   }
 
-  private void register(FetchSession session, int id, boolean follower, long bytes) {
+  private void register(FetchSession session, int id, boolean follower, Charge charge) {
     session.id = id;
     session.ofFollower = follower;
-    session.reservedBytes = bytes;
-    poolOf(session).sessions.put(id, session);
-    poolOf(session).bytes += bytes;
+    session.charge = charge;
+    poolOf(session).put(id, session);
     byId.put(id, session);
   }
 
-  private boolean makeRoom(boolean follower, int sessions, long bytes, long nowNanos) {
-    long consumerBytes = limits.heapBytes() - followers.bytes - bytes;
-    int consumerSlots = follower ? Integer.MAX_VALUE : limits.slots() - sessions;
-    if (consumerBytes < 0) {
-      return false;
+  private boolean reserve(Charge charge, boolean follower, int slots, long bytes, long nowNanos) {
+    if (follower) {
+      return reserveForFollower(charge, bytes, nowNanos);
     }
-    while (consumers.bytes > consumerBytes || consumers.sessions.size() > consumerSlots) {
-      if (!evict(follower, nowNanos)) {
+    while (!charge.admits(bytes) || consumers.size() > limits.slots() - slots) {
+      if (!evict(false, nowNanos)) {
+        limits.budget().recordRefusal();
         return false;
       }
+    }
+    charge.add(bytes);
+    return true;
+  }
+
+  /// Followers may use the whole budget.
+  private boolean reserveForFollower(Charge charge, long bytes, long nowNanos) {
+    Budget budget = limits.budget();
+    if (bytes > 0 && charge.ownerAmount() + bytes > budget.limit()) {
+      return false;
+    }
+    long target = Math.max(budget.limit(), budget.used());
+    charge.add(bytes);
+    while (budget.used() > target && !consumers.isEmpty()) {
+      evict(true, nowNanos);
     }
     return true;
   }
 
   /// Evicts an idle consumer, or for a follower the last candidate if none is idle.
   private boolean evict(boolean privileged, long nowNanos) {
-    for (int left = Math.min(EVICTION_CANDIDATES, consumers.sessions.size()); left > 0; left--) {
-      FetchSession candidate = consumers.sessions.firstEntry().getValue();
+    for (int left = Math.min(EVICTION_CANDIDATES, consumers.size()); left > 0; left--) {
+      FetchSession candidate = consumers.firstEntry().getValue();
       if (isIdle(candidate, nowNanos) || (privileged && left == 1)) {
         remove(candidate);
         evictions++;
         return true;
       }
-      consumers.sessions.putLast(candidate.id, candidate);
+      consumers.putLast(candidate.id, candidate);
     }
     return false;
   }
@@ -207,8 +223,8 @@ public final class FetchSessions {
   /// A follower's session expires even with a connection, since nothing evicts it.
   private synchronized void expire() {
     long nowNanos = clock.nanos();
-    for (Pool pool : List.of(followers, consumers)) {
-      pool.sessions.values().stream()
+    for (Map<Integer, FetchSession> pool : List.of(followers, consumers)) {
+      pool.values().stream()
           .filter(it -> isIdle(it, nowNanos) && (it.ofFollower || !it.isAttached()))
           .toList()
           .forEach(this::remove);
@@ -226,7 +242,7 @@ public final class FetchSessions {
   public List<Position> positions() {
     List<FetchSession> sessions;
     synchronized (this) {
-      sessions = List.copyOf(consumers.sessions.values());
+      sessions = List.copyOf(consumers.values());
     }
     long nowNanos = clock.nanos();
     List<Position> positions = new ArrayList<>();

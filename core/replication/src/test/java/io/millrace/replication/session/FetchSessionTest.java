@@ -11,6 +11,8 @@ import io.millrace.replication.partition.Produced;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
+import io.millrace.runtime.Application;
+import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,9 +57,12 @@ class FetchSessionTest {
   @TempDir private Path directory;
 
   private FetchContext connect(long heapBytes) {
-    var limits = new FetchSessions.Limits(10, heapBytes, REFRESH_NANOS);
+    var limits =
+        new FetchSessions.Limits(
+            10, new Budget("sessions", Budget.BYTES, heapBytes), REFRESH_NANOS);
     return new FetchContext(
-        new FetchSessions(world.clock(), world.loops().getFirst(), limits, new Random(1)));
+        new FetchSessions(world.clock(), world.loops().getFirst(), limits, new Random(1)),
+        () -> Application.UNKNOWN);
   }
 
   @BeforeEach

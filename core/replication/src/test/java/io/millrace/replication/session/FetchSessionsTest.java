@@ -3,9 +3,11 @@ package io.millrace.replication.session;
 import static io.millrace.replication.session.TestFetch.newSession;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
+import io.millrace.runtime.budget.Budget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,11 +22,16 @@ class FetchSessionsTest {
   private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final ManualLoop time = new ManualLoop();
+  private Application application = Application.UNKNOWN;
   private FetchSessions sessions = cache(UNLIMITED, 64 << 20);
 
   private FetchSessions cache(int slots, long bytes) {
     return new FetchSessions(
-        time, time, new FetchSessions.Limits(slots, bytes, Long.MAX_VALUE), new Random(1));
+        time,
+        time,
+        new FetchSessions.Limits(
+            slots, new Budget("sessions", Budget.BYTES, bytes), Long.MAX_VALUE),
+        new Random(1));
   }
 
   private static long bytes(int sessions, int partitions) {
@@ -34,7 +41,7 @@ class FetchSessionsTest {
 
   /// Begins a request on a new connection.
   private FetchContext open(TestFetch request) {
-    FetchContext connection = new FetchContext(sessions);
+    FetchContext connection = new FetchContext(sessions, () -> application);
     connection.open(request, time.nanos());
     return connection;
   }
@@ -93,7 +100,7 @@ class FetchSessionsTest {
 
   @Test
   void memoryLimitsNewAndGrowingSessions() {
-    sessions = cache(UNLIMITED, bytes(2, 10));
+    sessions = cache(UNLIMITED, bytes(2, 10) * 16 / 15 + 1);
     int id = fetch(newSession(0, 1, 2, 3, 4)).sessionId();
     FetchContext refused = open(newSession(0, 1, 2, 3, 4, 5));
     assertThat(refused.sessionId()).isZero();
@@ -102,6 +109,16 @@ class FetchSessionsTest {
 
     assertThat(error(id, 1, 5)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     assertThat(error(other, 1, 5)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void anApplicationThatLeaksSessionsLeavesSpaceForOthers() {
+    sessions = cache(UNLIMITED, bytes(160, 160));
+    IntStream.range(0, 200).forEach(_ -> fetch(newSession(0)));
+    assertThat(sessions.size()).isEqualTo(150);
+
+    application = Application.of("User:shop", "checkout");
+    assertThat(fetch(newSession(0)).sessionId()).isNotZero();
   }
 
   @Test

@@ -78,12 +78,22 @@ public final class Budget {
     return name;
   }
 
+  boolean isHeap() {
+    return unit.equals(BYTES);
+  }
+
   public long used() {
     return used;
   }
 
   public long limit() {
     return (long) (capacity.getAsLong() / reserveFactor);
+  }
+
+  /// The most that a single owner can create.
+  public long ownerLimit() {
+    long limit = limit();
+    return limit - limit / (freeMultiple + 1);
   }
 
   /// Keeps space for this multiple of the state, which a failover can bring to this node.
@@ -144,10 +154,9 @@ public final class Budget {
   }
 
   synchronized boolean admitsNew(Account account, long amount) {
-    long limit = limit();
     // Loaded or replicated state can put an owner above its maximum. That must not block others.
-    long excess = Math.max(0, largest.used - (limit - limit / (freeMultiple + 1)));
-    return account.used + amount <= freeMultiple * (limit - (used - excess) - amount);
+    long excess = Math.max(0, largest.used - ownerLimit());
+    return account.used + amount <= freeMultiple * (limit() - (used - excess) - amount);
   }
 
   synchronized boolean admitsGrowth(Account account, long size, long amount) {

@@ -3,7 +3,6 @@ package io.millrace.runtime.budget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 
 /// All budgets of a node. Thread-safe.
 ///
@@ -31,9 +30,11 @@ public final class Budgets {
     maxBytes = bytes;
   }
 
-  /// Has a budget reported in metrics and health checks. It replaces one of the same name.
-  public Budget register(Budget budget) {
+  /// Has a budget reported in metrics and health checks. It replaces one of the same name. A budget
+  /// of [Budget#BYTES] reduces what is left for the others.
+  public synchronized Budget register(Budget budget) {
     byName.put(budget.name(), budget);
+    ofHeap = byName.values().stream().filter(Budget::isHeap).toArray(Budget[]::new);
     return budget;
   }
 
@@ -43,13 +44,10 @@ public final class Budgets {
   }
 
   /// The same, with bounds on its limit.
-  public synchronized Budget heap(String name, int freeMultiple, long minLimit, long maxLimit) {
-    var budget =
+  public Budget heap(String name, int freeMultiple, long minLimit, long maxLimit) {
+    return register(
         new Budget(
-            name, Budget.BYTES, freeMultiple, () -> Math.clamp(leftFor(name), minLimit, maxLimit));
-    Stream<Budget> others = Stream.of(ofHeap).filter(it -> !it.name().equals(name));
-    ofHeap = Stream.concat(others, Stream.of(budget)).toArray(Budget[]::new);
-    return register(budget);
+            name, Budget.BYTES, freeMultiple, () -> Math.clamp(leftFor(name), minLimit, maxLimit)));
   }
 
   private long leftFor(String name) {

@@ -23,6 +23,11 @@ public final class Charge {
     return amount;
   }
 
+  /// Opens an empty charge of the same owner.
+  public Charge openIn(Budget other) {
+    return other.open(account.owner);
+  }
+
   /// The sum of the owner's charges.
   public long ownerAmount() {
     return account.used;

@@ -7,11 +7,10 @@ import io.millrace.admin.text.Durations;
 import io.millrace.metadata.balance.ByteCount;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Finds directories that are at their free-space floor or will reach it, evictions from the trash,
-/// and exhausted producer budgets.
+/// and budgets that are nearly full.
 final class CapacityHealth {
   private CapacityHealth() {}
 
@@ -44,29 +43,9 @@ final class CapacityHealth {
                         "add disk space or lower trash.retention.ms. To see the partitions, run: millrace trash list")
                     .at(List.of(broker)));
           }
-          if (producerProblem(broker, status) instanceof Problem problem) {
-            problems.add(problem.at(List.of(broker)));
-          }
+          BudgetHealth.problems(broker, status).forEach(it -> problems.add(it.at(List.of(broker))));
         });
     return problems;
-  }
-
-  private static @Nullable Problem producerProblem(int broker, CapacityStatus status) {
-    List<TopicPartition> refusing = status.refusingProducers();
-    if (refusing == null
-        ? status.producerStateBytes() < status.producerStateMaxBytes()
-        : refusing.isEmpty()) {
-      return null;
-    }
-    return Problem.of(
-            ProblemKind.PRODUCER_STATE_FULL,
-            "producer state takes %s of %s on broker %s, which refuses new producers"
-                .formatted(
-                    ByteCount.text(status.producerStateBytes()),
-                    ByteCount.text(status.producerStateMaxBytes()),
-                    broker),
-            "reuse producers instead of creating one per request, or raise producer.state.max.bytes and the heap. Existing producers continue, and idle ones expire after 15 minutes")
-        .on(refusing == null ? List.of() : refusing);
   }
 
   private static @Nullable Problem problem(int broker, CapacityStatus.Space space) {

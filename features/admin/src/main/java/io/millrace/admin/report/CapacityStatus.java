@@ -4,13 +4,14 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
+import io.millrace.runtime.budget.BudgetUsage;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// A broker's free disk space, and its heap for producer state.
+/// A broker's free disk space, and its budgets of client state.
 ///
 /// @param refusingProducers the partitions that this broker leads and that refuse new producers;
 ///   null from a release that limits all topics together
@@ -20,11 +21,18 @@ public record CapacityStatus(
     long producerStateBytes,
     long producerStateMaxBytes,
     @Nullable List<TopicPartition> refusingProducers,
-    int trashEvictions) {
+    int trashEvictions,
+    List<BudgetUsage> budgets) {
+
+  public CapacityStatus {
+    // Earlier releases do not report them.
+    budgets = Objects.requireNonNullElse(budgets, List.of());
+  }
+
   public static final Operation<Operation.NoParameters, ClusterReport<CapacityStatus>> OPERATION =
       Operation.status(
           "capacity",
-          "Each broker's free disk space, with a forecast, and its producer state.",
+          "Each broker's free disk space, with a forecast, and its budgets of client state.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
 
@@ -80,6 +88,7 @@ public record CapacityStatus(
         refusingProducers == null
             ? null
             : refusingProducers.stream().filter(it -> topics.test(it.topic())).toList(),
-        trashEvictions);
+        trashEvictions,
+        budgets.stream().map(it -> it.restrictedTo(topics)).toList());
   }
 }

@@ -178,7 +178,7 @@ final class ShareAssembly implements FeatureInstance {
             this::createTopic,
             (image, group, source) ->
                 new DeadLetterAuthorization(authorization, image).allowsLetters(group, source),
-            ShareLimits.of(defaults.shareGroupMaxShareSessions(), world.memory().heapBytes()));
+            ShareLimits.of(defaults.shareGroupMaxShareSessions(), world.budgets()));
     handlers =
         new ShareFetchHandlers(
             new ShareService(context),

@@ -76,7 +76,7 @@ public final class ShareMetrics implements MetricSource {
         "millrace_share_sessions",
         Kind.GAUGE,
         "Open share sessions.",
-        service.get().map(it -> it.limits().sessions().used()).orElse(0L));
+        service.get().map(it -> it.limits().sessions().longValue()).orElse(0L));
     out.family("millrace_share_limit_reached", Kind.GAUGE, "1 if the broker is at this limit.");
     for (var usage : service.get().map(it -> it.limits().usage()).orElse(List.of())) {
       out.sampleAt(Labels.of("limit", usage.limit()), usage.reached() ? 1 : 0);

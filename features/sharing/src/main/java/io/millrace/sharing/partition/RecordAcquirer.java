@@ -4,6 +4,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.ReadRequest;
 import io.millrace.replication.partition.ReadResult;
 import io.millrace.runtime.FileSlice;
+import io.millrace.runtime.budget.Charge;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.window.DeliveryWindow;
 import io.millrace.sharing.window.FetchBudget;
@@ -32,6 +33,7 @@ final class RecordAcquirer {
   private final Partition partition;
   private final boolean mirror;
   private final Supplier<ShareSettings> settings;
+  private final Charge rangeCharge;
   private final LongConsumer retryAfterMs;
   private final Prefetcher prefetcher;
   private final CompactionGaps gaps;
@@ -47,11 +49,13 @@ final class RecordAcquirer {
       Partition partition,
       int leaderEpoch,
       Supplier<ShareSettings> settings,
+      Charge rangeCharge,
       LongConsumer retryAfterMs) {
     this.loop = loop;
     this.partition = partition;
     this.mirror = partition.copiesUpstream();
     this.settings = settings;
+    this.rangeCharge = rangeCharge;
     this.retryAfterMs = retryAfterMs;
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));
     this.gaps = new CompactionGaps(loop, () -> retryAfterMs.accept(0));
@@ -160,7 +164,7 @@ final class RecordAcquirer {
     boolean overLimit =
         offset == window.ranges().end()
             && window.ranges().size() >= ShareLimits.GUARANTEED_RANGES
-            && loop.context().limits().ranges().isReached();
+            && !rangeCharge.admitsNew(ShareLimits.RANGE_BYTES);
     // A failover may replace a mirror's unstable records, but not their acknowledgements.
     long end = mirror ? partition.lastStableOffset() : partition.highWatermark();
     return overLimit || offset >= end ? STOP : offset;

@@ -7,6 +7,8 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Timer;
+import io.millrace.runtime.budget.Charge;
+import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.window.Acknowledgement;
 import io.millrace.sharing.window.DeliveryRange;
 import io.millrace.sharing.window.DeliveryWindow;
@@ -40,6 +42,7 @@ public final class SharePartition {
   private final StoredState state;
   private final RecordAcquirer acquirer;
   private final Archiver archiver;
+  private final Charge rangeCharge;
   private final ProgressWatcher watcher;
 
   /// Waiting fetches, oldest first.
@@ -50,7 +53,6 @@ public final class SharePartition {
 
   private Errors closeReason = Errors.NONE;
   private int sessions;
-  private int countedRanges;
   private @Nullable Timer timer;
   private long timerNanos = DeliveryRange.NO_DEADLINE;
   private Timer idleCheck;
@@ -62,12 +64,14 @@ public final class SharePartition {
       String group,
       Partition partition,
       Supplier<ShareSettings> settings,
+      Charge rangeCharge,
       Runnable onClosed) {
     this.loop = loop;
     this.key = new SharePartitionKey(group, partition.id());
     this.partition = partition;
     this.leaderEpoch = partition.leaderEpoch();
     this.settings = settings;
+    this.rangeCharge = rangeCharge;
     this.onClosed = onClosed;
     this.state = new StoredState(loop, this);
     this.acquirer =
@@ -76,6 +80,7 @@ public final class SharePartition {
             partition,
             leaderEpoch,
             settings,
+            rangeCharge,
             ms -> wakeAt(loop.nanos() + MILLISECONDS.toNanos(ms)));
     this.archiver = new Archiver(loop, this, state);
     this.idleCheck = loop.scheduleMs(IDLE_CHECK_MS, this::checkIdle);
@@ -190,19 +195,11 @@ public final class SharePartition {
     RangeMap ranges = window.ranges();
     state.flush();
     wakeAt(ranges.nextDeadlineNanos());
-    countRanges(ranges.size());
+    rangeCharge.set((long) ranges.size() * ShareLimits.RANGE_BYTES);
     long held = ranges.size() == 0 ? -1 : ranges.start();
     if (held != heldOffset) {
       heldOffset = held;
       heldSinceNanos = loop.nanos();
-    }
-  }
-
-  private void countRanges(int count) {
-    // All loops share the counter.
-    if (count != countedRanges) {
-      loop.context().limits().ranges().add(count - countedRanges);
-      countedRanges = count;
     }
   }
 
@@ -231,7 +228,7 @@ public final class SharePartition {
   /// restart their back-off.
   private void checkIdle() {
     idleCheck = loop.scheduleMs(IDLE_CHECK_MS, this::checkIdle);
-    if (sessions == 0 && countedRanges == 0 && !state.isWriting()) {
+    if (sessions == 0 && rangeCharge.amount() == 0 && !state.isWriting()) {
       close(Errors.FENCED_STATE_EPOCH);
     } else if (sessions == 0) {
       state.verify();
@@ -268,7 +265,7 @@ public final class SharePartition {
     if (timer != null) {
       timer.cancel();
     }
-    countRanges(0);
+    rangeCharge.close();
     onClosed.run();
     state.failWaiters(reason == Errors.FENCED_STATE_EPOCH ? Errors.INVALID_RECORD_STATE : reason);
     List.copyOf(waiting).forEach(Runnable::run);

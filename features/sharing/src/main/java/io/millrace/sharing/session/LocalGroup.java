@@ -1,6 +1,7 @@
 package io.millrace.sharing.session;
 
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.budget.Charge;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.partition.ShareLoop;
 import io.millrace.sharing.partition.SharePartition;
@@ -51,9 +52,14 @@ final class LocalGroup {
   }
 
   /// Returns null if the broker has reached its limit of share-partitions.
-  @Nullable SharePartition load(PartitionId partition, Partition leader) {
-    ShareLimits.Limit limit = loop.context().limits().sharePartitions();
-    if (!partitions.containsKey(partition) && limit.tryAcquire()) {
+  @Nullable SharePartition load(PartitionId partition, Partition leader, Charge session) {
+    if (!partitions.containsKey(partition)) {
+      ShareLimits limits = loop.context().limits();
+      Charge charge = session.openIn(limits.sharePartitions());
+      if (!charge.tryAdd(ShareLimits.SHARE_PARTITION_BYTES)) {
+        charge.close();
+        return null;
+      }
       partitions.put(
           partition,
           new SharePartition(
@@ -61,9 +67,10 @@ final class LocalGroup {
               id,
               leader,
               this::settings,
+              session.openIn(limits.ranges()),
               () -> {
                 partitions.remove(partition);
-                limit.add(-1);
+                charge.close();
                 removeIfEmpty();
               }));
     }

@@ -41,7 +41,7 @@ final class SessionTable {
       request.fail(error);
       return;
     }
-    if (existing == null && !limits.sessions().tryAcquire()) {
+    if (existing == null && !limits.tryOpenSession()) {
       refuse(request);
       return;
     }
@@ -90,7 +90,10 @@ final class SessionTable {
             request.group(), id -> new LocalGroup(loop, id, () -> groups.remove(id)));
     ShareSession session =
         new ShareSession(
-            group, request.member(), request.origin().principal(), limits.sessionPartitions());
+            group,
+            request.member(),
+            request.origin().principal(),
+            limits.sessionPartitions().open(request.origin().application()));
     group.sessions.put(session.member, session);
     return session;
   }
@@ -133,7 +136,8 @@ final class SessionTable {
     unbind(session);
     session.partitions().forEach(session::remove);
     session.group.sessions.remove(session.member);
-    limits.sessions().add(-1);
+    limits.sessions().decrementAndGet();
+    session.charge.close();
     session.group.partitions().forEach(partition -> partition.releaseAll(session.member));
     session.group.removeIfEmpty();
   }

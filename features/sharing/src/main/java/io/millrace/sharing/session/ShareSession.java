@@ -1,6 +1,7 @@
 package io.millrace.sharing.session;
 
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.budget.Charge;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.partition.SharePartition;
 import java.util.ArrayList;
@@ -25,13 +26,13 @@ final class ShareSession {
   private final LinkedHashMap<PartitionId, @Nullable SharePartition> partitions =
       new LinkedHashMap<>();
 
-  private final ShareLimits.Limit limit;
+  final Charge charge;
 
-  ShareSession(LocalGroup group, String member, KafkaPrincipal principal, ShareLimits.Limit limit) {
+  ShareSession(LocalGroup group, String member, KafkaPrincipal principal, Charge charge) {
     this.group = group;
     this.member = member;
     this.principal = principal;
-    this.limit = limit;
+    this.charge = charge;
   }
 
   List<PartitionId> partitions() {
@@ -42,7 +43,7 @@ final class ShareSession {
   boolean add(PartitionId id) {
     if (!partitions.containsKey(id)
         && partitions.size() < ShareLimits.PARTITIONS_PER_SESSION
-        && limit.tryAcquire()) {
+        && charge.tryAdd(ShareLimits.SESSION_PARTITION_BYTES)) {
       partitions.put(id, null);
     }
     return partitions.containsKey(id);
@@ -51,7 +52,7 @@ final class ShareSession {
   /// The member's locks in the partition remain valid.
   void remove(PartitionId id) {
     if (partitions.containsKey(id)) {
-      limit.add(-1);
+      charge.add(-ShareLimits.SESSION_PARTITION_BYTES);
       SharePartition partition = partitions.remove(id);
       if (partition != null) {
         partition.detach();
@@ -63,7 +64,7 @@ final class ShareSession {
   @Nullable SharePartition attach(PartitionId id, Partition leader) {
     SharePartition partition = partitions.get(id);
     if (partition == null || partition.isClosed()) {
-      partition = group.load(id, leader);
+      partition = group.load(id, leader, charge);
       partitions.put(id, partition);
       if (partition != null) {
         partition.attach();

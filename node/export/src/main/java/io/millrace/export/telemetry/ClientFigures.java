@@ -1,5 +1,7 @@
 package io.millrace.export.telemetry;
 
+import io.millrace.runtime.Application;
+import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
@@ -14,25 +16,21 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.telemetry.ClientTelemetryContext;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps what each client pushed last, for Prometheus to fetch: `kafka_client_…` with the client's
 /// id and instance as labels.
 ///
-/// Clients choose names and labels, so all of it is bounded: [#MOST_VALUES] and a share of the
-/// heap, of which the clients that were silent longest lose theirs first. A client that is silent
-/// for three intervals is forgotten. A monitor.
+/// Clients choose names and labels, so the values have a budget, and a client that exceeds it loses
+/// its own. A client that is silent for three intervals is forgotten. A monitor.
 public final class ClientFigures implements ClientTelemetryExporter, MetricSource {
 
-  static final int MOST_VALUES = 50_000;
+  final Budget budget;
 
   private final LongSupplier clockMs;
 
   // In the order of their last push.
   private final LinkedHashMap<Uuid, ClientValues> clients = new LinkedHashMap<>();
-  private int values;
-  private long bytes;
-  private final long maxBytes;
+
   private long pushes;
   private long forgotten;
 
@@ -42,7 +40,7 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
 
   ClientFigures(LongSupplier clockMs, long maxBytes) {
     this.clockMs = clockMs;
-    this.maxBytes = maxBytes;
+    this.budget = new Budget("client-metrics", Budget.BYTES, maxBytes);
   }
 
   @Override
@@ -52,29 +50,27 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
     var metrics = Pushed.metrics(payload);
     synchronized (this) {
       pushes++;
-      ClientValues known = remove(payload.clientInstanceId());
-      if (!payload.isTerminating()) {
-        ClientValues now = known == null ? new ClientValues(client) : known;
-        now.take(metrics, clockMs.getAsLong() + 3L * context.pushIntervalMs());
-        clients.put(payload.clientInstanceId(), now);
-        values += now.size();
-        bytes += now.bytes();
-        makeRoom();
+      long nowMs = clockMs.getAsLong();
+      ClientValues values = clients.remove(payload.clientInstanceId());
+      while (!clients.isEmpty() && clients.firstEntry().getValue().untilMs() < nowMs) {
+        clients.pollFirstEntry().getValue().charge.close();
       }
-    }
-  }
-
-  private @Nullable ClientValues remove(Uuid client) {
-    ClientValues known = clients.remove(client);
-    values -= known == null ? 0 : known.size();
-    bytes -= known == null ? 0 : known.bytes();
-    return known;
-  }
-
-  private void makeRoom() {
-    while (values > MOST_VALUES || bytes > maxBytes) {
-      remove(clients.keySet().iterator().next());
-      forgotten++;
+      if (values == null) {
+        var caller = context.authorizableRequestContext();
+        var owner =
+            Application.of(
+                caller.principal().toString(), caller.clientId(), caller.clientAddress());
+        values = new ClientValues(client, budget.open(owner));
+      }
+      values.take(metrics, nowMs + 3L * context.pushIntervalMs());
+      if (payload.isTerminating()) {
+        values.charge.close();
+      } else if (values.charge.tryAdd(values.bytes() - values.charge.amount())) {
+        clients.put(payload.clientInstanceId(), values);
+      } else {
+        values.charge.close();
+        forgotten++;
+      }
     }
   }
 
@@ -90,9 +86,10 @@ public final class ClientFigures implements ClientTelemetryExporter, MetricSourc
     clients.forEach((client, known) -> {
       if (known.untilMs() < now) {
         silent.add(client);
+        known.charge.close();
       }
     });
-    silent.forEach(this::remove);
+    silent.forEach(clients::remove);
     SortedMap<String, List<ClientValues.Value>> families = new TreeMap<>();
     for (ClientValues known : clients.values()) {
       known.forEach(

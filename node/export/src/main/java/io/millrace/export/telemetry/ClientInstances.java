@@ -1,26 +1,34 @@
 package io.millrace.export.telemetry;
 
+import io.millrace.runtime.Application;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Charge;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /// Limits the client instances in Kafka's manager, which would keep thousands per connection until
-/// they expire. Here a connection has one instance, and the connections are limited. Thread-safe.
+/// they expire. Here a connection has one instance, if the budget admits it. Thread-safe.
 final class ClientInstances {
 
-  private final long maxClients;
+  /// Kafka's manager keeps five sensors for each.
+  static final int INSTANCE_BYTES = 8 << 10;
+
+  private final Budget budget;
+  private final Map<String, Charge> charges = new HashMap<>();
   private final Consumer<String> evict;
   private final Map<String, Uuid> byConnection = new HashMap<>();
 
   /// @param evict removes a connection's instance from the manager
-  ClientInstances(long maxClients, Consumer<String> evict) {
-    this.maxClients = maxClients;
+  ClientInstances(Budget budget, Consumer<String> evict) {
+    this.budget = budget;
     this.evict = evict;
   }
 
-  synchronized boolean admit(String connection) {
-    if (byConnection.size() < maxClients) {
+  synchronized boolean admit(String connection, Application application) {
+    if (charges.computeIfAbsent(connection, _ -> budget.tryOpen(application, INSTANCE_BYTES))
+        != null) {
       byConnection.putIfAbsent(connection, Uuid.ZERO_UUID);
     }
     return byConnection.containsKey(connection);
@@ -41,6 +49,9 @@ final class ClientInstances {
   }
 
   synchronized void onClosed(String connection) {
+    if (charges.remove(connection) instanceof Charge charge) {
+      charge.close();
+    }
     byConnection.remove(connection);
     evict.accept(connection);
   }

@@ -4,6 +4,8 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.FeatureInstance;
 import java.util.List;
@@ -60,8 +62,9 @@ public final class ClientTelemetry implements FeatureInstance {
           Thread.ofPlatform().name("client-telemetry").daemon().factory());
 
   private final AtomicLong queuedBytes = new AtomicLong();
-  private final ClientInstances instances =
-      new ClientInstances(TelemetryLimits.CLIENTS, this::evict);
+  private final Budget budget =
+      new Budget("telemetry-clients", Budget.BYTES, TelemetryLimits.INSTANCES_BYTES);
+  private final ClientInstances instances = new ClientInstances(budget, this::evict);
 
   // Guarded by this.
   private MetadataImage image = MetadataImage.EMPTY;
@@ -84,6 +87,12 @@ public final class ClientTelemetry implements FeatureInstance {
     ApiHandler<PushTelemetryRequestData> push = this::push;
     apis.serve(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, subscriptions)
         .serve(ApiKeys.PUSH_TELEMETRY, push);
+  }
+
+  @Override
+  public void registerBudgets(Budgets budgets) {
+    budgets.register(budget);
+    budgets.register(figures.budget);
   }
 
   @Override
@@ -123,7 +132,7 @@ public final class ClientTelemetry implements FeatureInstance {
       int bytes,
       Supplier<AbstractResponse> handler) {
     String connection = request.context().connectionId();
-    boolean admitted = instances.admit(connection);
+    boolean admitted = instances.admit(connection, request.application());
     request.connection().whenClosed(this, () -> instances.onClosed(connection));
     Runnable step =
         () -> {

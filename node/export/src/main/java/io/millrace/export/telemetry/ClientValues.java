@@ -1,5 +1,6 @@
 package io.millrace.export.telemetry;
 
+import io.millrace.runtime.budget.Charge;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,12 +33,14 @@ final class ClientValues {
   /// @param labels names and values in turn
   record Value(String name, Kind kind, String[] labels, double now) {}
 
+  final Charge charge;
   private final Map<String, String> client;
   private final Map<String, Value> values = new HashMap<>();
   private long untilMs;
   private long bytes = CLIENT_BYTES;
 
-  ClientValues(Map<String, String> client) {
+  ClientValues(Map<String, String> client, Charge charge) {
+    this.charge = charge;
     this.client =
         Map.of(
             "client_id",
@@ -49,10 +52,6 @@ final class ClientValues {
   /// An estimate of the retained heap.
   long bytes() {
     return bytes;
-  }
-
-  int size() {
-    return values.size();
   }
 
   /// When these are too old to be told.
@@ -91,8 +90,7 @@ final class ClientValues {
     String key = name + String.join("\u0000", labels);
     Value before = values.get(key);
     if (before == null) {
-      // One client must not evict all others.
-      if (values.size() == MOST_VALUES || bytes > TelemetryLimits.RETAINED_BYTES / 4) {
+      if (values.size() == MOST_VALUES) {
         return;
       }
       // The text is held twice, in the key and in the value.

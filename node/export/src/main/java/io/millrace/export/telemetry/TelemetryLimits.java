@@ -6,16 +6,15 @@ final class TelemetryLimits {
 
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-  /// Kafka's manager keeps five sensors for each client instance.
-  private static final int CLIENT_BYTES = 8 << 10;
-
   /// A parsed Protobuf field, which may take as little as two bytes on the wire.
   private static final int FIELD_BYTES = 64;
 
-  static final long CLIENTS = HEAP_BYTES / 16 / CLIENT_BYTES;
+  static final long INSTANCES_BYTES = HEAP_BYTES / 15;
   static final long QUEUED_BYTES = HEAP_BYTES / 64;
   static final long FIELDS_PER_PUSH = Math.min(HEAP_BYTES / 16 / FIELD_BYTES, 1 << 20);
-  static final long RETAINED_BYTES = HEAP_BYTES / 16;
+
+  /// Also bounds the size of a scrape.
+  static final long RETAINED_BYTES = Math.min(HEAP_BYTES / 15, 48 << 20);
 
   private TelemetryLimits() {}
 }

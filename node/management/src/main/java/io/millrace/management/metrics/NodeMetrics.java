@@ -76,6 +76,7 @@ public final class NodeMetrics {
     write(out, text -> connections.write(text, loops));
     write(
         out, text -> MemoryFigures.write(text, path.memoryUse(loops.heldBytes()), path.counters()));
+    write(out, new BudgetMetrics(world.budgets()));
     sources.forEach(source -> write(out, source));
   }
 

@@ -12,9 +12,12 @@ import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.FileSlice;
+import io.millrace.runtime.Invariant;
 import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// A connection's Fetch request, from its first read until its response is encoded.
 ///
@@ -39,6 +42,7 @@ final class DelayedFetch extends Answer {
   private final ProgressWatcher watcher;
   private final Deadline deadline;
 
+  private @Nullable Caller caller;
   private int correlationId;
   private long receivedNanos;
   private boolean delayed;
@@ -50,7 +54,8 @@ final class DelayedFetch extends Answer {
       Authorization authorization) {
     this.connection = connection;
     this.clock = sessions.clock();
-    this.context = new FetchContext(sessions);
+    this.context =
+        new FetchContext(sessions, () -> Invariant.present(caller, "caller").application());
     AllowedTopics readable = ConnectionData.of(connection).readable();
     this.reader = new FetchReader(request, context, topics, authorization, readable);
     this.encoder = new FetchEncoder(request, context, topics, connection.listener().name());
@@ -76,8 +81,9 @@ final class DelayedFetch extends Answer {
     receivedNanos = clock.nanos();
     reset();
     connection.responses().add(this);
+    caller = header.caller();
     context.open(request, receivedNanos);
-    reader.begin(header.caller());
+    reader.begin(caller);
     int waitMs = Math.max(request.maxWaitMs, reader.remoteWaitMs());
     if (!context.hasPartitions() || reader.isSatisfied() || waitMs <= 0) {
       complete();

@@ -7,6 +7,7 @@ import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
+import io.millrace.runtime.budget.Budget;
 import io.millrace.security.Authorization;
 import io.millrace.security.Rights;
 import io.millrace.server.api.data.AlterReplicaLogDirsHandler;
@@ -91,7 +92,7 @@ class RecordRightsTest {
         new FetchSessions(
             node.clock(),
             node.loops().getFirst(),
-            new FetchSessions.Limits(10, 1 << 20, 1),
+            new FetchSessions.Limits(10, new Budget("sessions", Budget.BYTES, 1 << 20), 1),
             node.entropy().stream("fetch-sessions"));
     ProduceVerification verification =
         new ProduceVerification(
