@@ -8,6 +8,7 @@ import io.millrace.log.segment.LogSegments;
 import io.millrace.log.writeback.LogPace;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 
 /// How much of a log is durable. Used under the log's guard.
@@ -89,7 +90,8 @@ final class FlushProgress {
     return pace;
   }
 
-  void onAppend(int bytes) {
+  void onAppend(DiskFile segment, int size, int bytes) {
+    pace.onAppend(segment, size, bytes);
     bytesSinceFullFlush += bytes;
   }
 

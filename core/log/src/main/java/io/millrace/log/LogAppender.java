@@ -219,15 +219,16 @@ final class LogAppender {
             lastOffset - log.offsets.end() <= Integer.MAX_VALUE ? log.offsets.end() : firstOffset);
         segment = log.segments.active();
       }
-      if (segment.size() == 0) {
+      int size = segment.size();
+      if (size == 0) {
         prepareFirstAppend(segment);
       }
       append(segment, bytes, position, length);
-      if (priority != Priority.FOLLOWER && segment.timesVerifiedSize() + length == segment.size()) {
+      if (priority != Priority.FOLLOWER && segment.timesVerifiedSize() == size) {
         segment.onTimesVerified(segment.size(), -1);
       }
       noteBatches(segment, bytes, position, length);
-      progress.pace().onAppend(segment.file(), segment.size(), length);
+      progress.onAppend(segment.file(), size + length, length);
     } catch (ShortageException e) {
       return paused(e, priority);
     } catch (IOException e) {
@@ -239,7 +240,6 @@ final class LogAppender {
       log.reports().appendsResumed(log.dir());
     }
     log.onAppend(lastOffset + 1, length);
-    progress.onAppend(length);
     return appended.set(
         firstOffset,
         lastOffset,

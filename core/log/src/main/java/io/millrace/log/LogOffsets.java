@@ -2,25 +2,25 @@ package io.millrace.log;
 
 import static io.millrace.runtime.Invariant.check;
 
-/// A log's start and end offsets. Used under the log's guard.
+/// A log's start and end offsets. Other packages can only read them. Used under the log's guard.
 ///
 /// Invariants:
 /// - L1: The start offset does not exceed the end offset.
 /// - L2: An append raises the end offset.
 /// - L3: Only a truncation lowers it, and changes the [#revision] first. Work that runs without the
 ///   guard can therefore detect that its result is outdated.
-final class LogOffsets {
+public final class LogOffsets {
   private long start;
   private long end;
   private int truncations;
   private int replacements;
   private boolean truncating;
 
-  long start() {
+  public long start() {
     return start;
   }
 
-  long end() {
+  public long end() {
     return end;
   }
 

@@ -189,6 +189,11 @@ public final class PartitionLog implements LogView {
     return removal;
   }
 
+  /// The live start and end offsets, for hot paths to keep.
+  public LogOffsets offsets() {
+    return log.offsets;
+  }
+
   public LogFlusher flusher() {
     return flusher;
   }

@@ -163,10 +163,10 @@ public final class ProducerState {
     boolean follows = continuesWith(BatchHeader.subtractFromSequence(lastSequence, offsetDelta));
     run((follows ? run : 0L) + offsetDelta + 1);
     count = Math.min(count + 1, BATCHES);
-    for (int age = count - 1; age > 0; age--) {
-      int newer = age - 1;
-      set(age, lastSequences[newer], lastOffsets[newer], offsetDeltas[newer], timestamps[newer]);
-    }
+    System.arraycopy(lastSequences, 0, lastSequences, 1, count - 1);
+    System.arraycopy(lastOffsets, 0, lastOffsets, 1, count - 1);
+    System.arraycopy(offsetDeltas, 0, offsetDeltas, 1, count - 1);
+    System.arraycopy(timestamps, 0, timestamps, 1, count - 1);
     set(0, lastSequence, lastOffset, offsetDelta, timestampMs);
     lastTimestampMs = timestampMs;
   }

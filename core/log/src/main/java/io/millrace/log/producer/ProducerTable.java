@@ -256,26 +256,25 @@ public final class ProducerTable {
       return null;
     }
     AbortedTransaction aborted = null;
-    if (BatchHeader.magic(bytes, at) >= 2 && BatchHeader.hasProducerId(bytes, at)) {
-      if (BatchHeader.isTransactional(bytes, at)) {
+    long producerId = BatchHeader.magic(bytes, at) >= 2 ? BatchHeader.producerId(bytes, at) : -1;
+    if (producerId >= 0) {
+      boolean transactional = BatchHeader.isTransactional(bytes, at);
+      boolean marker = BatchHeader.isControl(bytes, at);
+      if (transactional) {
         transactionalEnd = lastOffset + 1;
-        verifications.onBatch(
-            BatchHeader.producerId(bytes, at),
-            BatchHeader.producerEpoch(bytes, at),
-            BatchHeader.isControl(bytes, at));
+        verifications.onBatch(producerId, BatchHeader.producerEpoch(bytes, at), marker);
       }
-      if (BatchHeader.isControl(bytes, at)) {
+      if (marker) {
         aborted = replayMarker(bytes, at, size);
       } else {
-        replayData(bytes, at);
+        replayData(bytes, at, producerId, transactional);
       }
     }
     endOffset = lastOffset + 1;
     return aborted;
   }
 
-  private void replayData(ByteBuffer bytes, int at) {
-    long producerId = BatchHeader.producerId(bytes, at);
+  private void replayData(ByteBuffer bytes, int at, long producerId, boolean transactional) {
     short epoch = BatchHeader.producerEpoch(bytes, at);
     ProducerState state = producers.getOrEmpty(producerId, epoch);
     int delta = BatchHeader.lastOffsetDelta(bytes, at);
@@ -286,7 +285,7 @@ public final class ProducerTable {
         firstOffset + delta,
         delta,
         BatchHeader.maxTimestamp(bytes, at));
-    if (BatchHeader.isTransactional(bytes, at) && state.currentTxnFirstOffset < 0) {
+    if (transactional && state.currentTxnFirstOffset < 0) {
       state.currentTxnFirstOffset = firstOffset;
       ongoing.put(firstOffset, producerId);
     }

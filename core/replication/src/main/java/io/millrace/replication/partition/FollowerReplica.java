@@ -42,7 +42,7 @@ final class FollowerReplica implements ReplicaRole {
 
   FollowerPosition.Readiness position(FollowerPosition into) {
     into.progress = replica.progress();
-    long end = replica.log().logEndOffset();
+    long end = replica.offsets().end();
     long acknowledged = replica.acknowledgedEnd();
     into.fetchOffset = Math.min(acknowledged, fetchOffset());
     into.logStartOffset = replica.logStart().durable();
@@ -60,7 +60,7 @@ final class FollowerReplica implements ReplicaRole {
   /// Where this log is like the leader's up to, as far as this replica knows.
   long fetchOffset() {
     CorruptRange corrupt = replica.log().firstDamage();
-    return corrupt == null ? replica.log().logEndOffset() : corrupt.firstOffset();
+    return corrupt == null ? replica.offsets().end() : corrupt.firstOffset();
   }
 
   /// Epoch of the record before, -1 when there is none.
@@ -84,7 +84,7 @@ final class FollowerReplica implements ReplicaRole {
     long end = fetchOffset();
     replica.raiseHighWatermark(Math.min(fetched.highWatermark, end));
     long start = fetched.logStartOffset;
-    if (start > replica.log().logStartOffset() && start <= end) {
+    if (start > replica.offsets().start() && start <= end) {
       replica.log().removal().raiseStart(start, start, StartReason.REPLICATED);
       replica.markProgress();
       replica.raiseHighWatermark(start);
@@ -93,6 +93,6 @@ final class FollowerReplica implements ReplicaRole {
 
   /// Committed records that this replica lacks.
   long lag() {
-    return Math.max(0, leaderHighWatermark - replica.log().logEndOffset());
+    return Math.max(0, leaderHighWatermark - replica.offsets().end());
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.LogOffsets;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TailRead;
@@ -27,6 +28,8 @@ final class FrameFeed implements FrameSource {
   private final LeaderReplica leader;
   private final FollowerProgress follower;
   private final PartitionLog log;
+  private final LogOffsets offsets;
+  private final int followerId;
   private final LeaderSlot slot;
   private final TailRead tail = new TailRead();
   private boolean ended;
@@ -42,6 +45,8 @@ final class FrameFeed implements FrameSource {
     this.leader = leader;
     this.follower = follower;
     this.log = replica.log();
+    this.offsets = log.offsets();
+    this.followerId = follower.brokerId();
     this.slot = slot;
     this.logEndOffset = slot.endOffset();
   }
@@ -69,10 +74,10 @@ final class FrameFeed implements FrameSource {
   }
 
   private Fallback obstacle() {
-    if (replica.role() != leader || leader.follower(follower.brokerId()) != follower) {
+    if (replica.role() != leader || leader.follower(followerId) != follower) {
       return Fallback.ROLE_CHANGED;
     }
-    if (!replica.state().isInSync(follower.brokerId())) {
+    if (!replica.state().isInSync(followerId)) {
       return Fallback.NOT_IN_SYNC;
     }
     if (replica.leader() == null
@@ -81,12 +86,10 @@ final class FrameFeed implements FrameSource {
         || !guard.effects().isDiskSound()) {
       return Fallback.STORAGE;
     }
-    if (log.logEndOffset() < logEndOffset || log.logStartOffset() > follower.logEndOffset()) {
+    if (offsets.end() < logEndOffset || offsets.start() > follower.logEndOffset()) {
       return Fallback.LOG_MISMATCH;
     }
-    return replica.leaderThrottle(follower.brokerId()).applies()
-        ? Fallback.THROTTLED
-        : Fallback.NONE;
+    return replica.leaderThrottle(followerId).applies() ? Fallback.THROTTLED : Fallback.NONE;
   }
 
   /// Gives the slot whatever the step has changed.
@@ -94,7 +97,7 @@ final class FrameFeed implements FrameSource {
     if (!stays()) {
       return;
     }
-    long end = log.logEndOffset();
+    long end = offsets.end();
     if (end > logEndOffset) {
       follower.endIdle();
       if (slot.endOffset() == logEndOffset && offerTail()) {
@@ -103,10 +106,10 @@ final class FrameFeed implements FrameSource {
     }
     if (end != logEndOffset
         || replica.highWatermark() != highWatermark
-        || log.logStartOffset() != logStartOffset) {
+        || offsets.start() != logStartOffset) {
       logEndOffset = end;
       highWatermark = replica.highWatermark();
-      logStartOffset = log.logStartOffset();
+      logStartOffset = offsets.start();
       wakeIf(slot.update(end, highWatermark, logStartOffset));
     }
   }
@@ -114,7 +117,7 @@ final class FrameFeed implements FrameSource {
   /// @return false unless the batches at the slot's end are recent, and fit one row
   private boolean offerTail() {
     long start = slot.endOffset();
-    if (!log.readTail(start, slot.maxRowBytes(), log.logEndOffset(), tail)) {
+    if (!log.readTail(start, slot.maxRowBytes(), offsets.end(), tail)) {
       return false;
     }
     wakeIf(slot.offer(start, tail.nextOffset(), tail.file(), tail.position(), tail.length(), true));
@@ -125,7 +128,7 @@ final class FrameFeed implements FrameSource {
   private boolean offerFromLog() {
     DiskMonitor disk = replica.disk();
     long start = slot.endOffset();
-    long end = log.logEndOffset();
+    long end = offsets.end();
     if (disk.isBlocked()) {
       return false;
     }
@@ -142,11 +145,11 @@ final class FrameFeed implements FrameSource {
     long end;
     try {
       // Only a hint, which the follower compares with its log end (F3).
-      end = more ? log.offsetAfter(start, slice) : log.logEndOffset();
+      end = more ? log.offsetAfter(start, slice) : offsets.end();
     } catch (IOException _) {
       end = -1;
     }
-    if (end <= start || end > log.logEndOffset()) {
+    if (end <= start || end > offsets.end()) {
       slice.release();
       return false;
     }
@@ -160,7 +163,7 @@ final class FrameFeed implements FrameSource {
     synchronized (guard) {
       effects = guard.begin();
       replica.traffic().fetchRequests.incrementAndGet();
-      replica.traffic().onRead(follower.brokerId(), sentBytes);
+      replica.traffic().onRead(followerId, sentBytes);
       if (stays()) {
         Invariant.check(offset >= follower.logEndOffset(), "F6: a follower's progress goes back");
         noteProgress(offset, sentOffset, followerLogStart);
@@ -171,7 +174,7 @@ final class FrameFeed implements FrameSource {
   }
 
   private void noteProgress(long offset, long sentOffset, long followerLogStart) {
-    long end = log.logEndOffset();
+    long end = offsets.end();
     Invariant.check(sentOffset <= end, "F5: batches were sent beyond the log end");
     if (followerLogStart > follower.logStartOffset()) {
       // A deletion may wait for this.
@@ -207,7 +210,7 @@ final class FrameFeed implements FrameSource {
 
   private void end(Fallback reason) {
     if (!ended) {
-      LOG.debug("{}: broker {} leaves frames: {}", replica, follower.brokerId(), reason);
+      LOG.debug("{}: broker {} leaves frames: {}", replica, followerId, reason);
       ended = true;
       follower.endIdle();
       replica.leaderFrames().remove(this);

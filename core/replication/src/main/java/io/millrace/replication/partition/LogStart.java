@@ -26,7 +26,7 @@ final class LogStart {
   }
 
   boolean isDurable() {
-    return durable() == replica.log().logStartOffset();
+    return durable() == replica.offsets().start();
   }
 
   /// @param start may be older than the current log start offset
@@ -42,7 +42,7 @@ final class LogStart {
 
   /// Readers at the end of the log are not read again until they are notified.
   void signalIfMoved() {
-    long start = replica.log().logStartOffset();
+    long start = replica.offsets().start();
     if (start != signalled && replica.isUsable()) {
       signalled = start;
       replica.markProgress();

@@ -62,7 +62,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
       result.progress = replica.progress();
       result.highWatermark = replica.highWatermark();
       result.lastStableOffset = replica.stableOffset();
-      result.logStartOffset = replica.log().logStartOffset();
+      result.logStartOffset = replica.offsets().start();
       replica.traffic().fetchRequests.incrementAndGet();
       result.throttle = throttle(request.replicaId);
       if (request.sentOffset >= 0) {
@@ -143,8 +143,8 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     } else {
       end = replica.history().endForFollower(replica.view(), end);
     }
-    if (!end.isDefined() || request.fetchOffset < replica.log().logStartOffset()) {
-      return request.fetchOffset < replica.log().logStartOffset()
+    if (!end.isDefined() || request.fetchOffset < replica.offsets().start()) {
+      return request.fetchOffset < replica.offsets().start()
           ? Errors.OFFSET_OUT_OF_RANGE
           : beyondLog(request);
     }
@@ -153,7 +153,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
         // The reader may have just what is damaged here, and must not be told to cut it.
         return Errors.KAFKA_STORAGE_ERROR;
       }
-      if (readsCopy(request) && end.endOffset() == replica.log().logEndOffset()) {
+      if (readsCopy(request) && end.endOffset() == replica.offsets().end()) {
         return beyondLog(request);
       }
       result.diverging = end;
@@ -168,7 +168,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     if (readsCopy(request)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    if (replica.log().knownEnd() < replica.log().logEndOffset()) {
+    if (replica.log().knownEnd() < replica.offsets().end()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     return replica.leader() == null || replica.host().hearsOfMetadata()
@@ -203,12 +203,12 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   }
 
   private boolean isInLog(long offset) {
-    return offset >= replica.log().logStartOffset() && offset <= replica.log().logEndOffset();
+    return offset >= replica.offsets().start() && offset <= replica.offsets().end();
   }
 
   private long limit(ReadRequest request, ReadResult result) {
     return switch (request.isolation) {
-      case LOG_END -> replica.log().logEndOffset();
+      case LOG_END -> replica.offsets().end();
       case HIGH_WATERMARK -> result.highWatermark;
       case COMMITTED -> result.lastStableOffset;
     };
@@ -228,7 +228,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
     if (error != Errors.NONE) {
       replica.traffic().failedFetchRequests += Traffic.isFailure(error) ? 1 : 0;
       boolean beyond =
-          guard.effects().isDiskSound() && request.fetchOffset > replica.log().logEndOffset();
+          guard.effects().isDiskSound() && request.fetchOffset > replica.offsets().end();
       result.release();
       result.refuse(beyond ? beyondLog(request) : error);
     } else if (result.bytes() > 0) {

@@ -1,5 +1,6 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.LogOffsets;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.epoch.EpochEnd;
@@ -46,6 +47,7 @@ final class Replica {
   private final SuspendedSteps suspended = new SuspendedSteps(this);
 
   private PartitionLog log;
+  private LogOffsets offsets;
   private Lifecycle lifecycle = new Lifecycle.Online();
   private LeaderState state = LeaderState.UNKNOWN;
   private TopicSettings settings;
@@ -76,12 +78,13 @@ final class Replica {
     this.partition = partition;
     this.hosted = hosted;
     this.log = hosted.log();
+    this.offsets = log.offsets();
     this.host = host;
     this.racks = new MinInSyncRacks(host);
     this.settings = new TopicSettings(log.config(), 1);
     this.logStart = new LogStart(this, log.logStartOffset());
     this.highWatermark =
-        Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, log.logEndOffset()));
+        Math.max(log.localStartOffset(), Math.min(checkpointedHighWatermark, offsets.end()));
   }
 
   // Parts. The final ones may be taken without the guard.
@@ -162,6 +165,10 @@ final class Replica {
 
   PartitionLog log() {
     return log;
+  }
+
+  LogOffsets offsets() {
+    return offsets;
   }
 
   // Readers.
@@ -263,6 +270,7 @@ final class Replica {
   void replaceLog(PartitionLog copy, HostedLog location) {
     hosted = location;
     log = copy;
+    offsets = copy.offsets();
     limitLog();
     logStart.forgetStored();
     markProgress();
@@ -337,7 +345,7 @@ final class Replica {
                 role.describe(),
                 next.describe(),
                 state.leaderEpoch(),
-                log.logEndOffset(),
+                offsets.end(),
                 reason));
     role = next;
     leading = next instanceof LeaderReplica;
@@ -369,8 +377,8 @@ final class Replica {
 
   EpochEnd endOfEpoch(int epoch) {
     return history().copiesUpstream()
-        ? log.epochs().mirroredEndOffsetFor(epoch, log.logEndOffset())
-        : log.epochs().endOffsetFor(epoch, log.logEndOffset());
+        ? log.epochs().mirroredEndOffsetFor(epoch, offsets.end())
+        : log.epochs().endOffsetFor(epoch, offsets.end());
   }
 
   Errors leaderError() {
@@ -466,7 +474,7 @@ final class Replica {
   /// The offset that this replica acknowledges: its log end, or its synced end if the topic asks
   /// for fsync.
   long acknowledgedEnd() {
-    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : log.logEndOffset());
+    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : offsets.end());
   }
 
   /// The offset up to which `acks=1` writes are acknowledged.

@@ -35,7 +35,7 @@ final class ReplicaInvariants {
       return;
     }
     if (replica.isUsable()) {
-      long end = replica.log().logEndOffset();
+      long end = replica.offsets().end();
       check(replica.highWatermark() <= end, "O1: the high watermark is above the log end");
     }
     ReplicaRole role = replica.role();
@@ -57,7 +57,7 @@ final class ReplicaInvariants {
   }
 
   static void beforeRaise(Replica replica, long highWatermark) {
-    check(highWatermark <= replica.log().logEndOffset(), "O1: a commit beyond the log end");
+    check(highWatermark <= replica.offsets().end(), "O1: a commit beyond the log end");
     if (replica.role() instanceof LeaderReplica leader) {
       beforeCommit(replica, leader, highWatermark);
     }
