@@ -54,7 +54,7 @@ public final class IndexRepair {
   /// @param batches the segment's file
   public void build(DiskFile batches) throws IOException {
     try {
-      fresh.index(batches, size, corruption, intervalBytes);
+      fresh.indexer().index(batches, size, corruption, intervalBytes);
       fresh.sync();
     } finally {
       fresh.closeFiles();
@@ -71,7 +71,7 @@ public final class IndexRepair {
             && segment.corruption().ranges().equals(corruption);
     if (fits) {
       log.folder.onEntriesChanged();
-      segment.takeIndexes(fresh);
+      segment.indexer().takeIndexes(fresh);
     }
     Compactable.discard(log, fresh);
     return fits;

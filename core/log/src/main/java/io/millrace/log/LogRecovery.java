@@ -216,7 +216,7 @@ final class LogRecovery {
   private void rebuildIndexes(Segment segment, String reason) throws IOException {
     indexesWereSound = false;
     reports.rebuilt(segment.path(LogFiles.OFFSET_INDEX), reason);
-    segment.rebuildIndexes(log.config().indexIntervalBytes());
+    segment.indexer().rebuildIndexes(log.config().indexIntervalBytes());
   }
 
   /// Takes the log as it is, when the node left cleanly and everything was durable up to the end.
@@ -227,10 +227,10 @@ final class LogRecovery {
     Segment active = log.segments.active();
     long end;
     try {
-      end = active.prepareAppends();
+      end = active.indexer().prepareAppends();
     } catch (CorruptIndexException e) {
       rebuildIndexes(active, String.valueOf(e.getMessage()));
-      end = active.prepareAppends();
+      end = active.indexer().prepareAppends();
     }
     if (end != stored.recoveryPoint()) {
       // Left cleanly, yet with something behind the recovery point: damage that was found before.

@@ -70,7 +70,7 @@ final class LogTruncation {
     if (place.position() < active.size()) {
       active.truncateToPosition(place.position(), place.end());
     }
-    log.offsets.truncateTo(Math.max(active.prepareAppends(), active.baseOffset()));
+    log.offsets.truncateTo(Math.max(active.indexer().prepareAppends(), active.baseOffset()));
     boolean keepsUnflushed = active.size() > 0 && progress.recoveryPoint() < log.offsets.end();
     if (!keepsUnflushed) {
       active.sync();

@@ -83,7 +83,7 @@ public final class RangeRepair {
   /// the log has changed since the view was taken. The caller closes them.
   public @Nullable StoredIndexes storedIndexes(ScrubView view) throws IOException {
     Segment segment = unchanged(view);
-    return segment == null ? null : segment.storedIndexes();
+    return segment == null ? null : segment.indexer().storedIndexes();
   }
 
   /// For a sealed segment; null if its transaction index cannot be checked.
@@ -234,7 +234,7 @@ public final class RangeRepair {
   public void onSynced(CorruptRange range) throws IOException {
     Segment segment = lastDamageOf(range);
     if (segment != null) {
-      segment.rebuildIndexes(log.config().indexIntervalBytes());
+      segment.indexer().rebuildIndexes(log.config().indexIntervalBytes());
       forget(range, segment);
       if (log.damage.isEmpty()) {
         new ProducerRecovery(log).afterRepair();

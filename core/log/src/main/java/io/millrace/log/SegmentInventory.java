@@ -156,7 +156,7 @@ public final class SegmentInventory {
       Set<String> names = new LinkedHashSet<>(log.disk.list(log.dir()));
       Segment segment = log.openSegment(names, base, 0);
       SegmentFiles.markGap(segment, entry.endOffset());
-      segment.rebuildIndexes(log.config().indexIntervalBytes());
+      segment.indexer().rebuildIndexes(log.config().indexIntervalBytes());
       int replaced = log.segments.at(base) == null ? 0 : 1;
       log.segments
           .replace(log.segments.floor(base - 1) + 1, replaced, segment)

@@ -272,7 +272,7 @@ final class StoredLog {
         }
         folder.onContentChanged();
         reports().rebuilt(segment.path(LogFiles.OFFSET_INDEX), String.valueOf(e.getMessage()));
-        segment.rebuildIndexes(config.indexIntervalBytes());
+        segment.indexer().rebuildIndexes(config.indexIntervalBytes());
       }
     }
   }

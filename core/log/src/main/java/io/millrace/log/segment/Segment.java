@@ -25,16 +25,14 @@ public final class Segment {
   /// What was appended last, up to this size, is taken to be in the page cache still.
   static final int RECENT_BYTES = 1 << 20;
 
-  private static final int SCAN_BYTES = 1 << 16;
-
   private final Disk disk;
   private final long baseOffset;
-  private final ScanMemory lookups;
   private final SegmentIndexes indexes;
   private final SegmentTimes times;
   private final RecentBatches recent;
   private final SegmentCorruption corruption = new SegmentCorruption();
   private final SegmentSearch search;
+  private final SegmentIndexer indexer;
   private final long createdMs;
   private final long jitterMs;
   private Path dir;
@@ -44,13 +42,9 @@ public final class Segment {
   private boolean fileWanted;
 
   private int size;
-  private int bytesSinceIndexEntry;
 
   /// Where the appends of this process began.
   private int appendedFrom;
-
-  /// The offset index was made anew, and ended where batches could not be walked any more.
-  private boolean indexesEndEarly;
 
   private Segment(
       Disk disk,
@@ -63,11 +57,11 @@ public final class Segment {
     this.disk = disk;
     this.dir = dir;
     this.baseOffset = baseOffset;
-    this.lookups = lookups;
     this.indexes = indexes;
     this.times = new SegmentTimes(indexes.times());
     this.recent = new RecentBatches(baseOffset);
     this.search = new SegmentSearch(this, lookups, recent);
+    this.indexer = new SegmentIndexer(this, disk, lookups, indexes, times);
     this.createdMs = createdMs;
     this.jitterMs = jitterMs;
   }
@@ -138,6 +132,10 @@ public final class Segment {
 
   public RecentBatches recent() {
     return recent;
+  }
+
+  public SegmentIndexer indexer() {
+    return indexer;
   }
 
   public SegmentSearch search() {
@@ -212,7 +210,7 @@ public final class Segment {
     }
     for (int at = position; at < position + length; ) {
       int batchSize = BatchHeader.sizeInBytes(bytes, at);
-      noteBatch(
+      indexer.noteBatch(
           BatchHeader.baseOffset(bytes, at),
           BatchHeader.lastOffset(bytes, at),
           BatchHeader.maxTimestamp(bytes, at),
@@ -222,26 +220,6 @@ public final class Segment {
       size += batchSize;
       at += batchSize;
     }
-  }
-
-  /// Indexes one batch that lies at `position`, the next one behind those noted before.
-  void noteBatch(
-      long batchBaseOffset,
-      long batchLastOffset,
-      long batchMaxTimestamp,
-      int position,
-      int batchSize,
-      int indexIntervalBytes)
-      throws IOException {
-    times.note(batchMaxTimestamp, batchLastOffset, position == 0);
-    if (bytesSinceIndexEntry > indexIntervalBytes) {
-      offsetIndex().append(batchLastOffset, position);
-      timeIndex().maybeAppend(times.max(), times.maxOffset());
-      timeIndex().file().maybeWrite(IndexFile.WRITTEN_TOGETHER);
-      bytesSinceIndexEntry = 0;
-    }
-    bytesSinceIndexEntry += batchSize;
-    recent.add(batchBaseOffset, batchLastOffset, position, batchSize);
   }
 
   /// Largest timestamp of a batch, -1 when there is none. For a segment that was found on disk it
@@ -345,40 +323,7 @@ public final class Segment {
     if (position == 0) {
       times.forgetFirst();
     }
-    remeasure();
-  }
-
-  /// Reads again what the batches behind the last index entry tell.
-  private void remeasure() throws IOException {
-    times.readIndex();
-    OffsetIndex.Entry from = offsetIndex().floor(times.maxOffset());
-    BatchScanner scanner = scan(from.position(), ScanMemory.LOOKUP_BYTES, false);
-    while (corruption.next(scanner)) {
-      times.note(scanner.maxTimestamp(), scanner.lastOffset(), false);
-    }
-    bytesSinceIndexEntry = size - offsetIndex().last().position();
-  }
-
-  /// Recovery is about to note the batches from `position` on again: the first `entries` of the
-  /// offset index stay, and what the time index says of offsets below `offset`.
-  void beginRebuild(int position, long offset, int entries) throws IOException {
-    offsetIndex().truncate(entries);
-    timeIndex().truncateTo(offset);
-    recent.clear();
-    search.forgetLookups();
-    times.readIndex();
-    times.forgetFirst();
-    bytesSinceIndexEntry = 0;
-    if (position > 0) {
-      // The batch there had an entry before and gets it again.
-      indexNextBatch();
-    }
-  }
-
-  /// The next batch to be noted gets an index entry: a scan from an entry before it does not reach
-  /// it.
-  void indexNextBatch() {
-    bytesSinceIndexEntry = Integer.MAX_VALUE / 2;
+    indexer.remeasure();
   }
 
   /// Recovery has noted all batches; the file ends at `position`.
@@ -391,91 +336,6 @@ public final class Segment {
     size = position;
     if (position == 0) {
       times.forgetFirst();
-    }
-  }
-
-  /// Makes the indexes anew from the batches' headers.
-  public void rebuildIndexes(int indexIntervalBytes) throws IOException {
-    indexes.ensureFiles();
-    timeIndex().truncate(0);
-    beginRebuild(0, baseOffset, 0);
-    index(scan(0, SCAN_BYTES, false), indexIntervalBytes);
-  }
-
-  /// Indexes the batches of another segment with the same base offset. This one is empty.
-  ///
-  /// @param size bytes of batches
-  /// @param corrupt what is known to be corrupt among them
-  public void index(DiskFile batches, int size, List<CorruptRange> corrupt, int indexIntervalBytes)
-      throws IOException {
-    corrupt.forEach(corruption::add);
-    index(new BatchScanner(batches, 0, size, SCAN_BYTES, false), indexIntervalBytes);
-  }
-
-  private void index(BatchScanner scanner, int indexIntervalBytes) throws IOException {
-    while (corruption.next(scanner)) {
-      noteBatch(
-          scanner.baseOffset(),
-          scanner.lastOffset(),
-          scanner.maxTimestamp(),
-          (int) scanner.position(),
-          scanner.size(),
-          indexIntervalBytes);
-    }
-    indexesEndEarly = scanner.stop() != BatchScanner.Stop.END;
-    seal();
-  }
-
-  /// The indexes as they lie on disk. For a segment that takes no more appends.
-  public StoredIndexes storedIndexes() throws IOException {
-    return new StoredIndexes(
-        offsetIndex().reopened(disk), timeIndex().reopened(disk), size, !indexesEndEarly);
-  }
-
-  /// Takes the index files of `fresh`, which has indexed the batches of this segment.
-  public void takeIndexes(Segment fresh) throws IOException {
-    settleFlush();
-    for (String suffix : List.of(LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX)) {
-      disk.rename(fresh.path(suffix), path(suffix));
-    }
-    if (fresh.abortedCount() > 0) {
-      disk.rename(fresh.path(LogFiles.TRANSACTION_INDEX), path(LogFiles.TRANSACTION_INDEX));
-      indexes.transactions().replaced(fresh.abortedCount());
-    }
-    offsetIndex().replacedBy(fresh.offsetIndex());
-    timeIndex().replacedBy(fresh.timeIndex());
-    times.readIndex();
-    times.forgetFirst();
-    recent.clear();
-    bytesSinceIndexEntry = fresh.bytesSinceIndexEntry;
-    indexesEndEarly = fresh.indexesEndEarly;
-  }
-
-  /// Makes an opened segment ready to take appends: reads, once, the few batches behind the last
-  /// entries of the indexes.
-  ///
-  /// @return the offset behind the last batch; -1 when the file does not end with a whole batch:
-  ///   then it is not ready
-  /// @throws CorruptIndexException when the index leads to what is no batch
-  public long prepareAppends() throws IOException {
-    times.readIndex();
-    ByteBuffer buffer = lookups.take();
-    try {
-      BatchScanner scanner = search.scannerFrom(Long.MAX_VALUE, buffer);
-      int lastIndexed = (int) scanner.position();
-      if (offsetIndex().floor(times.maxOffset()).position() != lastIndexed) {
-        // Timestamps may have stood still, or gone back, for longer than an index interval.
-        scanner = search.scannerFrom(times.maxOffset(), buffer);
-      }
-      long next = baseOffset;
-      while (corruption.next(scanner)) {
-        times.note(scanner.maxTimestamp(), scanner.lastOffset(), false);
-        next = scanner.lastOffset() + 1;
-      }
-      bytesSinceIndexEntry = size - lastIndexed;
-      return scanner.stop() == BatchScanner.Stop.END ? Math.max(next, corruption.nextOffset()) : -1;
-    } finally {
-      lookups.giveBack(buffer);
     }
   }
 

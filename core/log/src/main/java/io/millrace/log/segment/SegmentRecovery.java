@@ -114,7 +114,7 @@ public final class SegmentRecovery {
         return entry.position();
       }
     }
-    segment.beginRebuild(0, segment.baseOffset(), 0);
+    segment.indexer().beginRebuild(0, segment.baseOffset(), 0);
     return 0;
   }
 
@@ -165,7 +165,7 @@ public final class SegmentRecovery {
       scanner.seek(resumed);
       scanner.next();
       addDamage(scanner.baseOffset(), (int) resumed);
-      segment.indexNextBatch();
+      segment.indexer().indexNextBatch();
       note(scanner);
     }
     segment.endRebuild((int) endPosition, cut || remnant);
@@ -268,7 +268,7 @@ public final class SegmentRecovery {
         return entry.position();
       }
     }
-    segment.beginRebuild(0, segment.baseOffset(), 0);
+    segment.indexer().beginRebuild(0, segment.baseOffset(), 0);
     return 0;
   }
 
@@ -282,7 +282,7 @@ public final class SegmentRecovery {
       return false;
     }
     nextOffset = probe.baseOffset();
-    segment.beginRebuild(entry.position(), probe.baseOffset(), entry.index());
+    segment.indexer().beginRebuild(entry.position(), probe.baseOffset(), entry.index());
     return true;
   }
 
@@ -311,13 +311,15 @@ public final class SegmentRecovery {
   }
 
   private void note(BatchScanner batch) throws IOException {
-    segment.noteBatch(
-        batch.baseOffset(),
-        batch.lastOffset(),
-        batch.maxTimestamp(),
-        (int) batch.position(),
-        batch.size(),
-        indexIntervalBytes);
+    segment
+        .indexer()
+        .noteBatch(
+            batch.baseOffset(),
+            batch.lastOffset(),
+            batch.maxTimestamp(),
+            (int) batch.position(),
+            batch.size(),
+            indexIntervalBytes);
     int epoch = batch.leaderEpoch();
     if (epoch >= 0) {
       epochs.assign(epoch, batch.baseOffset());
