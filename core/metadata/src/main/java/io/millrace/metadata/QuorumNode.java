@@ -228,7 +228,7 @@ public final class QuorumNode {
             metadataLoop,
             identity.directoryIds().keySet(),
             raft.history(),
-            raft::commitPoint);
+            raft.commits()::commitPoint);
     restoreCheck = new RestoreCheck(metadataLoop, channel, images::image, raft.history());
     images.add((_, image, _) -> raft.history().onImage(image));
     images.add((delta, image, _) -> markers.onImage(delta, image));
@@ -439,8 +439,9 @@ public final class QuorumNode {
   ///
   /// @param onResult receives, on the loop `metadata`, whether the metadata was restored
   public void detectRestore(MetadataImage image, Consumer<Boolean> onResult) {
-    raft.checkForLostCommits(
-        lost -> metadataLoop.execute(() -> onResult.accept(restoreCheck.detect(image, lost))));
+    raft.commits()
+        .checkForLostCommits(
+            lost -> metadataLoop.execute(() -> onResult.accept(restoreCheck.detect(image, lost))));
   }
 
   /// Completes the [RestoreCheck]. On the loop `metadata`, before the logs are used.

@@ -46,9 +46,11 @@ public final class Activation implements RaftClient.Listener<ApiMessageAndVersio
   @Override
   public void handleLeaderChange(LeaderAndEpoch leader) {
     if (leader.isLeader(nodeId)) {
-      boolean coldStart = !wasActive && raft.isColdStart();
+      boolean coldStart = !wasActive && raft.commits().isColdStart();
       int restores =
-          coldStart && raft.hasLostCommits() ? raft.history().restores().orElse(0) + 1 : 0;
+          coldStart && raft.commits().hasLostCommits()
+              ? raft.history().restores().orElse(0) + 1
+              : 0;
       IdentityRecords.write(controller, incarnation, coldStart ? producerIdGap : 0, restores);
       wasActive = true;
     }

@@ -6,7 +6,6 @@ import io.millrace.log.LogOpenState;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogReports;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.RetentionResult;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
@@ -34,7 +32,6 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Records;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.Isolation;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LogAppendInfo;
@@ -46,7 +43,6 @@ import org.apache.kafka.raft.ValidOffsetAndEpoch;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotReader;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
-import org.apache.kafka.snapshot.Snapshots;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,9 +82,8 @@ public final class MetadataLog implements RaftLog {
   private final World world;
   private final PartitionLog log;
   private final SnapshotFiles snapshots;
-  private final MetadataLogConfig config;
-  private final EventLoop loop;
   private final SpaceReserve reserve;
+  private final MetadataRetention retention;
   private IntConsumer onLeaderSync = _ -> {};
   private LongConsumer onCut = _ -> {};
   private LongConsumer truncationCheck = _ -> {};
@@ -102,10 +97,9 @@ public final class MetadataLog implements RaftLog {
       SnapshotFiles snapshots,
       MetadataLogConfig config) {
     this.world = world;
-    this.loop = loop;
     this.log = log;
     this.snapshots = snapshots;
-    this.config = config;
+    this.retention = new MetadataRetention(world, loop, log, snapshots, config);
     this.reserve = new SpaceReserve(world.disk(), log.dir().resolveSibling("."));
     this.endOffset = new LogOffsetMetadata(log.logEndOffset());
     this.highWatermark = new LogOffsetMetadata(log.logStartOffset());
@@ -248,25 +242,8 @@ public final class MetadataLog implements RaftLog {
     };
   }
 
-  /// See [SpaceReserve#maintain]. Blocks.
-  void maintainReserve() {
-    reserve.maintain();
-  }
-
-  /// Gives the room away that was set aside.
-  ///
-  /// @return whether there was any
-  boolean spendReserve() throws IOException {
-    return reserve.spend();
-  }
-
-  /// Whether the disk is full and the reserve used: raft must rest.
-  boolean waitsForRoom() {
-    try {
-      return reserve.isSpent();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  SpaceReserve reserve() {
+    return reserve;
   }
 
   @Override
@@ -379,7 +356,7 @@ public final class MetadataLog implements RaftLog {
       highWatermark = new LogOffsetMetadata(latest.offset());
       // Below the start: the snapshot itself is to be read.
       onCut.accept(latest.offset() - 1);
-      deleteLater(snapshots.forgetBefore(latest));
+      retention.deleteLater(snapshots.forgetBefore(latest));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -397,55 +374,13 @@ public final class MetadataLog implements RaftLog {
 
   @Override
   public boolean deleteBeforeSnapshot(OffsetAndEpoch snapshotId) {
-    return deleteBefore(snapshotId, "a newer snapshot replaces it");
+    return retention.deleteBefore(
+        snapshotId, highWatermark.offset(), "a newer snapshot replaces it");
   }
 
-  private boolean deleteBefore(OffsetAndEpoch id, String reason) {
-    OffsetAndEpoch latest = latestSnapshotId().orElse(null);
-    if (latest == null
-        || !snapshots.contains(id)
-        || id.offset() <= log.logStartOffset()
-        || id.offset() > latest.offset()) {
-      return false;
-    }
-    try {
-      if (!log.incrementLogStartOffset(id.offset())) {
-        return false;
-      }
-      RetentionResult retention =
-          log.retention(world.clock().wallMs(), highWatermark.offset()).apply();
-      List<Path> forgotten = snapshots.forgetBefore(id);
-      LOG.info(
-          "Metadata before snapshot {} is deleted: {} ({} snapshots, {} segments)",
-          id,
-          reason,
-          forgotten.size(),
-          retention.deletedSegments());
-      deleteLater(retention.files());
-      deleteLater(forgotten);
-      return retention.deletedSegments() > 0 || !forgotten.isEmpty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void deleteLater(List<Path> files) {
-    if (files.isEmpty()) {
-      return;
-    }
-    loop.schedule(
-        config.internalDeleteDelayMillis() * 1_000_000,
-        () -> world.workers().execute(() -> delete(files)));
-  }
-
-  private void delete(List<Path> files) {
-    for (Path file : files) {
-      try {
-        world.disk().delete(file);
-      } catch (IOException e) {
-        LOG.warn("Could not delete {}; the next start will", file, e);
-      }
-    }
+  @Override
+  public boolean maybeClean() {
+    return retention.maybeClean(highWatermark.offset());
   }
 
   @Override
@@ -464,43 +399,6 @@ public final class MetadataLog implements RaftLog {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /// Drops the oldest snapshot, and the log up to the next one, while log and snapshots together
-  /// exceed `metadata.max.retention.bytes` or the oldest is older than `metadata.max.retention.ms`.
-  /// The newest snapshot always stays.
-  @Override
-  public boolean maybeClean() {
-    boolean cleaned = false;
-    List<OffsetAndEpoch> ids = snapshots.ids();
-    for (int i = 0; i + 1 < ids.size(); i++) {
-      String breach = retentionBreach(ids.get(i));
-      if (breach == null || !deleteBefore(ids.get(i + 1), breach)) {
-        break;
-      }
-      cleaned = true;
-    }
-    return cleaned;
-  }
-
-  private @Nullable String retentionBreach(OffsetAndEpoch oldest) {
-    long bytes = log.size() + snapshots.totalBytes();
-    if (config.retentionMaxBytes() >= 0 && bytes > config.retentionMaxBytes()) {
-      return bytes + " bytes exceed metadata.max.retention.bytes=" + config.retentionMaxBytes();
-    }
-    if (config.retentionMillis() < 0) {
-      return null;
-    }
-    RawSnapshotReader reader = snapshots.read(oldest).orElse(null);
-    if (reader == null) {
-      return null;
-    }
-    long age =
-        world.clock().expiryMs()
-            - Snapshots.lastContainedLogTimestamp(reader, new LogContext("[MetadataLog] "));
-    return age > config.retentionMillis()
-        ? "its age of " + age + " ms exceeds metadata.max.retention.ms=" + config.retentionMillis()
-        : null;
   }
 
   @Override

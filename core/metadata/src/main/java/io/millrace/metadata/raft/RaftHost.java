@@ -3,18 +3,15 @@ package io.millrace.metadata.raft;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
-import io.millrace.metadata.identity.CommitPoint;
 import io.millrace.metadata.identity.NodeHistory;
 import io.millrace.metadata.identity.NodeProcess;
-import io.millrace.metadata.identity.PeerState;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.Timer;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,22 +19,15 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.message.BeginQuorumEpochRequestData;
-import org.apache.kafka.common.message.EndQuorumEpochRequestData;
-import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
-import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.raft.Endpoints;
-import org.apache.kafka.raft.ExternalKRaftMetrics;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.MetadataLogConfig;
@@ -58,35 +48,16 @@ import org.slf4j.LoggerFactory;
 /// Hosts Kafka's `KafkaRaftClient`: our log, network, clock and randomness under it, and a pump
 /// around it that never blocks.
 ///
-/// Everything runs on the loop `raft`, which has a thread of its own in production because its
-/// appends wait for the disk. The pump polls the client until it has nothing left to do, then sets
-/// a timer for when it wants to be polled again; requests, answers and appends wake it before. A
-/// poll that throws has found a broken invariant or a broken disk: the client is never polled again
-/// and the node is told to stop.
+/// Everything runs on the loop `raft`, which has its own thread because appends wait for the disk.
 public final class RaftHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
 
-  /// Polls in one step of the loop, so that what others post gets its turn.
-  private static final int POLLS_PER_STEP = 256;
-
-  /// So many polls in a row that ask to be repeated at once, although nothing has come, are
-  /// pointless: the client of an observer does so for as long as it reaches nobody (Kafka 4.4.0: no
-  /// rest is left of a fetch timeout that is over).
-  private static final int MOST_POINTLESS_POLLS = 16;
-
-  /// What comes of them then. Whatever comes from outside ends it.
-  private static final long POINTLESS_REST_MS = 10;
-
-  /// At most this long between two polls.
   private static final long LONGEST_REST_MS = 60_000;
 
-  /// The same where there are others whose silence counts: a process that is stopped while it rests
+  /// Applies where there are others whose silence counts: a process that is stopped while it rests
   /// takes no more than this, and [RunningClock#GRACE_NANOS], for theirs.
   private static final long LONGEST_REST_AMONG_OTHERS_MS = 250;
-
-  /// How often a full disk is looked at.
-  private static final long ROOM_CHECK_MS = 250;
 
   /// A start has better things to do at first.
   private static final long RESERVE_DELAY_MS = 5_000;
@@ -94,12 +65,6 @@ public final class RaftHost {
   /// How long a leader that stops waits for a successor. Where there is none to be had, waiting
   /// longer helps nobody.
   private static final int SHUTDOWN_TIMEOUT_MS = 1_000;
-
-  private enum State {
-    NEW,
-    RUNNING,
-    STOPPED
-  }
 
   private final EventLoop loop;
   private final RunningClock clock;
@@ -110,11 +75,13 @@ public final class RaftHost {
   private final MetadataLog log;
   private final QuorumStateFile voteFile;
   private final String clusterId;
-  private final Endpoints localListeners;
   private final Map<Integer, InetSocketAddress> staticVoters;
   private volatile Membership membership = Membership.UNKNOWN;
   private final Metrics metrics;
-  private final RaftQueue queue;
+  private final Endpoints localListeners;
+  private final RaftPump pump;
+  private final RaftRequests requests;
+  private final PeriodicTask reserveUpkeep;
   private final QuorumRoute route;
   private final RaftChannel channel;
   private final ListenerFanOut listeners;
@@ -124,18 +91,10 @@ public final class RaftHost {
   private final NodeHistory history;
   private final CommittedHistory committed;
   private final PeerVerifier verifier;
-  private final RaftInbox inbox;
   private final LocalSignals signals;
   private final Succession succession;
-  private final LeaderPulse pulse;
   private final LogContext logContext;
   private final BiConsumer<String, Throwable> onFault;
-  private int pointlessPolls;
-  private State state = State.NEW;
-  private boolean stopping;
-
-  private @Nullable Timer rest;
-  private @Nullable Timer reserveTimer;
 
   private RaftHost(
       World world,
@@ -155,22 +114,23 @@ public final class RaftHost {
             log, identity.metadataDirectory().resolve(MetadataLog.FOLDER), history.commits());
     this.onFault = onFault;
     this.clock = new RunningClock(world.clock(), "The loop raft");
+    this.pump = new RaftPump(loop, clock, log.reserve(), new Polls(), this::admit);
     this.time = KafkaTime.steady(clock, this::pace);
     this.pace = new Pace(clock);
     var failures = new ControllerFailures();
     this.following = new FollowWatch(clock, failures);
     this.timings = QuorumTimings.of(settings, identity.nodeId());
     this.clusterId = identity.clusterId();
-    this.localListeners = localListeners(endpoints);
+    this.localListeners = RaftAddresses.localListeners(endpoints);
     this.staticVoters = settings.staticVoters();
     this.logContext = new LogContext("[Raft id=" + identity.nodeId() + "] ");
     this.voteFile =
         new QuorumStateFile(
             world.disk(),
             identity.metadataDirectory().resolve(MetadataLog.FOLDER),
-            log::spendReserve);
+            log.reserve()::spend);
     this.metrics = new Metrics(time);
-    this.queue = new RaftQueue(loop, this::pump, this::admit);
+    this.reserveUpkeep = new PeriodicTask(RESERVE_DELAY_MS, log.reserve()::maintain);
     this.route = new QuorumRoute(controllers);
     this.channel =
         new RaftChannel(
@@ -189,7 +149,7 @@ public final class RaftHost {
             identity.metadataDirectoryId(),
             new MetadataRecordSerde(),
             channel,
-            queue,
+            pump.queue(),
             log,
             new GrowingBatches(),
             time,
@@ -197,12 +157,12 @@ public final class RaftHost {
             timings.fetchMaxWaitMs(),
             settings.isController(),
             identity.clusterId(),
-            bootstrapServers(settings, endpoints),
-            localListeners(endpoints),
+            RaftAddresses.bootstrapServers(settings, endpoints),
+            localListeners,
             logContext,
             Random.from(world.entropy().stream("raft")),
             timings.config());
-    this.inbox = new RaftInbox(client, time, world.clock());
+    var inbox = new RaftInbox(client, time, world.clock());
     this.signals =
         new LocalSignals(
             identity.nodeId(),
@@ -214,13 +174,13 @@ public final class RaftHost {
             inbox,
             pace::silentNanos);
     this.succession = new Succession(loop, signals);
-    this.pulse =
+    var pulse =
         new LeaderPulse(
             loop,
             world.loops().getFirst(),
             world.clock(),
             identity.nodeId(),
-            localListeners(endpoints),
+            localListeners,
             timings);
     log.onLeaderSync(pulse::onSync);
     log.onCut(offset -> RaftClients.readAgainFrom(client, offset));
@@ -241,6 +201,8 @@ public final class RaftHost {
             NodeProcess.of(world.disk(), settings, identity, endpoints),
             clock,
             () -> (world.clock().nanos() - startedNanos) / 1_000_000);
+    this.requests =
+        new RaftRequests(loop, clusterId, pump, inbox, succession, pulse, verifier, channel);
     log.beforeTruncation(committed::checkLogEnd);
     client.register(listeners);
   }
@@ -268,28 +230,6 @@ public final class RaftHost {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-  }
-
-  private static List<InetSocketAddress> bootstrapServers(
-      QuorumSettings settings, QuorumEndpoints endpoints) {
-    List<InetSocketAddress> servers = settings.bootstrapServers();
-    if (!servers.isEmpty() || !settings.staticVoters().isEmpty()) {
-      return servers;
-    }
-    // The client demands a place to look for a leader. A quorum of one has nobody else.
-    return endpoints.controller().stream().limit(1).map(RaftHost::address).toList();
-  }
-
-  private static Endpoints localListeners(QuorumEndpoints endpoints) {
-    Map<ListenerName, InetSocketAddress> addresses = new LinkedHashMap<>();
-    for (Endpoint endpoint : endpoints.controller()) {
-      addresses.put(ListenerName.normalised(endpoint.listener()), address(endpoint));
-    }
-    return Endpoints.fromInetSocketAddresses(addresses);
-  }
-
-  private static InetSocketAddress address(Endpoint endpoint) {
-    return InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port());
   }
 
   /// The client for the controller and the image; listeners register before [#start], in the order
@@ -323,42 +263,8 @@ public final class RaftHost {
     return history;
   }
 
-  /// The latest commit; [CommitPoint#NONE] until an empty or restored log has caught up. Any
-  /// thread.
-  public CommitPoint commitPoint() {
-    return committed.isBehind() ? CommitPoint.NONE : committed.latest();
-  }
-
-  /// Reports whether the log has no such batch, and the [#commitPoint] at that time. Any thread.
-  public void checkForCommit(CommitPoint point, BiConsumer<Boolean, CommitPoint> onResult) {
-    ifRunning(() -> onResult.accept(committed.lacks(point), commitPoint()));
-  }
-
-  /// Whether this process has never followed a leader. Loop `raft`.
-  public boolean isColdStart() {
-    return !committed.hasFollowed();
-  }
-
-  /// Whether the log lacks a commit of the [#history]. Loop `raft`.
-  public boolean hasLostCommits() {
-    return history.commits().stream().anyMatch(committed::lacks);
-  }
-
-  /// Reports [#hasLostCommits] on the raft loop. Any thread.
-  public void checkForLostCommits(Consumer<Boolean> onResult) {
-    ifRunning(() -> onResult.accept(hasLostCommits()));
-  }
-
-  private void ifRunning(Runnable step) {
-    loop.execute(() -> {
-      try {
-        if (state == State.RUNNING) {
-          step.run();
-        }
-      } catch (RuntimeException e) {
-        fail(e);
-      }
-    });
+  public RaftCommits commits() {
+    return new RaftCommits(pump, committed, history);
   }
 
   /// Kafka's metrics of the raft client.
@@ -373,88 +279,49 @@ public final class RaftHost {
   public void start(Runnable onInitialized) {
     loop.execute(() -> {
       try {
-        client.initialize(staticVoters, voteFile, metrics, NO_EXTERNAL_METRICS);
+        client.initialize(staticVoters, voteFile, metrics, _ -> {});
       } catch (Throwable t) {
-        fail(t);
+        pump.fail(t);
         return;
       }
-      state = State.RUNNING;
-      onInitialized.run();
-      reserveTimer = loop.schedule(RESERVE_DELAY_MS * 1_000_000, this::maintainReserve);
-      pump();
+      reserveUpkeep.start(loop);
+      pump.start(onInitialized);
     });
   }
 
-  private void maintainReserve() {
-    if (state == State.RUNNING) {
-      log.maintainReserve();
-      reserveTimer = loop.schedule(RESERVE_DELAY_MS * 1_000_000, this::maintainReserve);
+  private final class Polls implements RaftPump.Client {
+    @Override
+    public void poll() {
+      route.choose(listener -> RaftClients.reachesPeers(client, listener));
+      voteFile.during(client::poll);
+      committed.advance(RaftClients.leads(client));
+      membership = Membership.of(client);
+    }
+
+    @Override
+    public long maxWaitMs() {
+      return RaftClients.isOnlyVoter(client) ? LONGEST_REST_MS : LONGEST_REST_AMONG_OTHERS_MS;
+    }
+
+    @Override
+    public void beforeWait() {
+      if (RaftClients.leads(client)) {
+        following.onCurrent(client.highWatermark());
+      } else if (!pump.isShuttingDown()) {
+        following.look(RaftClients.leaderId(client).orElse(-1), client.highWatermark());
+      }
+    }
+
+    @Override
+    public void onFailure(Throwable cause) {
+      reserveUpkeep.stop();
+      succession.close();
+      channel.close();
+      onFault.accept("The raft client failed", cause);
     }
   }
 
-  private void pump() {
-    if (state != State.RUNNING) {
-      return;
-    }
-    if (rest != null) {
-      rest.cancel();
-      rest = null;
-    }
-    for (int i = 0; i < POLLS_PER_STEP; i++) {
-      clock.runs(0);
-      queue.beginPoll();
-      try {
-        if (!stopping && log.waitsForRoom()) {
-          restFor(ROOM_CHECK_MS);
-          return;
-        }
-        route.choose(listener -> RaftClients.reachesPeers(client, listener));
-        voteFile.during(client::poll);
-        committed.advance(RaftClients.leads(client));
-        membership = Membership.of(client);
-      } catch (Throwable t) {
-        fail(t);
-        return;
-      }
-      if (state != State.RUNNING) {
-        return;
-      }
-      long restMs = queue.restMs();
-      if (restMs > 0) {
-        pointlessPolls = 0;
-        restFor(Math.min(restMs, longestRestMs()));
-        return;
-      }
-      pointlessPolls = queue.isBusy() ? 0 : pointlessPolls + 1;
-      if (pointlessPolls >= MOST_POINTLESS_POLLS) {
-        restFor(POINTLESS_REST_MS);
-        return;
-      }
-    }
-    loop.execute(this::pump);
-  }
-
-  private long longestRestMs() {
-    return RaftClients.isOnlyVoter(client) ? LONGEST_REST_MS : LONGEST_REST_AMONG_OTHERS_MS;
-  }
-
-  private void restFor(long ms) {
-    lookWhetherItFollows();
-    long nanos = ms * 1_000_000;
-    clock.runs(nanos);
-    rest = loop.schedule(nanos, this::pump);
-  }
-
-  private void fail(Throwable cause) {
-    state = State.STOPPED;
-    succession.close();
-    channel.close();
-    onFault.accept("The raft client failed", cause);
-  }
-
-  /// Takes a request of the quorum that came in on a controller listener: Fetch, FetchSnapshot,
-  /// Vote, BeginQuorumEpoch, EndQuorumEpoch, DescribeQuorum, AddRaftVoter, RemoveRaftVoter,
-  /// UpdateRaftVoter. Any thread.
+  /// Takes a Raft request that arrived on a controller listener. Any thread.
   ///
   /// @param listener the listener that it came in on
   /// @param onResponse gets the answer once, on any thread; a Fetch answer's records lie in memory
@@ -463,70 +330,19 @@ public final class RaftHost {
       RequestHeaderData header,
       ApiMessage request,
       Consumer<ApiMessage> onResponse) {
-    if (!RequestForm.isSound(request)) {
-      onResponse.accept(RaftGate.errorResponse(request, Errors.INVALID_REQUEST));
-      return;
-    }
-    Consumer<ApiMessage> onAnswer =
-        request instanceof FetchRequestData fetch
-            ? pulse.watch(listener, header.requestApiVersion(), fetch, onResponse)
-            : onResponse;
-    Consumer<ApiMessage> withState =
-        response -> {
-          if (PeerState.in(request) != null) {
-            attachState(response);
-          }
-          onAnswer.accept(response);
-        };
-    // On the loop, so that the response is completed there too.
-    Runnable toClient = () -> inbox.deliver(listener, header, request, withState);
-    // No switch over the kinds, which costs the first election of a process (decision 10).
-    if (request instanceof VoteRequestData vote
-        && clusterId.equals(vote.clusterId())
-        && Succession.isPreVote(vote)) {
-      loop.execute(() -> {
-        if (state == State.RUNNING) {
-          succession.onPreVote(vote, header.requestApiVersion(), onResponse::accept, toClient);
-        } else {
-          toClient.run();
-        }
-      });
-    } else if (request instanceof EndQuorumEpochRequestData resignation) {
-      loop.execute(() -> {
-        toClient.run();
-        if (state == State.RUNNING) {
-          succession.onLeaderGone(resignation);
-        }
-      });
-    } else if (request instanceof BeginQuorumEpochRequestData) {
-      loop.execute(() -> {
-        toClient.run();
-        // After the poll in which the client learns of the leader.
-        loop.execute(channel::retryNow);
-      });
-    } else {
-      loop.execute(toClient);
-    }
+    requests.handle(listener, header, request, onResponse);
   }
 
   private void onHeard(int nodeId, long usualNanos) {
     pace.onHeard(nodeId, usualNanos);
-    if (state == State.RUNNING && RaftClients.leaderId(client).orElse(-1) == nodeId) {
+    if (pump.isRunning() && RaftClients.leaderId(client).orElse(-1) == nodeId) {
       following.onCurrent(client.highWatermark());
-    }
-  }
-
-  private void lookWhetherItFollows() {
-    if (RaftClients.leads(client)) {
-      following.onCurrent(client.highWatermark());
-    } else if (!stopping) {
-      following.look(RaftClients.leaderId(client).orElse(-1), client.highWatermark());
     }
   }
 
   /// By how much longer the client's timers last than configured.
   private double pace() {
-    if (state != State.RUNNING || pace.isNormal()) {
+    if (!pump.isRunning() || pace.isNormal()) {
       return 1;
     }
     if (RaftClients.isFollower(client)) {
@@ -575,7 +391,7 @@ public final class RaftHost {
   /// @param onRequest called on the raft loop, and only if this node leads
   public void leaderAnnouncement(Consumer<ApiMessage> onRequest) {
     loop.execute(() -> {
-      if (state == State.RUNNING && RaftClients.leads(client)) {
+      if (pump.isRunning() && RaftClients.leads(client)) {
         ApiMessage request =
             RaftUtil.singletonBeginQuorumEpochRequest(
                 log.topicPartition(),
@@ -608,7 +424,7 @@ public final class RaftHost {
     loop.execute(() -> {
       Optional<SnapshotWriter<ApiMessageAndVersion>> writer = Optional.empty();
       try {
-        if (state == State.RUNNING) {
+        if (pump.isRunning()) {
           writer = client.createSnapshot(id, lastContainedLogTimeMs);
         }
       } catch (RuntimeException e) {
@@ -634,18 +450,16 @@ public final class RaftHost {
   /// @param onStopped runs on the raft loop, also when the client had failed before
   public void stop(boolean handOver, Runnable onStopped) {
     loop.execute(() -> {
-      if (state != State.RUNNING) {
-        state = State.STOPPED;
+      if (!pump.isRunning()) {
+        pump.stop();
         closeLog();
         onStopped.run();
         return;
       }
-      stopping = true;
-      if (reserveTimer != null) {
-        reserveTimer.cancel();
-      }
+      pump.beginShutdown();
+      reserveUpkeep.stop();
       if (!handOver) {
-        state = State.STOPPED;
+        pump.stop();
         finishStop(onStopped);
         return;
       }
@@ -656,16 +470,13 @@ public final class RaftHost {
               LOG.warn("The Raft client did not shut down cleanly: {}", failure.getMessage());
             }
             // Completed inside a poll: let it return first, and poll no more.
-            state = State.STOPPED;
+            pump.stop();
             loop.execute(() -> finishStop(onStopped));
           });
     });
   }
 
   private void finishStop(Runnable onStopped) {
-    if (rest != null) {
-      rest.cancel();
-    }
     succession.close();
     channel.close();
     try {
@@ -685,6 +496,4 @@ public final class RaftHost {
       LOG.warn("The metadata log could not be closed cleanly; the next start checks it", e);
     }
   }
-
-  private static final ExternalKRaftMetrics NO_EXTERNAL_METRICS = _ -> {};
 }

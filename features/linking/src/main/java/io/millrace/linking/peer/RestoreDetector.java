@@ -70,6 +70,7 @@ public final class RestoreDetector {
     host.broker()
         .quorum()
         .raft()
+        .commits()
         .checkForCommit(
             commit, (lost, end) -> host.after(0, () -> result.complete(new Comparison(lost, end))));
     return result;
