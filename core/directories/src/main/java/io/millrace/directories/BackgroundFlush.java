@@ -124,7 +124,7 @@ final class BackgroundFlush {
           slot = 0;
           round++;
           last.flush(() -> {
-            owner.journal(directory).onBackgroundFlush();
+            owner.of(directory).journal.onBackgroundFlush();
             checkpointIf(!logs.isEmpty(), done);
           });
         });

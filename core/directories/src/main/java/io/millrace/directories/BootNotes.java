@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// it gives it again.
 ///
 /// A monitor. Methods block for the disk.
-final class BootNotes {
+public final class BootNotes {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.millrace.log.directory.BootNotes");
 
@@ -45,6 +45,8 @@ final class BootNotes {
 
   private final Disk disk;
   private final List<LogDirectory> directories;
+  private final List<LogDirectory> copies;
+  private final long unbrokenBrokerEpoch;
 
   /// Whether all that the directories held at the start is durable.
   private final boolean startedDurable;
@@ -62,6 +64,9 @@ final class BootNotes {
   BootNotes(Disk disk, List<LogDirectory> directories) throws IOException {
     this.disk = disk;
     this.directories = directories;
+    this.unbrokenBrokerEpoch =
+        unbrokenEpoch(disk, online().stream().map(LogDirectory::path).toList());
+    this.copies = findCopies(disk, directories);
     boolean durable = true;
     for (LogDirectory directory : online()) {
       PageCache cache = PageCache.of(disk, directory.path());
@@ -91,7 +96,16 @@ final class BootNotes {
   /// The broker epoch that all directories agree on: that of a clean shutdown, of a process that
   /// was killed while the machine ran on, or of one that synced whatever it promised; -1 when there
   /// is none.
-  static long unbrokenEpoch(Disk disk, List<Path> directories) throws IOException {
+  public long unbrokenBrokerEpoch() {
+    return unbrokenBrokerEpoch;
+  }
+
+  /// The directories that were copied while they were in use.
+  public List<LogDirectory> copies() {
+    return copies;
+  }
+
+  private static long unbrokenEpoch(Disk disk, List<Path> directories) throws IOException {
     long agreed = -1;
     for (Path directory : directories) {
       long epoch =
@@ -106,7 +120,7 @@ final class BootNotes {
     return agreed;
   }
 
-  static List<LogDirectory> findCopies(Disk disk, List<LogDirectory> directories)
+  private static List<LogDirectory> findCopies(Disk disk, List<LogDirectory> directories)
       throws IOException {
     List<LogDirectory> copies = new ArrayList<>();
     for (LogDirectory directory : directories) {
@@ -116,7 +130,7 @@ final class BootNotes {
         copies.add(directory);
       }
     }
-    return copies;
+    return List.copyOf(copies);
   }
 
   private List<LogDirectory> online() {
@@ -191,7 +205,7 @@ final class BootNotes {
   }
 
   /// The broker is registered under this epoch, and all logs are open.
-  synchronized void onRegistered(long epoch) {
+  public synchronized void onRegistered(long epoch) {
     if (epoch > brokerEpoch) {
       brokerEpoch = epoch;
       noteAll();
@@ -225,7 +239,7 @@ final class BootNotes {
   /// A log is going to be written with these settings.
   ///
   /// @throws IOException when the word that was given cannot be withdrawn
-  void admit(LogConfig config) throws IOException {
+  public void admit(LogConfig config) throws IOException {
     Word wanted = config.syncsBeforeAck() ? Word.SYNCED : Word.CACHED;
     Word now = word;
     if (now != wanted && now != Word.CACHED) {

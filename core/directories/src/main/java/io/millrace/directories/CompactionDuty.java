@@ -19,15 +19,13 @@ import org.apache.kafka.common.TopicPartition;
 final class CompactionDuty implements CompactionHost {
 
   private final LogDirectories owner;
-  private final DirectoryCheckpoints checkpoints;
   private final FolderRemoval removal;
   private final Map<LogDirectory, Candidates> candidates = new ConcurrentHashMap<>();
 
   private record Candidates(Supplier<List<LogEntry>> changes, Set<LogEntry> logs) {}
 
-  CompactionDuty(LogDirectories owner, DirectoryCheckpoints checkpoints, FolderRemoval removal) {
+  CompactionDuty(LogDirectories owner, FolderRemoval removal) {
     this.owner = owner;
-    this.checkpoints = checkpoints;
     this.removal = removal;
   }
 
@@ -38,11 +36,11 @@ final class CompactionDuty implements CompactionHost {
             directory,
             _ ->
                 new Candidates(
-                    owner.duties(directory).active().subscribe(),
+                    owner.of(directory).duties.active().subscribe(),
                     new LinkedHashSet<>(owner.entriesIn(directory))));
     known.logs.addAll(known.changes.get());
     known.logs.removeIf(entry -> owner.entry(entry.hosted.partition()) != entry || isClean(entry));
-    return known.logs.stream().map(LogDirectories::target).filter(Objects::nonNull).toList();
+    return known.logs.stream().map(LogEntry::target).filter(Objects::nonNull).toList();
   }
 
   /// Whether the log cannot become due without a change.
@@ -63,14 +61,14 @@ final class CompactionDuty implements CompactionHost {
 
   @Override
   public void storeRecoveryPoint(HostedLog log, long offset) throws IOException {
-    if (checkpoints.recoveryPointAtLoad(log.directory(), log.partition()) < offset) {
-      checkpoints.write(log.directory());
+    if (owner.checkpoints(log.directory()).recoveryPoint(log.partition()) < offset) {
+      owner.checkpoints(log.directory()).write();
     }
   }
 
   @Override
   public void storeCompacted(LogDirectory directory) throws IOException {
-    checkpoints.writeCompacted(directory);
+    owner.checkpoints(directory).writeCompacted();
   }
 
   @Override

@@ -25,7 +25,6 @@ final class DirectoryClose {
   private final World world;
   private final LogDirectoriesConfig config;
   private final LogDirectories owner;
-  private final DirectoryCheckpoints checkpoints;
 
   private final Object guard = new Object();
   private final ArrayDeque<Batch> toClose;
@@ -36,15 +35,10 @@ final class DirectoryClose {
 
   private @Nullable IOException failure;
 
-  DirectoryClose(
-      World world,
-      LogDirectoriesConfig config,
-      LogDirectories owner,
-      DirectoryCheckpoints checkpoints) {
+  DirectoryClose(World world, LogDirectoriesConfig config, LogDirectories owner) {
     this.world = world;
     this.config = config;
     this.owner = owner;
-    this.checkpoints = checkpoints;
     this.toClose = new ArrayDeque<>(batches());
   }
 
@@ -89,13 +83,13 @@ final class DirectoryClose {
         owner.directories().stream().filter(LogDirectory::isOnline).toList();
     for (LogDirectory directory : online) {
       try {
-        owner.journal(directory).close();
+        owner.of(directory).journal.close();
         if (!unclosed.contains(directory)) {
-          owner.journal(directory).delete();
+          owner.of(directory).journal.delete();
         }
         // The folders' own entries, which the logs have left to this.
         world.disk().syncDirectory(directory.path());
-        checkpoints.write(directory);
+        owner.checkpoints(directory).write();
         owner.compactor().storeProgress(directory);
         CleanShutdown.mark(world.disk(), directory.path(), brokerEpoch);
       } catch (IOException e) {

@@ -131,10 +131,6 @@ final class DirectoryDuties {
     return space;
   }
 
-  FlushQueue flushes() {
-    return flushes;
-  }
-
   BacklogAges backlogAges() {
     return new BacklogAges(
         Math.max(
@@ -195,7 +191,7 @@ final class DirectoryDuties {
   }
 
   private void flushDue(Runnable done) {
-    owner.backlog(directory).wake();
+    owner.of(directory).backlog().wake();
     long now = world.clock().wallMs();
     List<LogEntry> full = new ArrayList<>();
     Step check =
@@ -233,12 +229,12 @@ final class DirectoryDuties {
   }
 
   private void checkpoint(Runnable done) {
-    onDirectory(() -> owner.checkpoints().write(directory), done);
+    onDirectory(() -> owner.checkpoints(directory).write(), done);
   }
 
   private void checkpointHighWatermarks() throws IOException {
     if (!changedSinceWatermarks.get().isEmpty()) {
-      owner.checkpoints().writeHighWatermarks(directory);
+      owner.checkpoints(directory).writeHighWatermarks();
     }
   }
 

@@ -96,7 +96,7 @@ final class DirectoryLoad {
     try {
       DirectoryStart start = DirectoryStart.begin(world.disk(), directory.path());
       LastStop lastStop = start.lastStop();
-      owner.checkpoints().read(directory);
+      owner.checkpoints(directory).read();
       owner.inventory().read(directory);
       for (String name : world.disk().list(directory.path())) {
         TopicPartition partition = partitionOpenedAtStart(name);
@@ -265,7 +265,7 @@ final class DirectoryLoad {
   private void emptyJournal(LogDirectory directory) {
     if (isComplete(directory)) {
       try {
-        owner.journal(directory).onLoaded();
+        owner.of(directory).journal.onLoaded();
       } catch (IOException e) {
         failed(directory, e);
       }
@@ -276,7 +276,7 @@ final class DirectoryLoad {
   private void writeMissingPoints(LogDirectory directory) {
     if (isComplete(directory)) {
       try {
-        owner.checkpoints().writeMissing(directory);
+        owner.checkpoints(directory).writeMissing();
       } catch (IOException e) {
         failed(directory, e);
       }
@@ -366,12 +366,12 @@ final class DirectoryLoad {
   private boolean hasLostAllSegments(LogDirectory directory, Folder folder, Uuid topicId)
       throws IOException {
     TopicPartition partition = folder.partition();
-    long written = owner.checkpoints().recoveryPointAtLoad(directory, partition);
+    long written = owner.checkpoints(directory).recoveryPoint(partition);
     if (folder.start().lastStop() == LastStop.KILLED) {
-      written = Math.max(written, owner.checkpoints().highWatermarkAtLoad(directory, partition));
+      written = Math.max(written, owner.checkpoints(directory).highWatermark(partition));
     }
     return isListed(directory, folder, topicId)
-        && written > owner.checkpoints().logStartAtLoad(directory, partition)
+        && written > owner.checkpoints(directory).logStart(partition)
         && !config(partition.topic()).tier().enabled()
         && !hasSegmentOrExpired(folder, written);
   }
@@ -391,7 +391,7 @@ final class DirectoryLoad {
     if (!verdict.isRestored() || config(folder.partition().topic()).tier().enabled()) {
       return false;
     }
-    long start = owner.checkpoints().logStartAtLoad(directory, folder.partition());
+    long start = owner.checkpoints(directory).logStart(folder.partition());
     return SnapshotFiles.showsRemoteRecords(world.disk(), folder.path(), start);
   }
 
@@ -422,7 +422,7 @@ final class DirectoryLoad {
   private boolean holdsUnflushedRecordsOnly(LogDirectory directory, Folder folder)
       throws IOException {
     if (folder.start().lastStop() != LastStop.UNKNOWN
-        || owner.checkpoints().recoveryPointAtLoad(directory, folder.partition()) != 0) {
+        || owner.checkpoints(directory).recoveryPoint(folder.partition()) != 0) {
       return false;
     }
     List<String> names = world.disk().list(folder.path());
@@ -445,12 +445,12 @@ final class DirectoryLoad {
   private LogOpenState storedState(LogDirectory directory, Folder folder, Uuid topicId) {
     TopicPartition partition = folder.partition();
     return new LogOpenState(
-        owner.checkpoints().logStartAtLoad(directory, partition),
-        owner.checkpoints().recoveryPointAtLoad(directory, partition),
+        owner.checkpoints(directory).logStart(partition),
+        owner.checkpoints(directory).recoveryPoint(partition),
         folder.start().lastStop(),
         topicId,
         !topicId.equals(Uuid.ZERO_UUID),
-        owner.checkpoints().compactedAtLoad(directory, partition),
+        owner.checkpoints(directory).compacted(partition),
         folder.start().journal());
   }
 
@@ -465,7 +465,7 @@ final class DirectoryLoad {
         PartitionLog.open(environment, folder.path(), config(partition.topic()), state);
     if (log.integrity() == Integrity.LACKING
         || verdict.isRestored()
-        || owner.isCopy(directory)
+        || owner.notes().copies().contains(directory)
         || (isListed(directory, folder, topicId)
             && folder.start().isReplaced(world.disk(), folder.path()))) {
       log.markFreshness(Freshness.STALE);
@@ -474,8 +474,8 @@ final class DirectoryLoad {
       log.rewriteTail(Long.MAX_VALUE);
     }
     // What recovery has seen decided below it is stable: nothing later may tell the log so.
-    log.producers().onHighWatermark(owner.checkpoints().highWatermarkAtLoad(directory, partition));
-    long compacted = owner.checkpoints().compactedAtLoad(directory, partition);
+    log.producers().onHighWatermark(owner.checkpoints(directory).highWatermark(partition));
+    long compacted = owner.checkpoints(directory).compacted(partition);
     // One that ends below it is another log, or has lost what was compacted.
     log.compactable().compactedBelow(compacted > log.logEndOffset() ? 0 : compacted);
     if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
@@ -489,7 +489,7 @@ final class DirectoryLoad {
       throw new IOException(
           partition + " exists in both " + twin.log().dir() + " and " + folder.path());
     }
-    owner.add(hosted);
+    owner.register(hosted, null);
     synchronized (guard) {
       loaded.add(hosted);
     }

@@ -99,7 +99,7 @@ public final class FutureLogs {
       LogDirectory directory,
       LogConfig config)
       throws IOException {
-    owner.checkpoints().clearFor(directory, partition);
+    owner.checkpoints(directory).clearFor(partition);
     String name = DirectoryLoad.markedName(partition, environment.world().entropy().uuid(), SUFFIX);
     Found folder = new Found(partition, topicId, directory, directory.path().resolve(name));
     return open(environment, folder, config);
@@ -175,7 +175,7 @@ public final class FutureLogs {
       owner.fail(old.directory(), failure);
     }
     if (swapped[0]) {
-      owner.checkpoints().write(copy.directory());
+      owner.checkpoints(copy.directory()).write();
     }
     if (swapped[0] && failure == null) {
       forget(old);
@@ -194,7 +194,7 @@ public final class FutureLogs {
 
   private void forget(HostedLog old) {
     try {
-      owner.checkpoints().forget(old.directory(), old.partition());
+      owner.checkpoints(old.directory()).forget(old.partition());
     } catch (IOException e) {
       owner.fail(old.directory(), e);
     }
@@ -207,7 +207,7 @@ public final class FutureLogs {
     disk.rename(copy.log().dir(), home);
     copy.log().moved(home);
     entry.gone = true;
-    owner.replace(entry, copy);
+    owner.register(copy, entry.owner);
     entry.hosted.log().abandon();
   }
 

@@ -4,35 +4,26 @@ import io.millrace.directories.scrub.Scrubber;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
-import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.compact.Compactor;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.hosted.BacklogAges;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
-import io.millrace.log.journal.JournalFigures;
-import io.millrace.log.writeback.Backlog;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -62,37 +53,27 @@ public final class LogDirectories {
   private final LogDirectoriesConfig config;
   private final LogDirectoryListener listener;
   private final List<LogDirectory> directories;
-  private final List<AutoCloseable> locks;
-  private final long unbrokenBrokerEpoch;
+  private final DirectoryLocks locks;
+  private final Map<LogDirectory, DirectoryServices> services = new LinkedHashMap<>();
   private final BootNotes notes;
-  private final DirectoryCheckpoints checkpoints;
   private final FolderRemoval removal;
   private final FutureLogs futures;
   private final ProducerBudget producerBudget;
-  private final Map<LogDirectory, DirectoryJournal> journals = new LinkedHashMap<>();
-  private final Map<LogDirectory, Backlog> backlogs = new LinkedHashMap<>();
-  private final Map<LogDirectory, DirectoryDuties> duties = new LinkedHashMap<>();
   private final Scrubber scrubber;
   private final Compactor compactor;
   private final LogTable table;
   private final ReplicaInventory inventory;
   private final UnlistedLogs unlisted;
-  private final List<LogDirectory> copies;
   private volatile DirectoryTrash trash = DirectoryTrash.NONE;
   private volatile boolean closing;
 
   private LogDirectories(
-      World world,
-      LogDirectoriesConfig config,
-      LogDirectoryListener listener,
-      List<LogDirectory> directories,
-      List<AutoCloseable> locks,
-      long unbrokenBrokerEpoch)
+      World world, LogDirectoriesConfig config, LogDirectoryListener listener, DirectoryLocks locks)
       throws IOException {
     this.world = world;
     this.config = config;
     this.listener = listener;
-    this.directories = List.copyOf(directories);
+    this.directories = locks.directories();
     for (LogDirectory directory : directories) {
       workers.put(
           directory, world.dedicatedWorkers("directory-" + workers.size(), WORKERS_PER_DIRECTORY));
@@ -105,28 +86,14 @@ public final class LogDirectories {
     this.locks = locks;
 
     this.unlisted = new UnlistedLogs(world.disk());
-    this.copies = BootNotes.findCopies(world.disk(), directories);
     this.inventory = new ReplicaInventory(world, this);
-    this.unbrokenBrokerEpoch = unbrokenBrokerEpoch;
     this.notes = new BootNotes(world.disk(), this.directories);
-    this.checkpoints = new DirectoryCheckpoints(world.disk(), this);
     this.removal = new FolderRemoval(world, this::workers, this::fail, this::isClosing);
     this.futures = new FutureLogs(world.disk(), this, removal);
     this.producerBudget =
         config.budgets().producerBudget(world.budgets(), world.memory().heapBytes());
-    // The kernel has one limit for all devices.
-    LongSupplier dirtyShare = () -> world.disk().dirtyLimit() / this.directories.size();
     for (LogDirectory directory : directories) {
-      var flushes = new FlushQueue(workers(directory), world.clock(), this::flush);
-      duties.put(directory, new DirectoryDuties(world, config, this, directory, removal, flushes));
-      journals.put(
-          directory,
-          new DirectoryJournal(world, directory, config.journal().bytes(), this, flushes));
-      String thread = "write-back-" + directories.indexOf(directory);
-      backlogs.put(
-          directory,
-          new Backlog(
-              directory.path(), dirtyShare, () -> world.backgroundLoop(thread), world.clock()));
+      services.put(directory, new DirectoryServices(world, config, this, directory, removal));
     }
     this.scrubber =
         new Scrubber(
@@ -134,11 +101,10 @@ public final class LogDirectories {
             config.scrub(),
             workers,
             this::owned,
-            partition -> target(entry(partition)),
+            partition -> LogEntry.target(entry(partition)),
             this::fail);
     this.compactor =
-        new Compactor(
-            world, config.compactor(), workers, new CompactionDuty(this, checkpoints, removal));
+        new Compactor(world, config.compactor(), workers, new CompactionDuty(this, removal));
   }
 
   /// Takes the lock of every directory and reads its identity. A directory that cannot be used
@@ -147,47 +113,8 @@ public final class LogDirectories {
   /// @throws IOException when every directory failed, or one is locked by another process
   public static LogDirectories open(
       World world, LogDirectoriesConfig config, LogDirectoryListener listener) throws IOException {
-    List<LogDirectory> directories = new ArrayList<>();
-    List<AutoCloseable> locks = new ArrayList<>();
-    List<Path> usable = new ArrayList<>();
-    IOException last = null;
-    for (Path path : config.logDirs()) {
-      LogDirectory directory;
-      try {
-        directory = new LogDirectory(path, DirectoryIdentity.read(world.disk(), path));
-        usable.add(path);
-      } catch (IOException e) {
-        LOG.error("log directory {} cannot be used", path, e);
-        last = e;
-        directory = new LogDirectory(path, Uuid.ZERO_UUID);
-        directory.takeOffline();
-      }
-      directories.add(directory);
-    }
-    if (usable.isEmpty()) {
-      throw new IOException("no usable directory in log.dirs " + config.logDirs(), last);
-    }
-    try {
-      for (Path path : usable) {
-        locks.add(world.disk().lock(path.resolve(".lock")));
-      }
-    } catch (IOException e) {
-      release(locks);
-      throw e;
-    }
-    long epoch = BootNotes.unbrokenEpoch(world.disk(), usable);
-    return new LogDirectories(world, config, listener, directories, locks, epoch);
-  }
-
-  private static void release(List<AutoCloseable> locks) {
-    for (AutoCloseable lock : locks) {
-      try {
-        lock.close();
-      } catch (Exception e) {
-        LOG.warn("cannot release a directory lock", e);
-      }
-    }
-    locks.clear();
+    return new LogDirectories(
+        world, config, listener, DirectoryLocks.acquire(world.disk(), config.logDirs()));
   }
 
   /// In the order of `log.dirs`; those that could not be read have a zero id.
@@ -215,20 +142,6 @@ public final class LogDirectories {
     return null;
   }
 
-  /// The epoch of the broker that used these directories before and lost nothing of what it
-  /// promised: it was shut down cleanly, or killed while the machine ran on, or it synced
-  /// everything before it acknowledged; -1 when a directory tells none of it, or they differ.
-  public long unbrokenBrokerEpoch() {
-    return unbrokenBrokerEpoch;
-  }
-
-  /// The broker is registered under this epoch, and all logs are open: should it be killed, the
-  /// next start can tell the controller that nothing was lost. An epoch below one that was told
-  /// before is passed over. Blocks.
-  public void noteBrokerEpoch(long epoch) {
-    notes.onRegistered(epoch);
-  }
-
   /// What the start has found damaged of a log is repaired ([io.millrace.log.LogReports#mended]).
   /// Any thread, also under a guard: a worker notes it.
   public void mended(Path log) {
@@ -243,22 +156,19 @@ public final class LogDirectories {
     return closing;
   }
 
-  BootNotes notes() {
+  public BootNotes notes() {
     return notes;
-  }
-
-  /// Logs are going to be written with these settings; to be called before they are. Blocks where
-  /// they are the first that do not sync before they acknowledge.
-  ///
-  /// @throws IOException when the next start could not be told of it
-  public void admit(LogConfig logConfig) throws IOException {
-    notes.admit(logConfig);
   }
 
   /// What logs report to be written into the checkpoints at once. For [LogEnvironment]s of logs
   /// that live here.
   public void lowerRecoveryPoint(PartitionLog log) throws IOException {
-    checkpoints.lower(log);
+    TopicPartition partition = partitionOf(log.dir());
+    for (LogDirectory directory : directories) {
+      if (partition != null && directory.path().equals(log.dir().getParent())) {
+        checkpoints(directory).lower(partition, log);
+      }
+    }
   }
 
   /// Opens every log found, several at a time on workers, then calls `done` on `loop`: with the
@@ -291,84 +201,37 @@ public final class LogDirectories {
     }
   }
 
-  void add(HostedLog hosted) {
-    register(newEntry(hosted));
-    inventory.onChange();
-  }
-
-  /// Another log takes the place of one, with the same owner.
-  void replace(LogEntry before, HostedLog now) {
-    LogEntry entry = newEntry(now);
-    entry.owner = before.owner;
-    register(entry);
-    inventory.onChange();
-  }
-
-  private void register(LogEntry entry) {
+  void register(HostedLog hosted, @Nullable LogOwner owner) {
+    DirectoryServices home = of(hosted.directory());
+    trash.watch(hosted);
+    hosted.log().pace().join(home.backlog());
+    LogEntry entry = new LogEntry(hosted, home.journal);
+    entry.owner = owner;
     table.put(entry);
-    DirectoryDuties tasks = duties(entry.hosted.directory());
-    String topic = entry.hosted.partition().topic();
-    entry
-        .hosted
-        .log()
-        .usage()
-        .join(tasks.space(), producerBudget, topic, () -> tasks.active().add(entry));
+    Runnable onActive = () -> home.duties.active().add(entry);
+    hosted.log().usage().join(home.space(), producerBudget, hosted.partition().topic(), onActive);
+    inventory.onChange();
   }
 
-  DirectoryDuties duties(LogDirectory directory) {
-    return Objects.requireNonNull(duties.get(directory));
+  public DirectoryServices of(LogDirectory directory) {
+    return Objects.requireNonNull(services.get(directory));
   }
 
-  public DirectorySpace space(LogDirectory directory) {
-    return duties(directory).space();
+  DirectoryCheckpoints checkpoints(LogDirectory directory) {
+    return of(directory).checkpoints;
   }
 
-  /// The directory's files that belong to no open log; none if it hangs or cannot be read. Blocks.
-  public List<UnusedSpace.Entry> unusedSpace(LogDirectory directory) {
-    var found = new AtomicReference<List<UnusedSpace.Entry>>(List.of());
-    directory.runUnlessHanging(
-        workers(directory),
-        () -> {
-          try {
-            found.set(new SpaceSurvey(world.disk(), this, directory).run(trash.folders(directory)));
-          } catch (IOException e) {
-            LOG.warn("{} cannot be listed: {}", directory.path(), e.getMessage());
-          }
-        });
-    return Objects.requireNonNull(found.get());
-  }
-
-  public BacklogAges backlogAges(LogDirectory directory) {
-    return duties(directory).backlogAges();
+  public LogTable table() {
+    return table;
   }
 
   public ProducerBudget producerBudget() {
     return producerBudget;
   }
 
-  private LogEntry newEntry(HostedLog hosted) {
-    trash.watch(hosted);
-    hosted.log().pace().join(backlog(hosted.directory()));
-    return new LogEntry(hosted, journal(hosted.directory()));
-  }
-
   /// The threads for blocking calls on this directory. A disk that hangs blocks no others.
   public Workers workers(LogDirectory directory) {
     return Objects.requireNonNull(workers.get(directory));
-  }
-
-  /// What the directory's device has yet to take.
-  public Backlog backlog(LogDirectory directory) {
-    return Objects.requireNonNull(backlogs.get(directory));
-  }
-
-  /// Whether the start found a directory that was copied while it was in use.
-  public boolean hasCopy() {
-    return !copies.isEmpty();
-  }
-
-  boolean isCopy(LogDirectory directory) {
-    return copies.contains(directory);
   }
 
   public DirectoryTrash trash() {
@@ -388,10 +251,6 @@ public final class LogDirectories {
 
   public ReplicaInventory inventory() {
     return inventory;
-  }
-
-  DirectoryCheckpoints checkpoints() {
-    return checkpoints;
   }
 
   /// The log of a partition, or null.
@@ -421,29 +280,6 @@ public final class LogDirectories {
     return futures;
   }
 
-  /// These directories get no new replicas as long as there are others (`cordoned.log.dirs`).
-  public void cordon(List<LogDirectory> now) {
-    table.cordon(now);
-  }
-
-  public boolean isCordoned(LogDirectory directory) {
-    return table.isCordoned(directory);
-  }
-
-  /// Where the replica is to go, should it be created here.
-  public void prefer(TopicPartition partition, LogDirectory directory) {
-    table.prefer(partition, directory);
-  }
-
-  /// The online directory that a new replica should go to: the one that was asked for, or of those
-  /// that are not cordoned the one with the fewest logs; a cordoned one where there is no other.
-  ///
-  /// @param avoided further directories to treat as cordoned
-  public LogDirectory directoryForNewLog(TopicPartition partition, Predicate<LogDirectory> avoided)
-      throws IOException {
-    return table.place(partition, avoided.or(LogDirectory::isImpaired));
-  }
-
   /// Creates the folder and files of a new replica, or gives the log that is there. Blocks (a few
   /// system calls).
   public HostedLog create(
@@ -457,10 +293,10 @@ public final class LogDirectories {
     if (existing != null) {
       return existing;
     }
-    admit(logConfig);
+    notes.admit(logConfig);
     TopicIdPartition id = new TopicIdPartition(topicId, partition);
     LogDirectory home = Objects.requireNonNullElse(trash.staging().directoryOf(id), directory);
-    checkpoints.clearFor(home, partition);
+    checkpoints(home).clearFor(partition);
     trash.staging().adopt(id);
     Path folder = home.path().resolve(partition.toString());
     PartitionLog log =
@@ -470,7 +306,7 @@ public final class LogDirectories {
             logConfig,
             trash.staging().openState(home, folder, LogOpenState.unknown(topicId)));
     HostedLog hosted = new HostedLog(partition, topicId, home, log);
-    add(hosted);
+    register(hosted, null);
     return hosted;
   }
 
@@ -502,15 +338,9 @@ public final class LogDirectories {
     }
     inventory.onChange();
     if (reason instanceof DeletionReason.TopicDeleted) {
-      checkpoints.forgetCompaction(entry.hosted.directory(), partition.topic());
+      checkpoints(entry.hosted.directory()).forgetCompaction(partition.topic());
     }
-    checkpoints.forget(entry.hosted.directory(), partition);
-  }
-
-  /// Makes the starts of all logs of a directory durable, in `log-start-offset-checkpoint`. Blocks;
-  /// the caller holds no log's guard.
-  public void storeLogStarts(LogDirectory directory) throws IOException {
-    checkpoints.writeLogStarts(directory);
+    checkpoints(entry.hosted.directory()).forget(partition);
   }
 
   /// Tells through whom the background duties reach the log. A log without an owner is left alone.
@@ -524,7 +354,7 @@ public final class LogDirectories {
   /// The high watermark of a loaded log as of `replication-offset-checkpoint`, 0 when it has none.
   public long checkpointedHighWatermark(TopicPartition partition) {
     HostedLog hosted = log(partition);
-    return hosted == null ? 0 : checkpoints.highWatermarkAtLoad(hosted.directory(), partition);
+    return hosted == null ? 0 : checkpoints(hosted.directory()).highWatermark(partition);
   }
 
   /// Asks for a flush of this log (`flush.messages` reached). Many requests while one sync runs
@@ -534,27 +364,7 @@ public final class LogDirectories {
     if (entry != null && entry.hosted.log().config().syncsBeforeAck()) {
       entry.journal.request(entry);
     } else if (entry != null) {
-      duties(entry.hosted.directory()).flushes().request(partition);
-    }
-  }
-
-  DirectoryJournal journal(LogDirectory directory) {
-    return Objects.requireNonNull(journals.get(directory));
-  }
-
-  public JournalFigures journalFigures(LogDirectory directory) {
-    return journal(directory).figures();
-  }
-
-  /// Blocks.
-  private void flush(TopicPartition partition) {
-    LogEntry entry = entry(partition);
-    if (entry != null) {
-      try {
-        FlushQueue.flush(entry, false);
-      } catch (IOException e) {
-        fail(entry.hosted.directory(), e);
-      }
+      of(entry.hosted.directory()).flushes.request(partition);
     }
   }
 
@@ -605,7 +415,7 @@ public final class LogDirectories {
           listener.onFailureNoted(directory, cause);
         });
     listener.onOffline(directory, cause);
-    journal(directory).onOffline();
+    of(directory).journal.onOffline();
     for (LogEntry entry : entriesIn(directory)) {
       inventory.retain(
           new TopicIdPartition(entry.hosted.topicId(), entry.hosted.partition()), directory.name());
@@ -615,18 +425,7 @@ public final class LogDirectories {
   }
 
   private List<OwnedLog> owned(LogDirectory directory) {
-    return entriesIn(directory).stream()
-        .map(LogDirectories::target)
-        .filter(Objects::nonNull)
-        .toList();
-  }
-
-  static @Nullable OwnedLog target(@Nullable LogEntry entry) {
-    if (entry == null) {
-      return null;
-    }
-    LogOwner owner = entry.owner;
-    return owner == null ? null : new OwnedLog(entry.hosted, owner);
+    return entriesIn(directory).stream().map(LogEntry::target).filter(Objects::nonNull).toList();
   }
 
   /// Compacts the logs whose settings ask for it.
@@ -642,7 +441,7 @@ public final class LogDirectories {
   /// Somebody could not use what the log in this folder has at `offset`. Any thread, also under a
   /// guard.
   public void suspect(Path folder, long offset) {
-    TopicPartition partition = DirectoryLoad.partitionOf(String.valueOf(folder.getFileName()));
+    TopicPartition partition = partitionOf(folder);
     if (partition != null) {
       scrubber.suspect(partition, offset);
     }
@@ -653,20 +452,20 @@ public final class LogDirectories {
   ///
   /// @return whether it is made anew soon
   public boolean rebuildIndex(Path folder, long segmentOffset) {
-    TopicPartition partition = DirectoryLoad.partitionOf(String.valueOf(folder.getFileName()));
+    TopicPartition partition = partitionOf(folder);
     return partition != null && scrubber.rebuildIndex(partition, segmentOffset);
   }
 
   /// Gives the locks back and closes no log. For a start that failed, or a node whose threads have
   /// ended.
   public void abandon() {
-    release(locks);
+    locks.release();
   }
 
   /// Begins the background duties, timed on `loop`, done on workers.
   public void start(EventLoop loop) {
     removal.start(loop);
-    duties.values().forEach(tasks -> tasks.start(loop));
+    services.values().forEach(each -> each.duties.start(loop));
     scrubber.start(loop);
     compactor.start(loop);
   }
@@ -675,15 +474,19 @@ public final class LogDirectories {
   /// a clean shutdown, and gives the locks back. Runs on workers; calls `done` on `loop`.
   public void close(long brokerEpoch, EventLoop loop, Consumer<@Nullable IOException> done) {
     closing = true;
-    duties.values().forEach(DirectoryDuties::stop);
+    services.values().forEach(each -> each.duties.stop());
     scrubber.stop();
     compactor.stop();
-    new DirectoryClose(world, config, this, checkpoints)
+    new DirectoryClose(world, config, this)
         .run(
             brokerEpoch,
             failure -> {
-              release(locks);
+              locks.release();
               loop.execute(() -> done.accept(failure));
             });
+  }
+
+  private static @Nullable TopicPartition partitionOf(Path folder) {
+    return DirectoryLoad.partitionOf(String.valueOf(folder.getFileName()));
   }
 }

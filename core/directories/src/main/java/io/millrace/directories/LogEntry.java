@@ -2,6 +2,7 @@ package io.millrace.directories;
 
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.writeback.DeferredWrite;
 import io.millrace.log.writeback.WriteBack;
 import java.io.IOException;
@@ -88,5 +89,13 @@ final class LogEntry {
       }
       return !gone;
     }
+  }
+
+  static @Nullable OwnedLog target(@Nullable LogEntry entry) {
+    if (entry == null) {
+      return null;
+    }
+    LogOwner owner = entry.owner;
+    return owner == null ? null : new OwnedLog(entry.hosted, owner);
   }
 }

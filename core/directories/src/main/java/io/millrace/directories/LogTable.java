@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Which log lies in which directory, and where the next one goes.
 ///
 /// A monitor, except for [#get]: each produce to a synced topic asks there.
-final class LogTable {
+public final class LogTable {
 
   private final List<LogDirectory> directories;
 
@@ -69,20 +69,22 @@ final class LogTable {
     return new ArrayList<>(of(directory));
   }
 
-  synchronized void cordon(List<LogDirectory> now) {
+  /// These directories get no new replicas as long as there are others (`cordoned.log.dirs`).
+  public synchronized void cordon(List<LogDirectory> now) {
     cordoned = List.copyOf(now);
   }
 
-  synchronized boolean isCordoned(LogDirectory directory) {
+  public synchronized boolean isCordoned(LogDirectory directory) {
     return cordoned.contains(directory);
   }
 
-  synchronized void prefer(TopicPartition partition, LogDirectory directory) {
+  public synchronized void prefer(TopicPartition partition, LogDirectory directory) {
     preferred.put(partition, directory);
   }
 
-  /// As [LogDirectories#directoryForNewLog].
-  synchronized LogDirectory place(TopicPartition partition, Predicate<LogDirectory> avoided)
+  /// The online directory for a new replica: the preferred one, or the one with the fewest logs.
+  /// Cordoned, impaired and avoided directories come last.
+  public synchronized LogDirectory place(TopicPartition partition, Predicate<LogDirectory> avoided)
       throws IOException {
     LogDirectory wanted = preferred.remove(partition);
     if (wanted != null && wanted.isOnline()) {
@@ -93,7 +95,9 @@ final class LogTable {
     for (LogDirectory directory : directories) {
       long logs =
           of(directory).size()
-              + (cordoned.contains(directory) || avoided.test(directory) ? 1L << 40 : 0);
+              + (cordoned.contains(directory) || avoided.test(directory) || directory.isImpaired()
+                  ? 1L << 40
+                  : 0);
       if (directory.isOnline() && logs < fewest) {
         best = directory;
         fewest = logs;

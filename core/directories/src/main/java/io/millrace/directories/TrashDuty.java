@@ -32,7 +32,7 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
 
   @Override
   public void writeCheckpoints(LogDirectory directory) throws IOException {
-    owner.checkpoints().write(directory);
+    owner.checkpoints(directory).write();
   }
 
   @Override
@@ -54,7 +54,7 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
 
   @Override
   public void eraseJournal(LogDirectory directory) {
-    owner.journal(directory).erase();
+    owner.of(directory).journal.erase();
   }
 
   @Override
@@ -69,7 +69,7 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
 
   @Override
   public DirectorySpace space(LogDirectory directory) {
-    return owner.space(directory);
+    return owner.of(directory).space();
   }
 
   @Override

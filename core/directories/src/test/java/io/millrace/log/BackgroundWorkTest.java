@@ -55,7 +55,7 @@ class BackgroundWorkTest {
 
     on.powerOff();
     on.start();
-    assertThat(on.directories().backlogAges(on.directory(HostedWorld.DATA)).scrubNanos())
+    assertThat(on.directories().of(on.directory(HostedWorld.DATA)).backlogAges().scrubNanos())
         .isGreaterThan(60_000_000_000L);
     on.runFor(120);
     assertThat(scrubber().progress(on.directory(HostedWorld.DATA)).running()).isFalse();

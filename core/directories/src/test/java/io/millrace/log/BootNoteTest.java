@@ -112,47 +112,47 @@ class BootNoteTest {
   @Test
   void aKilledBrokerLostNothingAndKnowsItsEpoch() {
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.kill();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(7);
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(7);
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
     hosted.kill();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
   }
 
   @Test
   void aBrokerWithoutPowerMayHaveLostSomething() {
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.runFor(100);
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
     hosted.kill();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
   }
 
   @Test
   void aBrokerWhoseDeviceFailedMayHaveLostSomethingInTheSameBoot() {
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.runFor(100);
     hosted.append(ORDERS, 5);
     VirtualDisk disk = hosted.disk();
     hosted.kill();
     disk.remount();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
     assertThat(hosted.log(ORDERS).logEndOffset()).isBetween(15L, 20L);
     hosted.verify(ORDERS, hosted.log(ORDERS).logEndOffset());
     // From here on nothing is lost any more.
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
     hosted.kill();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
   }
 
   @Test
@@ -162,26 +162,26 @@ class BootNoteTest {
     hosted.kill();
     disk.remount();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(7);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(7);
     hosted.verify(ORDERS, 15);
   }
 
   @Test
   void aNoteThatNamesNoVolumeIsNotBelieved() {
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.kill();
     String text = note().replaceAll("(?m)^volume=.*\\n", "");
     hosted.run(() -> hosted.disk().replace(NOTE, text.getBytes(StandardCharsets.UTF_8)));
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
     hosted.verify(ORDERS, 15);
   }
 
   private void fillSynced() {
     hosted.config = hosted.config.with("flush.messages", 1);
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.runFor(100);
   }
 
@@ -190,15 +190,15 @@ class BootNoteTest {
     fillSynced();
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(7);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(7);
     // Without power again before it is registered: nothing was promised in between.
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(7);
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(7);
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
   }
 
   @Test
@@ -211,11 +211,11 @@ class BootNoteTest {
     });
     hosted.start();
     // Something is missing, as the broker has to tell; what it promises from now on is kept.
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
   }
 
   @Test
@@ -225,16 +225,16 @@ class BootNoteTest {
     hosted.create(new TopicPartition("clicks", 0), HostedWorld.MORE);
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
   }
 
   @Test
   void aTopicThatNoLongerSyncsIsEnough() {
     fillSynced();
-    hosted.run(() -> hosted.directories().admit(LogConfig.DEFAULTS));
+    hosted.run(() -> hosted.directories().notes().admit(LogConfig.DEFAULTS));
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
     assertThat(hosted.disk().exists(NOTE)).isTrue();
   }
 
@@ -242,17 +242,17 @@ class BootNoteTest {
   void whoDidNotSyncIsBelievedAgainAfterACleanStop() {
     fill();
     hosted.config = hosted.config.with("flush.messages", 1);
-    hosted.run(() -> hosted.directories().admit(hosted.config));
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().admit(hosted.config));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
     hosted.stop();
     hosted.start();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
   }
 
   @Test
@@ -266,7 +266,7 @@ class BootNoteTest {
     assertThat(hosted.reports.damaged).isNotEmpty();
     hosted.powerOff();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
   }
 
   /// The power goes, and where everything below 15 was synced a bit of each of these batches flips.
@@ -305,17 +305,17 @@ class BootNoteTest {
   void whatIsRepairedIsBelievedAgain() {
     hosted.config = hosted.config.with("flush.messages", 1);
     byte[] sound = damaged(0, 2);
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     repairFirst(sound);
     assertThat(hosted.disk().exists(NOTE)).isFalse();
     repairFirst(sound);
     assertThat(hosted.disk().exists(NOTE)).isTrue();
     // Registered again, as one that stopped uncleanly.
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(9));
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(9));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.kill();
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(9);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(9);
     hosted.verify(ORDERS, 15);
   }
 
@@ -323,7 +323,7 @@ class BootNoteTest {
   void whatIsCutInsteadIsNot() {
     hosted.config = hosted.config.with("flush.messages", 1);
     byte[] sound = damaged(0, 2);
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.run(() -> hosted.log(ORDERS).truncateTo(12));
     repairFirst(sound);
     assertThat(hosted.log(ORDERS).damage()).isEmpty();
@@ -333,11 +333,11 @@ class BootNoteTest {
   @Test
   void oneDirectoryThatMayHaveLostSomethingIsEnough() {
     fill();
-    hosted.run(() -> hosted.directories().noteBrokerEpoch(7));
+    hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.kill();
     hosted.run(() -> hosted.disk().delete(HostedWorld.MORE.resolve(".millrace_boot")));
     hosted.start();
-    assertThat(hosted.directories().unbrokenBrokerEpoch()).isEqualTo(-1);
+    assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
   }
 
   @Test

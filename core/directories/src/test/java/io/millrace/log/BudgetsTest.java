@@ -34,7 +34,7 @@ class BudgetsTest {
   }
 
   private DirectorySpace space() {
-    return on.directories().space(on.directory(HostedWorld.DATA));
+    return on.directories().of(on.directory(HostedWorld.DATA)).space();
   }
 
   private boolean isImpaired() {

@@ -48,7 +48,7 @@ class CompactorRoundsTest {
   }
 
   private long backlogSeconds() {
-    return node.directories().backlogAges(node.directory(HostedWorld.DATA)).compactionNanos()
+    return node.directories().of(node.directory(HostedWorld.DATA)).backlogAges().compactionNanos()
         / 1_000_000_000L;
   }
 

@@ -310,7 +310,7 @@ final class HostedWorld {
   }
 
   JournalFigures journalFigures() {
-    return directories().journalFigures(directory(DATA));
+    return directories().of(directory(DATA)).journalFigures();
   }
 
   /// What is synced from now on.

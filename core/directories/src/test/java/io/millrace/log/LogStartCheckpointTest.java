@@ -22,7 +22,7 @@ class LogStartCheckpointTest {
     node.append(ONE, 10);
     node.run(() -> {
       node.log(ONE).incrementLogStartOffset(4);
-      node.directories().storeLogStarts(node.directory(HostedWorld.DATA));
+      node.directories().of(node.directory(HostedWorld.DATA)).storeLogStarts();
     });
     node.kill();
     node.start();
@@ -54,7 +54,7 @@ class LogStartCheckpointTest {
     node.append(ONE, 10);
     node.run(() -> {
       node.log(ONE).incrementLogStartOffset(9);
-      node.directories().storeLogStarts(node.directory(HostedWorld.DATA));
+      node.directories().of(node.directory(HostedWorld.DATA)).storeLogStarts();
       node.directories().delete(ONE, new DeletionReason.Reassigned());
     });
     node.create(ONE, HostedWorld.DATA);

@@ -422,7 +422,7 @@ public final class Partitions implements ImageListener {
         continue;
       }
       try {
-        directories.admit(topicSettings.log());
+        directories.notes().admit(topicSettings.log());
         partition.transitions().configure(topicSettings);
         joins.onChange(partition);
         fetchers.reconsider(partition);

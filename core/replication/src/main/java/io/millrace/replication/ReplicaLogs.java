@@ -134,12 +134,13 @@ final class ReplicaLogs {
           // Replacements of lost replicas belong on the new disk. Other logs avoid it.
           boolean isNew = placement.directory().equals(DirectoryId.UNASSIGNED);
           directory =
-              directories.directoryForNewLog(
-                  id.topicPartition(), each -> isNew && missing.areExpectedIn(each));
+              directories
+                  .table()
+                  .place(id.topicPartition(), each -> isNew && missing.areExpectedIn(each));
         }
         hosted = create(id, directory, topicSettings);
       } else {
-        directories.admit(topicSettings.log());
+        directories.notes().admit(topicSettings.log());
         synchronizedConfig(hosted, topicSettings);
       }
       // A new log is empty, or restored from the trash and committed.
@@ -155,7 +156,10 @@ final class ReplicaLogs {
       if (!created || directories.directory(placement.directory()) != null) {
         partition
             .comparison()
-            .require(created, directories.unbrokenBrokerEpoch() >= 0 || directories.hasCopy());
+            .require(
+                created,
+                directories.notes().unbrokenBrokerEpoch() >= 0
+                    || !directories.notes().copies().isEmpty());
       }
       directories.attach(id.topicPartition(), partition);
       return partition;

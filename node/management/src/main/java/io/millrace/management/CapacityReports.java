@@ -28,7 +28,7 @@ public record CapacityReports(Partitions partitions, Budgets budgets, Workers wo
     return new CapacityStatus(
         logs.directories().stream()
             .filter(LogDirectory::isOnline)
-            .map(directory -> describe(directory, logs.space(directory)))
+            .map(directory -> describe(directory, logs.of(directory).space()))
             .toList(),
         logs.producerBudget().usedBytes(),
         logs.producerBudget().limitBytes(),
@@ -46,7 +46,7 @@ public record CapacityReports(Partitions partitions, Budgets budgets, Workers wo
         space.isFull(),
         space.secondsUntilFull(),
         space.isFull() ? led(it -> it.hosted().directory() == directory) : List.of(),
-        partitions.directories().unusedSpace(directory).stream()
+        partitions.directories().of(directory).unusedSpace().stream()
             .map(it ->
                 new CapacityStatus.Unused(
                     it.kind().name().toLowerCase(Locale.ROOT),

@@ -191,10 +191,10 @@ final class BrokerAssembly {
     features.add(new DiskSupervisor(context, configs.node().metadataLogDir(), metadataDisk));
     features.add(new Rejoin(context));
     features.addAll(extensions);
-    directories.cordon(cordoned(configs.current()));
+    directories.table().cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {
       List<LogDirectory> cordoned = cordoned(now);
-      directories.cordon(cordoned);
+      directories.table().cordon(cordoned);
       quorum.lifecycle().cordon(cordoned.stream().map(LogDirectory::id).toList());
     });
   }
@@ -389,7 +389,7 @@ final class BrokerAssembly {
   /// On a worker. That it has registered again is no news to logs that are not open yet.
   private void noteRegistration() {
     if (opened) {
-      directories.noteBrokerEpoch(quorum.lifecycle().brokerEpoch());
+      directories.notes().onRegistered(quorum.lifecycle().brokerEpoch());
     }
   }
 

@@ -181,7 +181,7 @@ public final class NodeAssembly {
               identity,
               endpoints,
               peers,
-              logs.unbrokenBrokerEpoch(),
+              logs.notes().unbrokenBrokerEpoch(),
               onFault);
       quorum = quorumNode;
       NodeAuthorizer rights =

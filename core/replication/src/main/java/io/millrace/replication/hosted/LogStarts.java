@@ -56,7 +56,7 @@ public final class LogStarts {
       }
     }
     try {
-      directories.storeLogStarts(directory);
+      directories.of(directory).storeLogStarts();
       starts.forEach((partition, start) -> partition.deletions().onLogStartStored(start));
     } catch (IOException e) {
       directories.fail(directory, e);

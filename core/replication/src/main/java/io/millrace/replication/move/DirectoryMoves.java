@@ -62,12 +62,12 @@ public final class DirectoryMoves {
     if (!target.isOnline()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    if (directories.isCordoned(target)) {
+    if (directories.table().isCordoned(target)) {
       return Errors.INVALID_REPLICA_ASSIGNMENT;
     }
     Partition here = hosted.partition(partition);
     if (here == null) {
-      directories.prefer(partition, target);
+      directories.table().prefer(partition, target);
       return Errors.REPLICA_NOT_AVAILABLE;
     }
     if (!here.hosted().directory().isOnline()) {

@@ -43,7 +43,7 @@ public record BackgroundMetrics(LogDirectories logs) implements MetricSource {
     out.family("millrace_" + task + "_backlog_age_seconds", MetricSink.Kind.GAUGE, help);
     for (LogDirectory directory : logs.directories()) {
       out.sample(
-          nanos.applyAsLong(logs.backlogAges(directory)) / 1e9,
+          nanos.applyAsLong(logs.of(directory).backlogAges()) / 1e9,
           "directory",
           directory.path().toString());
     }

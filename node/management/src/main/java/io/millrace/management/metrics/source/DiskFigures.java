@@ -27,7 +27,7 @@ public final class DiskFigures implements MetricSource {
     List<Room> rooms = new ArrayList<>();
     for (LogDirectory directory : directories.directories()) {
       String path = directory.path().toString();
-      DirectorySpace space = directories.space(directory);
+      DirectorySpace space = directories.of(directory).space();
       if (directory.isOnline() && space.totalBytes() >= 0) {
         rooms.add(
             new Room(
@@ -51,12 +51,12 @@ public final class DiskFigures implements MetricSource {
         out,
         "millrace_log_directory_backlog_bytes",
         "Bytes of busy partitions that are not yet written back to disk.",
-        directory -> directories.backlog(directory).bytes());
+        directory -> directories.of(directory).backlog().bytes());
     ofEach(
         out,
         "millrace_log_directory_behind",
         "1 if the write backlog causes the busiest partitions to be throttled.",
-        directory -> directories.backlog(directory).isBraking() ? 1 : 0);
+        directory -> directories.of(directory).backlog().isBraking() ? 1 : 0);
     out.family("millrace_log_directory_free_bytes", Kind.GAUGE, "Free space on the volume.");
     rooms.forEach(room -> out.sample(room.freeBytes(), "directory", room.path()));
     out.family("millrace_log_directory_total_bytes", Kind.GAUGE, "Size of the volume.");

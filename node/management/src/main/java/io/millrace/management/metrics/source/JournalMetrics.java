@@ -48,7 +48,7 @@ public final class JournalMetrics implements MetricSource {
         "millrace_journal_" + name, name.endsWith("_total") ? Kind.COUNTER : Kind.GAUGE, help);
     for (LogDirectory directory : directories.directories()) {
       out.sample(
-          figure.applyAsDouble(directories.journalFigures(directory)),
+          figure.applyAsDouble(directories.of(directory).journalFigures()),
           "directory",
           directory.path().toString());
     }
