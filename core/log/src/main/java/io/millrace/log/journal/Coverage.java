@@ -1,5 +1,7 @@
 package io.millrace.log.journal;
 
+import static io.millrace.runtime.Invariant.check;
+
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.runtime.Disk;
@@ -49,6 +51,8 @@ public final class Coverage {
   /// The journal has synced an extent. It counts for nothing where its claim has ended meanwhile.
   public void onJournaled(Extent extent) {
     if (holds(extent.claim())) {
+      check(
+          extent.position() <= position, "J1: an acknowledgement after bytes that are not durable");
       position = Math.max(position, extent.position() + extent.length());
       endOffset = Math.max(endOffset, extent.endOffset());
     }

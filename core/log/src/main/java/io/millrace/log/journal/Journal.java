@@ -1,5 +1,7 @@
 package io.millrace.log.journal;
 
+import static io.millrace.runtime.Invariant.check;
+
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
@@ -133,6 +135,8 @@ public final class Journal {
   public int commit() throws IOException {
     ByteBuffer blocks = group.seal(id, sequence);
     int length = blocks.remaining();
+    check(usedBytes() + length <= ringBytes, "J4: a commit overwrites a group that is needed");
+    check(head % ringBytes + length <= ringBytes, "J9: a group wraps around");
     file.write(blocks, Header.BYTES + head % ringBytes);
     file.sync();
     sequence++;
@@ -155,6 +159,7 @@ public final class Journal {
 
   /// The segments of all groups before the mark are synced: their room may be used again.
   public void trim(Mark mark) throws IOException {
+    check(tail <= mark.bytes() && mark.bytes() <= head, "J4: a trim outside the used space");
     new Header(id, ringBytes, mark.sequence()).write(file);
     tail = mark.bytes();
   }

@@ -27,6 +27,10 @@
 /// - J6: A bad group before a sound one is damage, never the journal's end.
 /// - J7: After a clean stop the folders alone have everything.
 /// - J8: Nobody waits for room in the journal: without room, segments are synced.
+/// - J9: No group wraps around the end of the ring.
+///
+/// [Journal] and [Coverage] assert J1, J4 and J9 while writing. A replay asserts nothing, because
+/// the file may be damaged.
 @NullMarked
 package io.millrace.log.journal;
 

@@ -17,6 +17,12 @@ final class JournalMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "the journal overwrites groups before their trim",
+                ONE_SYNCED + "none",
+                in("log.journal.Journal", "hasRoom").returns(true),
+                in("directories.DirectoryJournal", "beginTrim").isEmpty())
+            .caught(1, Set.of("Violation: J4")),
+        Mutant.of(
                 "the journal's claim has no backup",
                 ONE_SYNCED + "kill,cleanup",
                 in("log.journal.Claim", "writeBackup").isEmpty())

@@ -24,6 +24,12 @@ final class LogMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "a checkpoint stores the log end as the recovery point",
+                "durability=page-cache " + Mutant.ONE + "none",
+                in("directories.DirectoryCheckpoints", "write")
+                    .calls("logEndOffset", "checkpointOffset"))
+            .caught(1, Set.of("Violation: C1")),
+        Mutant.of(
                 "compaction pauses for minutes although logs are due",
                 "nodes=1 seconds=900 faults=none workloads=background",
                 in("log.compact.DirectoryCompactor", "endLane").takes("backoffMs", 1_200_000L))
