@@ -11,20 +11,16 @@ import io.millrace.replication.region.RegionRoutes;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.Invariant;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -35,7 +31,6 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
@@ -48,8 +43,6 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.server.common.TransactionVersion;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A node's transaction coordinator. While it serves, it has the shards of the
 /// `__transaction_state` partitions that this node leads.
@@ -62,17 +55,12 @@ import org.slf4j.LoggerFactory;
 /// may be called on any thread, do not wait, and answer on the shard's loop.
 public final class TransactionCoordinator implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
-
   /// As for the group coordinator's commits.
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
   /// How long a request waits for the former transaction's markers, which take milliseconds as a
   /// rule; a client that is told to ask again takes ten times as long.
   private static final long PATIENCE_NANOS = 100_000_000L;
-
-  private static final long RETRY_NANOS = 100_000_000L;
-  private static final long RESUME_NANOS = 1_000_000_000L;
 
   private final TransactionStateManagerConfig config;
   private final TransactionLogConfig logConfig;
@@ -84,18 +72,12 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final EventLoop loop;
   private final SpreadConnections links;
-
-  /// Each sends the markers of the shards on its loop.
-  private final Map<EventLoop, MarkerSender> senders = new LinkedHashMap<>();
+  private final TransactionOperations operations;
+  private final List<PeriodicTask> tasks;
 
   private final TransactionCounters counters = new TransactionCounters();
 
-  /// Shards that are about to be looked through; on [#loop].
-  private final Set<TopicPartition> resuming = new HashSet<>();
-
   private volatile MetadataImage image = MetadataImage.EMPTY;
-  private volatile RestorableTopics restorable = RestorableTopics.NONE;
-  private volatile boolean serving;
 
   /// @param config the node's, with Kafka's keys
   /// @param peers the way to other brokers
@@ -122,9 +104,6 @@ public final class TransactionCoordinator implements AutoCloseable {
     Supplier<MetadataImage> newest = () -> image;
     this.links =
         new SpreadConnections(peers, routes, shardLoops, "transaction-markers-" + nodeId, newest);
-    for (EventLoop each : shardLoops) {
-      senders.put(each, new MarkerSender(each, nodeId, links, newest, local, this::onTold));
-    }
     Surroundings surroundings = new Surroundings();
     TransactionCoordinatorRecordSerde records = new TransactionCoordinatorRecordSerde();
     this.runtime =
@@ -137,6 +116,21 @@ public final class TransactionCoordinator implements AutoCloseable {
             records,
             records,
             new QuietShardMetrics());
+    this.operations =
+        new TransactionOperations(
+            runtime,
+            hosting,
+            counters,
+            shardLoops,
+            (each, onDone) -> new MarkerSender(each, nodeId, links, newest, local, onDone));
+    this.tasks =
+        List.of(
+            new PeriodicTask(
+                this.config.transactionAbortTimedOutTransactionCleanupIntervalMs(),
+                this::abortTimedOut),
+            new PeriodicTask(
+                this.config.transactionRemoveExpiredTransactionalIdCleanupIntervalMs(),
+                this::removeExpired));
   }
 
   /// What shards see of this node.
@@ -173,7 +167,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     @Override
     public List<Uuid> deletedTopics(Transaction transaction) {
-      return TransactionCoordinator.this.deletedTopics(transaction);
+      return operations.deletedTopics(transaction);
     }
 
     @Override
@@ -183,12 +177,12 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     @Override
     public void onLoaded(TopicPartition shard) {
-      resume(shard);
+      operations.resume(shard);
     }
 
     @Override
     public void onUnloaded(TopicPartition shard) {
-      withMarkers(shard, markers -> markers.drop(shard));
+      operations.withMarkers(shard, markers -> markers.drop(shard));
     }
   }
 
@@ -196,31 +190,19 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /// Before [#start].
   public void protect(RestorableTopics topics) {
-    restorable = topics;
+    operations.protect(topics);
   }
 
   public void start() {
-    serving = true;
-    every(config.transactionAbortTimedOutTransactionCleanupIntervalMs(), this::abortTimedOut);
-    every(config.transactionRemoveExpiredTransactionalIdCleanupIntervalMs(), this::removeExpired);
-  }
-
-  private void every(long ms, Runnable step) {
-    loop.schedule(
-        ms * 1_000_000L,
-        () -> {
-          if (serving) {
-            step.run();
-            every(ms, step);
-          }
-        });
+    operations.setServing(true);
+    tasks.forEach(task -> task.start(loop));
   }
 
   /// Follows the metadata. To be called when the partitions have followed already.
   public void onImage(MetadataDelta delta, MetadataImage newImage) {
     image = newImage;
     TopicsDelta topics = delta.topicsDelta();
-    if (serving && topics != null) {
+    if (operations.isServing() && topics != null) {
       budget.onImage(leadership, newImage);
       leadership.follow(
           topics,
@@ -232,8 +214,9 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   @Override
   public void close() {
-    if (serving) {
-      serving = false;
+    if (operations.isServing()) {
+      operations.setServing(false);
+      tasks.forEach(PeriodicTask::stop);
       Utils.closeQuietly(runtime, "transaction coordinator");
       links.close();
     }
@@ -243,62 +226,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     return new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, partition);
   }
 
-  private MarkerSender markersOf(TopicPartition shard) {
-    return Invariant.present(senders.get(hosting.loopOf(shard)), "a marker sender");
-  }
-
-  private void withMarkers(TopicPartition shard, Consumer<MarkerSender> step) {
-    hosting.loopOf(shard).execute(() -> step.accept(markersOf(shard)));
-  }
-
   // ---- decisions ----
-
-  private <T> CompletableFuture<T> decide(
-      String name,
-      TopicPartition shard,
-      CoordinatorWriteOperation<TransactionShard, Decision<T>, CoordinatorRecord> operation,
-      BiFunction<Errors, String, T> refusal) {
-    if (!serving) {
-      return CompletableFuture.completedFuture(refusal.apply(Errors.COORDINATOR_NOT_AVAILABLE, ""));
-    }
-    return runtime
-        .scheduleWriteOperation(name, shard, operation)
-        .handle((decision, failure) -> {
-          if (failure != null) {
-            // A failed write may still be committed. A `resume` writes nothing, but fails together
-            // with the batch of other operations that it waits for.
-            loop.execute(() -> resumeLater(shard));
-            return CoordinatorOperationExceptionHelper.handleOperationException(
-                name, shard, failure, refusal, LOG);
-          }
-          if (decision.answer() == Errors.INVALID_TXN_STATE
-              || (decision.answer() instanceof ProducerIdentity identity
-                  && identity.error() == Errors.INVALID_TXN_STATE)) {
-            counters.onStateError();
-          }
-          if (!decision.endings().isEmpty()) {
-            withMarkers(shard, markers -> decision.endings().forEach(markers::tell));
-          }
-          return decision.answer();
-        });
-  }
-
-  /// Tells the partitions of everything that was decided, by this coordinator or one before.
-  /// Answered once all that was written is committed: else somebody might hear of what is lost yet.
-  private void resume(TopicPartition shard) {
-    decide("resume", shard, TransactionShard::resume, (error, _) -> error);
-  }
-
-  private void resumeLater(TopicPartition shard) {
-    if (serving && hosting.leaderEpoch(shard) >= 0 && resuming.add(shard)) {
-      loop.schedule(
-          RESUME_NANOS,
-          () -> {
-            resuming.remove(shard);
-            resume(shard);
-          });
-    }
-  }
 
   /// Asks again, once, where the id's former transaction is still ending.
   private <T> CompletableFuture<T> patiently(
@@ -310,7 +238,7 @@ public final class TransactionCoordinator implements AutoCloseable {
             return CompletableFuture.completedFuture(answer);
           }
           CompletableFuture<T> second = new CompletableFuture<>();
-          withMarkers(
+          operations.withMarkers(
               shardOf(transactionalId),
               markers ->
                   markers.whenEnded(
@@ -344,7 +272,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     return patiently(
         transactionalId,
         () ->
-            decide(
+            operations.decide(
                 "begin",
                 shardOf(transactionalId),
                 shard ->
@@ -373,7 +301,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     return patiently(
         transactionalId,
         () ->
-            decide(
+            operations.decide(
                 "add",
                 shardOf(transactionalId),
                 shard ->
@@ -394,7 +322,8 @@ public final class TransactionCoordinator implements AutoCloseable {
           partitions.forEach(partition -> errors.put(partition, error));
           return errors;
         };
-    return read(
+    return operations
+        .read(
             "verify",
             shardOf(transactionalId),
             (shard, offset) -> shard.verify(transactionalId, producerId, epoch, partitions, offset),
@@ -402,7 +331,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         .thenCompose(errors ->
             errors.values().stream().noneMatch(TransactionShard::isFinal)
                 ? CompletableFuture.completedFuture(errors)
-                : decide(
+                : operations.decide(
                     "verify",
                     shardOf(transactionalId),
                     shard -> shard.verifyAndConfirm(transactionalId, producerId, epoch, partitions),
@@ -421,7 +350,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (transactionalId.isEmpty()) {
       return refused(Errors.INVALID_REQUEST);
     }
-    return decide(
+    return operations.decide(
         "end",
         shardOf(transactionalId),
         shard ->
@@ -444,47 +373,6 @@ public final class TransactionCoordinator implements AutoCloseable {
       counters.onTimeouts(result.response().endings().size());
     }
     return result;
-  }
-
-  private List<Uuid> deletedTopics(Transaction transaction) {
-    return restorable.deletedSince(
-        transaction.partitions(), transaction.metadataOffset(), transaction.startMs());
-  }
-
-  /// All partitions that still exist have their markers. On the shard's loop.
-  private void onTold(Ending ending) {
-    Transaction ended = ending.transaction();
-    List<Uuid> deleted = ended.isCommitted() ? deletedTopics(ended) : List.of();
-    if (deleted.isEmpty()) {
-      complete(ending);
-    } else {
-      restorable
-          .recordCommit(ended.producerId(), deleted)
-          .thenRunAsync(() -> retryCompletion(ending), hosting.loopOf(ending.shard()));
-    }
-  }
-
-  /// All partitions know how it ended. On the shard's loop.
-  private void complete(Ending ending) {
-    decide("complete", ending.shard(), shard -> shard.complete(ending), (error, _) -> error)
-        .thenAccept(error -> {
-          if (error == Errors.NONE) {
-            if (ending.transaction().isCommitted()) {
-              counters.onCommitted(
-                  hosting.time().milliseconds() - ending.transaction().updatedMs());
-            }
-            withMarkers(ending.shard(), markers -> markers.forget(ending));
-          } else {
-            hosting.loopOf(ending.shard()).schedule(RETRY_NANOS, () -> retryCompletion(ending));
-          }
-        });
-  }
-
-  /// Even after NOT_COORDINATOR, which a full disk causes while the shard stays here.
-  private void retryCompletion(Ending ending) {
-    if (serving && markersOf(ending.shard()).isPending(ending)) {
-      complete(ending);
-    }
   }
 
   private void abortTimedOut() {
@@ -510,29 +398,13 @@ public final class TransactionCoordinator implements AutoCloseable {
       new TreeMap<>(topic.partitions())
           .forEach((partition, registration) -> {
             if (registration.leader == leadership.nodeId()) {
-              decide(name, shard(partition), operation, (error, _) -> error);
+              operations.decide(name, shard(partition), operation, (error, _) -> error);
             }
           });
     }
   }
 
   // ---- reads ----
-
-  private interface Read<T> {
-    T from(TransactionShard shard, long committedOffset);
-  }
-
-  private <T> CompletableFuture<T> read(
-      String name, TopicPartition shard, Read<T> read, Function<Errors, T> refusal) {
-    if (!serving) {
-      return CompletableFuture.completedFuture(refusal.apply(Errors.COORDINATOR_NOT_AVAILABLE));
-    }
-    return runtime
-        .scheduleReadOperation(name, shard, read::from)
-        .exceptionally(failure ->
-            CoordinatorOperationExceptionHelper.handleOperationException(
-                name, shard, failure, (error, _) -> refusal.apply(error), LOG));
-  }
 
   public TransactionCounters counters() {
     return counters;
@@ -556,7 +428,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /// One transactional id, for DescribeTransactions.
   public CompletableFuture<TransactionView> describe(String transactionalId) {
-    return read(
+    return operations.read(
         "describe",
         shardOf(transactionalId),
         (shard, offset) -> {
@@ -571,12 +443,12 @@ public final class TransactionCoordinator implements AutoCloseable {
   /// The producers whose commits include this deleted topic, and may not be recorded in
   /// [RestorableTopics] yet. Fails if that is unknown for a shard.
   public CompletableFuture<List<Long>> committingIn(Uuid topicId) {
-    return readAll("committing", (shard, offset) -> shard.committingIn(topicId, offset));
+    return operations.readAll("committing", (shard, offset) -> shard.committingIn(topicId, offset));
   }
 
   /// All ids of this coordinator that the filter takes; fails where a shard is not loaded yet.
   public CompletableFuture<List<TransactionView>> list(Predicate<TransactionView> filter) {
-    return readAll(
+    return operations.readAll(
         "list",
         (shard, offset) -> {
           List<TransactionView> found = new ArrayList<>();
@@ -586,14 +458,5 @@ public final class TransactionCoordinator implements AutoCloseable {
           found.removeIf(filter.negate());
           return found;
         });
-  }
-
-  private <T> CompletableFuture<List<T>> readAll(String name, Read<List<T>> read) {
-    if (!serving) {
-      return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
-    }
-    List<CompletableFuture<List<T>>> parts = runtime.scheduleReadAllOperation(name, read::from);
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> parts.stream().flatMap(part -> part.resultNow().stream()).toList());
   }
 }

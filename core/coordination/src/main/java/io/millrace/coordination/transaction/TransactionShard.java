@@ -96,6 +96,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   // ---- results ----
 
   private CoordinatorRecord record(String transactionalId, Transaction state) {
+    TransactionInvariants.beforeWrite(find(transactionalId), state);
     CoordinatorRecord record = state.record(transactionalId, surroundings.valueVersion());
     if (record.value().version() > 0) {
       charges.writeOwner(transactionalId, record.value().message());
@@ -482,8 +483,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     return new CoordinatorResult<>(
         records, new Decision<>(Errors.NONE, List.of()), null, true, false);
   }
-
-  // ---- for people ----
 
   @Nullable Transaction describe(String transactionalId, long committedOffset) {
     return transactions.get(transactionalId, committedOffset);

@@ -123,7 +123,7 @@ final class IncidentMutants {
         Mutant.of(
                 "does not retry the completion of a transaction",
                 "nodes=1 seconds=10 workloads=transactions faults=full-transaction-log",
-                in("coordination.transaction.TransactionCoordinator", "retryCompletion").isEmpty())
+                in("coordination.transaction.TransactionOperations", "retryCompletion").isEmpty())
             .caught(3, Mutant.STUCK),
         Mutant.of(
                 "does not replace an undecodable commit",

@@ -17,6 +17,11 @@ final class TransactionMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "completes an aborted transaction as committed",
+                ANY + "none",
+                in("coordination.transaction.Transaction", "complete").takes("isCommitted", true))
+            .caught(1, Set.of("Violation: T1", "Violation: T2")),
+        Mutant.of(
                 "commits an offset before its record is replicated",
                 "seconds=20 workloads=idempotent,classic-group,consumer-group faults=kill,cut,pause",
                 in("coordination.log.HostedPartitionLog", "follow").takes("awaitAck", "NONE"))
