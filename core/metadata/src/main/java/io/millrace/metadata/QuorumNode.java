@@ -1,9 +1,6 @@
 package io.millrace.metadata;
 
 import io.millrace.log.hosted.HostedLog;
-import io.millrace.metadata.balance.AutomaticBalancer;
-import io.millrace.metadata.balance.BalancerSettings;
-import io.millrace.metadata.balance.LeaderRegions;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
 import io.millrace.metadata.broker.Lease;
@@ -23,7 +20,6 @@ import io.millrace.metadata.controller.BlockedElections;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.ControllerLocator;
-import io.millrace.metadata.controller.ControllerOrders;
 import io.millrace.metadata.controller.ControllerRegistrar;
 import io.millrace.metadata.controller.KnownVoters;
 import io.millrace.metadata.controller.LeaderConnection;
@@ -43,7 +39,6 @@ import io.millrace.metadata.image.ImageLoader;
 import io.millrace.metadata.image.SinceRegistration;
 import io.millrace.metadata.image.SnapshotSchedule;
 import io.millrace.metadata.peer.ClusterPeers;
-import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;
 import io.millrace.metadata.recovery.FormerVoterFence;
@@ -64,7 +59,6 @@ import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.raft.KRaftConfigs;
-import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
@@ -74,61 +68,6 @@ import org.jspecify.annotations.Nullable;
 /// once, started once, closed once, by the node's assembly; the accessors may be used from any
 /// thread.
 public final class QuorumNode {
-
-  /// What a node has that is a controller.
-  ///
-  /// @param host the controller, active or not
-  /// @param registrar keeps it registered
-  /// @param brokers fences those that died, while this controller is the active one
-  /// @param leader replaces one that died, while another controller is
-  /// @param silence goes on with the silence of the active controller before this one
-  /// @param elections gets leaders for partitions that wait for a former replica
-  /// @param balancer moves replicas, while this controller is the active one; null when nobody
-  ///   wants it to
-  private record ControllerRole(
-      ControllerHost host,
-      ControllerRegistrar registrar,
-      BrokerEvidence brokers,
-      LeaderEvidence leader,
-      InheritedSilence silence,
-      BlockedElections elections,
-      ThrottleExpiry throttles,
-      LeaderRegions leaderRegions,
-      RegionSupportWarning regionSupport,
-      FormerVoterFence fence,
-      @Nullable AutomaticBalancer balancer) {
-
-    List<ImageListener> duties() {
-      List<ImageListener> duties =
-          new ArrayList<>(
-              List.of(
-                  registrar,
-                  brokers,
-                  leader,
-                  silence,
-                  elections,
-                  throttles,
-                  leaderRegions,
-                  regionSupport,
-                  fence));
-      if (balancer != null) {
-        duties.add(balancer);
-      }
-      return duties;
-    }
-
-    void stop() {
-      registrar.stop();
-      brokers.stop();
-      leader.stop();
-      throttles.stop();
-      leaderRegions.stop();
-      fence.stop();
-      if (balancer != null) {
-        balancer.stop();
-      }
-    }
-  }
 
   /// What a node has that is a broker.
   ///
@@ -249,10 +188,11 @@ public final class QuorumNode {
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
                 new ThrottleExpiry(identity.nodeId(), metadataLoop, world.clock(), host),
-                leaderRegions(settings.config(), identity, host),
+                ControllerRole.leaderRegions(metadataLoop, settings.config(), identity, host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
                 new FormerVoterFence(controlLoop, raft, peers.controllers()),
-                balancer(world, settings, identity, peers.brokers(), host));
+                ControllerRole.balancer(
+                    world, metadataLoop, settings, identity, peers.brokers(), host));
     broker =
         settings.isBroker()
             ? brokerRole(world, config, identity, endpoints, previousBrokerEpoch)
@@ -266,37 +206,6 @@ public final class QuorumNode {
     return ClusterIncarnation.isKnown(marked) && raft.client().logEndOffset() > 0
         ? marked
         : id(world);
-  }
-
-  private LeaderRegions leaderRegions(
-      AbstractConfig config, NodeIdentity identity, ControllerHost host) {
-    return new LeaderRegions(
-        metadataLoop,
-        identity.nodeId(),
-        BalancerSettings.of(config.originals()),
-        config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
-        new ControllerOrders(host.controller(), host.reassignments()));
-  }
-
-  private @Nullable AutomaticBalancer balancer(
-      World world,
-      QuorumSettings quorum,
-      NodeIdentity identity,
-      Peers brokers,
-      ControllerHost host) {
-    AbstractConfig config = quorum.config();
-    BalancerSettings settings = BalancerSettings.of(config.originals());
-    return settings.mode() == BalancerSettings.Mode.OFF
-        ? null
-        : new AutomaticBalancer(
-            world,
-            metadataLoop,
-            identity.nodeId(),
-            settings,
-            config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
-            config.getLong(ServerLogConfigs.LOG_DELETE_DELAY_MS_CONFIG),
-            brokers,
-            new ControllerOrders(host.controller(), host.reassignments()));
   }
 
   private static boolean unstable(AbstractConfig config) {

@@ -1,8 +1,12 @@
 package io.millrace.metadata.broker;
 
+import io.millrace.metadata.config.Capability;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.metadata.VersionRange;
 import org.jspecify.annotations.Nullable;
 
 /// What a broker tells the controller of itself when it registers.
@@ -44,5 +48,36 @@ public record BrokerIdentity(
         rack,
         -1,
         unstableFeatures);
+  }
+
+  BrokerRegistrationRequestData registration() {
+    BrokerRegistrationRequestData.ListenerCollection listeners =
+        new BrokerRegistrationRequestData.ListenerCollection();
+    for (Endpoint endpoint : endpoints) {
+      listeners.add(
+          new BrokerRegistrationRequestData.Listener()
+              .setName(endpoint.listener())
+              .setHost(endpoint.host())
+              .setPort(endpoint.port())
+              .setSecurityProtocol(endpoint.securityProtocol().id));
+    }
+    BrokerRegistrationRequestData.FeatureCollection features =
+        new BrokerRegistrationRequestData.FeatureCollection();
+    Map<String, VersionRange> supported = Capability.supportedFeatures(unstableFeatures);
+    supported.forEach((name, range) ->
+        features.add(
+            new BrokerRegistrationRequestData.Feature()
+                .setName(name)
+                .setMinSupportedVersion(range.min())
+                .setMaxSupportedVersion(range.max())));
+    return new BrokerRegistrationRequestData()
+        .setBrokerId(brokerId)
+        .setClusterId(clusterId)
+        .setIncarnationId(incarnationId)
+        .setListeners(listeners)
+        .setFeatures(features)
+        .setRack(rack)
+        .setLogDirs(logDirs)
+        .setPreviousBrokerEpoch(previousBrokerEpoch);
   }
 }

@@ -1,24 +1,22 @@
 package io.millrace.metadata.broker;
 
-import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.Timer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
-import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,9 +26,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerState;
-import org.apache.kafka.metadata.VersionRange;
 import org.apache.kafka.server.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,12 +86,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private final List<Runnable> onUnfenced = new ArrayList<>();
   private final List<Runnable> onShutDown = new ArrayList<>();
 
-  /// Failed directories; true once the controller knows.
-  private final Map<Uuid, Boolean> failedDirs = new LinkedHashMap<>();
-
-  /// Those in the heartbeat that is under way.
-  private List<Uuid> reportedDirs = List.of();
-
+  private final Set<Uuid> failedDirs = new LinkedHashSet<>();
   private List<Uuid> cordonedDirs;
   private boolean cordonsSupported;
   private List<DirectoryCondition> conditions = List.of();
@@ -111,9 +102,9 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private boolean caughtUp;
   private boolean inFlight;
   private boolean sendAgainAtOnce;
-  private @Nullable Timer next;
-  private @Nullable Timer keepAlive;
-  private @Nullable Timer patience;
+  private Timer next = () -> {};
+  private final PeriodicTask keepAlive;
+  private Timer patience = () -> {};
 
   /// @param loop a connection loop
   /// @param controllerUnreachable whether a missing response means a failed link, not a busy
@@ -131,6 +122,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     this.nodeId = identity.brokerId();
     this.firstIncarnation = identity.incarnationId();
     this.intervalMs = intervalMs;
+    this.keepAlive = new PeriodicTask(intervalMs, this::sendKeepAlive);
     this.cordonedDirs = identity.cordonedLogDirs();
   }
 
@@ -159,12 +151,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   /// Partitions are recovered and listeners open: from now on the broker asks to be unfenced.
   public void readyToUnfence() {
-    loop.execute(() -> {
-      ready = true;
-      if (registered) {
-        communicateAfter(0);
-      }
-    });
+    update(true, () -> ready = true);
   }
 
   /// The logs lack something that was promised before, although the broker said, or is about to
@@ -206,9 +193,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   }
 
   private void awaitController() {
-    if (patience != null) {
-      patience.cancel();
-    }
+    patience.cancel();
     patience =
         loop.schedule(SHUTDOWN_PATIENCE_MS * 1_000_000, () -> shutDown("no controller responds"));
   }
@@ -237,12 +222,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   /// Reports a log directory that failed. It stays reported until the broker restarts.
   public void directoryFailed(Uuid directory) {
-    loop.execute(() -> {
-      failedDirs.putIfAbsent(directory, false);
-      if (registered) {
-        communicateAfter(0);
-      }
-    });
+    update(true, () -> failedDirs.add(directory));
   }
 
   /// Sets the conditions that heartbeats report.
@@ -253,13 +233,12 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       List<DirectoryCondition> current,
       boolean urgent,
       Consumer<List<DirectoryCondition>> listener) {
-    loop.execute(() -> {
-      conditions = current;
-      onDecision = listener;
-      if (urgent && registered) {
-        communicateAfter(0);
-      }
-    });
+    update(
+        urgent,
+        () -> {
+          conditions = current;
+          onDecision = listener;
+        });
   }
 
   /// Sets the [LeadershipClaims#AFTER_IMPAIRMENT] that heartbeats carry.
@@ -271,22 +250,12 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   ///
   /// @param urgent whether to send a heartbeat at once
   public void claimPreferredLeaderships(List<TopicIdPartition> partitions, boolean urgent) {
-    loop.execute(() -> {
-      preferredClaims = partitions;
-      if (urgent && registered) {
-        communicateAfter(0);
-      }
-    });
+    update(urgent, () -> preferredClaims = partitions);
   }
 
   /// Replaces the set of directories that take no new replicas.
   public void cordon(List<Uuid> directories) {
-    loop.execute(() -> {
-      cordonedDirs = List.copyOf(directories);
-      if (registered) {
-        communicateAfter(0);
-      }
-    });
+    update(true, () -> cordonedDirs = List.copyOf(directories));
   }
 
   /// Called on the `metadata` loop.
@@ -306,8 +275,14 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   /// A controller that has just become active hears of this broker at once.
   @Override
   public void onLeaderChange(int leaderId, int epoch) {
+    update(leaderId >= 0, () -> {});
+  }
+
+  /// Changes the content of heartbeats. An urgent change is sent at once.
+  private void update(boolean urgent, Runnable change) {
     loop.execute(() -> {
-      if (leaderId >= 0 && registered) {
+      change.run();
+      if (urgent && registered) {
         communicateAfter(0);
       }
     });
@@ -328,10 +303,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       sendAgainAtOnce |= delayMs == 0;
       return;
     }
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+    next.cancel();
     if (state == BrokerState.SHUTTING_DOWN || state == BrokerState.NOT_RUNNING) {
       return;
     }
@@ -346,7 +318,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     if (!registered) {
       Uuid incarnation = identity.incarnationId();
       send(
-          registration(),
+          identity.registration(),
           ApiKeys.BROKER_REGISTRATION.latestVersion(),
           answer -> onRegistration(answer, incarnation));
     } else if (state != BrokerState.STARTING || imageOffset >= brokerEpoch) {
@@ -358,37 +330,19 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   }
 
   private void communicateWhileBehind() {
-    next = null;
     if (registered && !inFlight && state == BrokerState.STARTING) {
       sendHeartbeat();
     }
   }
 
   private void sendHeartbeat() {
-    reportedDirs = List.copyOf(failedDirs.keySet());
     send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), this::onHeartbeat);
-    keepAliveLater();
+    keepAlive.start(loop);
   }
 
-  private void keepAliveLater() {
-    cancelKeepAlive();
-    keepAlive = loop.schedule(intervalMs * 1_000_000, this::sayThatItLives);
-  }
-
-  private void sayThatItLives() {
-    keepAlive = null;
-    if (inFlight && state != BrokerState.SHUTTING_DOWN) {
-      if (!controllerUnreachable.getAsBoolean()) {
-        controller.send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), loop, IGNORED);
-      }
-      keepAliveLater();
-    }
-  }
-
-  private void cancelKeepAlive() {
-    if (keepAlive != null) {
-      keepAlive.cancel();
-      keepAlive = null;
+  private void sendKeepAlive() {
+    if (inFlight && !controllerUnreachable.getAsBoolean()) {
+      controller.send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), loop, IGNORED);
     }
   }
 
@@ -405,7 +359,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   private void onReply(ControllerReply reply, OnAnswer onAnswer) {
     inFlight = false;
-    cancelKeepAlive();
+    keepAlive.stop();
     if (state == BrokerState.SHUTTING_DOWN) {
       return;
     }
@@ -423,37 +377,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   private long retryMs() {
     return registered ? intervalMs : REGISTRATION_RETRY_MS;
-  }
-
-  private BrokerRegistrationRequestData registration() {
-    BrokerRegistrationRequestData.ListenerCollection listeners =
-        new BrokerRegistrationRequestData.ListenerCollection();
-    for (Endpoint endpoint : identity.endpoints()) {
-      listeners.add(
-          new BrokerRegistrationRequestData.Listener()
-              .setName(endpoint.listener())
-              .setHost(endpoint.host())
-              .setPort(endpoint.port())
-              .setSecurityProtocol(endpoint.securityProtocol().id));
-    }
-    BrokerRegistrationRequestData.FeatureCollection features =
-        new BrokerRegistrationRequestData.FeatureCollection();
-    Map<String, VersionRange> supported = Capability.supportedFeatures(identity.unstableFeatures());
-    supported.forEach((name, range) ->
-        features.add(
-            new BrokerRegistrationRequestData.Feature()
-                .setName(name)
-                .setMinSupportedVersion(range.min())
-                .setMaxSupportedVersion(range.max())));
-    return new BrokerRegistrationRequestData()
-        .setBrokerId(identity.brokerId())
-        .setClusterId(identity.clusterId())
-        .setIncarnationId(identity.incarnationId())
-        .setListeners(listeners)
-        .setFeatures(features)
-        .setRack(identity.rack())
-        .setLogDirs(identity.logDirs())
-        .setPreviousBrokerEpoch(identity.previousBrokerEpoch());
   }
 
   private long onRegistration(ApiMessage message, Uuid incarnation) {
@@ -481,7 +404,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
             .setCurrentMetadataOffset(Math.max(imageOffset, runningOffset))
             .setWantFence(!ready)
             .setWantShutDown(state == BrokerState.PENDING_CONTROLLED_SHUTDOWN)
-            .setOfflineLogDirs(new ArrayList<>(failedDirs.keySet()));
+            .setOfflineLogDirs(new ArrayList<>(failedDirs));
     DirectoryCondition.attach(conditions, request);
     LeadershipClaims.AFTER_IMPAIRMENT.attach(claims, request);
     LeadershipClaims.AFTER_RESTART.attach(preferredClaims, request);
@@ -509,7 +432,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       return retryMs();
     }
     onDecision.accept(DirectoryCondition.in(response));
-    reportedDirs.forEach(dir -> failedDirs.put(dir, true));
     switch (state) {
       case STARTING, RECOVERY -> onHeartbeatWhileStarting(response);
       case PENDING_CONTROLLED_SHUTDOWN -> {
@@ -542,15 +464,9 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       return;
     }
     to(BrokerState.SHUTTING_DOWN, reason);
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
-    cancelKeepAlive();
-    if (patience != null) {
-      patience.cancel();
-      patience = null;
-    }
+    next.cancel();
+    keepAlive.stop();
+    patience.cancel();
     runAll(onShutDown);
   }
 

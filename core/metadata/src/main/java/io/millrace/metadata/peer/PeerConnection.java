@@ -1,11 +1,9 @@
 package io.millrace.metadata.peer;
 
 import io.millrace.metadata.peer.PeerFailure.Kind;
-import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
-import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
@@ -16,20 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One other node's listener, as a client sees it. Connects when there is something to ask, and
 /// again after a connection has ended.
@@ -56,7 +49,6 @@ import org.slf4j.LoggerFactory;
 /// Belongs to one connection loop: all methods are called there, and so are handlers and observer.
 public final class PeerConnection {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
   private static final short GREETING_VERSION = 3;
   private static final int LARGEST_RESPONSE_BYTES = 128 << 20;
 
@@ -141,8 +133,7 @@ public final class PeerConnection {
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
   private final ArrayDeque<Exchange> inFlight = new ArrayDeque<>();
   private State state = State.IDLE;
-  private @Nullable Session session;
-  private @Nullable NodeApiVersions versions;
+  private @Nullable PeerSession session;
 
   /// Runs while the other node owes an answer that is late.
   private @Nullable Timer silence;
@@ -218,21 +209,22 @@ public final class PeerConnection {
   /// there is a connection or one is being made.
   public void connect() {
     if (state == State.IDLE) {
-      open(new Session(prefersFastTls));
+      open(prefersFastTls);
     }
   }
 
-  private void open(Session next) {
+  private void open(boolean fastTls) {
+    var next = new PeerSession(this, world.clock(), clientId, traffic, fastTls);
     state = State.CONNECTING;
     session = next;
     world.network().connect(loop, host, port, connectTimeoutMs, tls, next);
   }
 
   /// Only ApiVersions has been sent, so nothing can be executed twice.
-  private void reopenWithConfiguredTls() {
+  void reopenWithConfiguredTls() {
     inFlight.forEach(greeting -> greeting.timer.cancel());
     inFlight.clear();
-    open(new Session(false));
+    open(false);
   }
 
   /// Asks. The handler is told exactly once, possibly before this returns.
@@ -277,7 +269,7 @@ public final class PeerConnection {
       }
       ApiMessage body = null;
       try {
-        next.version = usableVersion(next.request);
+        next.version = connected().usableVersion(next.request);
         if (next.request instanceof PeerRequest request) {
           body = request.body().at(next.version);
         }
@@ -285,82 +277,27 @@ public final class PeerConnection {
         next.fail(new PeerFailure(Kind.UNSUPPORTED, String.valueOf(e.getMessage())));
         continue;
       }
-      if (body != null) {
-        write(next, body);
-      } else {
-        write(next, (EncodedRequest) next.request);
-      }
+      write(next, body);
     }
   }
 
-  /// An [EncodedRequest] is sent again and again, and Kafka's lookup allocates.
-  private short usableVersion(OutgoingRequest request) {
-    Session current = connected();
-    if (request == current.lastEncoded) {
-      return current.lastEncodedVersion;
-    }
-    short version =
-        known()
-            .latestUsableVersion(request.api(), request.oldestVersion(), request.latestVersion());
-    if (request instanceof EncodedRequest encoded) {
-      current.lastEncoded = encoded;
-      current.lastEncodedVersion = version;
-    }
-    return version;
-  }
-
-  private NodeApiVersions known() {
-    NodeApiVersions known = versions;
-    if (known == null) {
-      throw new IllegalStateException("the peer's API versions are not known yet");
-    }
-    return known;
-  }
-
-  private Session connected() {
+  private PeerSession connected() {
     return Invariant.present(session, "connection to a peer");
   }
 
-  private void write(Exchange exchange, ApiMessage body) {
-    var sizes = new ObjectSerializationCache();
-    ByteBuffer out = writeHeader(exchange, body.size(sizes, exchange.version));
-    body.write(new ByteBufferAccessor(out), sizes, exchange.version);
-    flush(exchange);
-  }
-
-  private void write(Exchange exchange, EncodedRequest request) {
-    request.writeBody(writeHeader(exchange, request.bodyBytes()));
-    flush(exchange);
-  }
-
-  /// @return the room for the body
-  private ByteBuffer writeHeader(Exchange exchange, int bodyBytes) {
-    ApiKeys api = exchange.request.api();
-    exchange.correlationId = connected().nextCorrelationId++;
-    boolean flexible = api.requestHeaderVersion(exchange.version) >= 2;
-    int size = 3 * Short.BYTES + Integer.BYTES + clientId.length + (flexible ? 1 : 0) + bodyBytes;
-    traffic.onRequest(4 + size);
-    ByteBuffer out = connected().socket().reserve(4 + size).putInt(size);
-    out.putShort(api.id).putShort(exchange.version).putInt(exchange.correlationId);
-    out.putShort((short) clientId.length).put(clientId);
-    return flexible ? out.put((byte) 0) : out;
-  }
-
-  private void flush(Exchange exchange) {
-    Connection socket = connected().socket();
-    socket.commit();
-    socket.flush();
+  private void write(Exchange exchange, @Nullable ApiMessage body) {
+    exchange.correlationId = connected().write(exchange.request, exchange.version, body);
     exchange.onWritten();
     inFlight.add(exchange);
   }
 
-  private int largestResponseBytes() {
+  int largestResponseBytes() {
     return inFlight.peek() instanceof Exchange due && due.request.api() == ApiKeys.FETCH
         ? LARGEST_FETCH_RESPONSE_BYTES
         : LARGEST_RESPONSE_BYTES;
   }
 
-  private void onResponse(ByteBuffer frame) {
+  void onResponse(ByteBuffer frame) {
     traffic.onResponse(4 + frame.remaining());
     Exchange answered = inFlight.peek();
     if (answered == null) {
@@ -396,7 +333,7 @@ public final class PeerConnection {
     sendWaiting();
   }
 
-  private void greet() {
+  void greet() {
     state = State.GREETING;
     ApiVersionsRequestData greeting =
         new ApiVersionsRequestData()
@@ -411,7 +348,7 @@ public final class PeerConnection {
 
   /// Asks what everything else waits for.
   void askFirst(PeerRequest request, short version, int timeoutMs, Consumer<ApiMessage> onAnswer) {
-    Session asked = session;
+    PeerSession asked = session;
     Exchange exchange =
         new Exchange(
             request,
@@ -433,9 +370,7 @@ public final class PeerConnection {
       throw new MalformedResponseException(
           "ApiVersions: " + Errors.forCode(response.errorCode()), null);
     }
-    versions =
-        new NodeApiVersions(
-            response.apiKeys(), response.supportedFeatures(), response.finalizedFeatures(), -1);
+    connected().onVersions(response);
     if (signIn == null) {
       onReady();
     } else {
@@ -481,11 +416,11 @@ public final class PeerConnection {
   private void lookAfterSilence(PeerFailure failure) {
     silence = null;
     Exchange due = inFlight.peek();
-    Session current = session;
+    PeerSession current = session;
     if (due == null || current == null) {
       return;
     }
-    long since = Math.max(due.writtenNanos, current.heardNanos);
+    long since = Math.max(due.writtenNanos, current.heardNanos());
     long left = since + Math.max(SILENCE_NANOS, 2 * link.longestNanos()) - world.clock().nanos();
     if (left <= 0) {
       lose(failure);
@@ -510,13 +445,12 @@ public final class PeerConnection {
   ///
   /// @return whether there was a session to end
   private boolean end(PeerFailure failure) {
-    Session old = session;
+    PeerSession old = session;
     if (old == null) {
       return false;
     }
     state = State.IDLE;
     session = null;
-    versions = null;
     if (signIn != null) {
       signIn.end();
     }
@@ -528,100 +462,8 @@ public final class PeerConnection {
     lost.addAll(waiting);
     inFlight.clear();
     waiting.clear();
-    if (old.connection != null) {
-      old.connection.close();
-    }
+    old.end();
     lost.forEach(exchange -> exchange.fail(failure));
     return true;
-  }
-
-  /// One connection; a session that is not the current one any more has nothing to say.
-  private final class Session implements ConnectionHandler {
-    private final boolean fastTls;
-    private @Nullable Connection connection;
-    private int nextCorrelationId;
-    private long heardNanos;
-    private @Nullable EncodedRequest lastEncoded;
-    private short lastEncodedVersion;
-
-    Session(boolean fastTls) {
-      this.fastTls = fastTls;
-    }
-
-    @Override
-    public boolean triesFastTls() {
-      return fastTls;
-    }
-
-    private Connection socket() {
-      return Invariant.present(connection, "socket to a peer");
-    }
-
-    private boolean isCurrent() {
-      return session == this;
-    }
-
-    @Override
-    public void onOpen(Connection opened) {
-      connection = opened;
-      if (isCurrent()) {
-        greet();
-      } else {
-        opened.close();
-      }
-    }
-
-    @Override
-    public int onReceive(ReceiveBuffer in) {
-      heardNanos = world.clock().nanos();
-      while (isCurrent() && in.readableBytes() >= 4) {
-        int size = in.bytes().getInt(in.readIndex());
-        if (size < 4 || size > largestResponseBytes()) {
-          lose(new PeerFailure(Kind.MALFORMED, "a response of " + size + " bytes"));
-          break;
-        }
-        if (in.readableBytes() < 4 + size) {
-          return 4 + size;
-        }
-        ByteBuffer frame = in.bytes().slice(in.readIndex() + 4, size);
-        in.readIndex(in.readIndex() + 4 + size);
-        try {
-          onResponse(frame);
-        } catch (MalformedResponseException e) {
-          LOG.warn("{} sent a malformed response; reconnecting", address(), e);
-          lose(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage())));
-        }
-      }
-      if (!isCurrent()) {
-        in.readIndex(in.writeIndex());
-      }
-      return 0;
-    }
-
-    @Override
-    public void onReceiveComplete() {}
-
-    @Override
-    public void onWritable() {}
-
-    @Override
-    public void onClose(@Nullable Throwable cause) {
-      if (isCurrent() && fastTls && state == State.GREETING && versions == null) {
-        LOG.debug("Connecting to {} again with the configured TLS provider", address(), cause);
-        reopenWithConfiguredTls();
-      } else if (isCurrent()) {
-        LOG.debug("Connection to {} ended", address(), cause);
-        lose(
-            connection == null
-                ? PeerFailure.whileConnecting(cause)
-                : new PeerFailure(
-                    Kind.CLOSED,
-                    cause != null
-                        ? String.valueOf(cause)
-                        : state == State.GREETING
-                            ? "closed during the handshake; check the listener's security protocol"
-                            : "closed"));
-      }
-    }
   }
 }

@@ -28,7 +28,7 @@ final class LogMutants {
                 "durability=page-cache " + Mutant.ONE + "none",
                 in("directories.DirectoryCheckpoints", "write")
                     .calls("logEndOffset", "checkpointOffset"))
-            .caught(1, Set.of("Violation: C1")),
+            .caught(4, Set.of("Violation: C1")),
         Mutant.of(
                 "compaction pauses for minutes although logs are due",
                 "nodes=1 seconds=900 faults=none workloads=background",
