@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Commands;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Smoke;
@@ -13,7 +12,6 @@ import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -27,44 +25,31 @@ import org.junit.jupiter.api.Test;
 class UserCommandTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("users");
-  private static final List<Integer> PORTS = FreePorts.choose(2);
-  private static final String CLIENTS = "127.0.0.1:" + PORTS.get(0);
+  private static final NodeProcess NODE = new NodeProcess(DIRECTORY);
+  private static final String CLIENTS = NODE.address("CLIENTS");
 
-  private static Program.Running node;
   private static Commands commands;
 
   @BeforeAll
   static void start() throws IOException {
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
         listeners=NODES://127.0.0.1:0,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
         listener.security.protocol.map=NODES:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
         inter.broker.listener.name=NODES
-        controller.listener.names=CONTROLLER
         listener.name.clients.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512
-        log.dirs=%s
         """
-            .formatted(CLIENTS, PORTS.get(1), DIRECTORY.resolve("data")));
+            .formatted(CLIENTS, NODE.port("CONTROLLER")));
     Path password = Files.writeString(DIRECTORY.resolve("password"), "of-admin\n");
-    node =
-        Millrace.command(
-                "start",
-                "-c",
-                properties.toString(),
-                "--add-scram",
-                "SCRAM-SHA-512=[name=admin,password-file=" + password + "]")
-            .start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+    NODE.start("--add-scram", "SCRAM-SHA-512=[name=admin,password-file=" + password + "]")
+        .awaitReady();
     commands = new Commands(CLIENTS);
   }
 
   @AfterAll
   static void stop() {
     commands.close();
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
   }
 
   private static Program.Ended as(String user, String password, String input, String... words)

@@ -5,22 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.OpenIdServer;
-import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.secure.Authority;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -30,7 +25,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -53,9 +47,9 @@ class SecuredConsoleTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("secured-console");
   private static final Authority AUTHORITY = new Authority(DIRECTORY);
-  private static final List<Integer> PORTS = FreePorts.choose(7);
+  private static final TestCluster CLUSTER =
+      TestCluster.combined(3, "BROKERS:SASL_SSL", "QUORUM:SSL").staticQuorum("QUORUM");
   private static final List<Integer> IDS = List.of(1, 2, 3);
-  private static final List<Program.Running> NODES = new ArrayList<>();
   private static final String SECRET = "known-to-the-provider";
   private static final String JAAS =
       "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=of-%1$s;";
@@ -71,47 +65,27 @@ class SecuredConsoleTest {
               {"requestParam": "grant_type", "match": "authorization_code",
                "claims": {"sub": "4711", "login": "alice"}}]}]}
             """);
-    String cluster = Uuid.randomUuid().toString();
-    for (int id : IDS) {
-      Path file =
-          Files.writeString(
-              DIRECTORY.resolve(id + ".properties"),
-              settings(id) + (id == 1 ? consoleSettings() : ""));
-      NODES.add(
-          Millrace.command(
-                  "start",
-                  "-c",
-                  file.toString(),
-                  "--cluster-id",
-                  cluster,
-                  "--add-scram",
-                  "SCRAM-SHA-256=[name=node,password=of-node]",
-                  "--add-scram",
-                  "SCRAM-SHA-256=[name=bob,password=of-bob]")
-              .start());
-    }
-    for (Program.Running node : NODES) {
-      Await.until("the node is ready", node::err, log -> log.contains("ready on"));
-    }
+    IDS.forEach(id -> CLUSTER.node(id).with(settings(id)));
+    CLUSTER.node(1).with(consoleSettings());
+    CLUSTER
+        .start(
+            "--add-scram",
+            "SCRAM-SHA-256=[name=node,password=of-node]",
+            "--add-scram",
+            "SCRAM-SHA-256=[name=bob,password=of-bob]")
+        .awaitReady();
   }
 
   @AfterAll
   static void stop() {
-    NODES.forEach(Program.Running::close);
+    CLUSTER.close();
     provider.close();
   }
 
   private static String settings(int id) {
     return """
-    process.roles=broker,controller
-    node.id=%d
-    log.dirs=%s
-    audit.log.file=%2$s.audit
-    listeners=BROKERS://127.0.0.1:%d,QUORUM://127.0.0.1:%d
-    listener.security.protocol.map=BROKERS:SASL_SSL,QUORUM:SSL
+    audit.log.file=%s.audit
     inter.broker.listener.name=BROKERS
-    controller.listener.names=QUORUM
-    controller.quorum.voters=%s
     offsets.topic.num.partitions=1
     group.initial.rebalance.delay.ms=0
     authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -130,13 +104,7 @@ class SecuredConsoleTest {
     ssl.truststore.location=%s
     """
         .formatted(
-            id,
             DIRECTORY.resolve("node" + id),
-            PORTS.get(id),
-            PORTS.get(3 + id),
-            IDS.stream()
-                .map(each -> each + "@127.0.0.1:" + PORTS.get(3 + each))
-                .collect(Collectors.joining(",")),
             JAAS.formatted("node"),
             provider.keys("ours"),
             provider.issuer("ours"),
@@ -152,12 +120,12 @@ class SecuredConsoleTest {
     console.openid.client.id=console
     console.openid.client.secret=%s
     """
-        .formatted(PORTS.getFirst(), provider.issuer("ours"), SECRET);
+        .formatted(CLUSTER.node(1).port("CONSOLE"), provider.issuer("ours"), SECRET);
   }
 
   private static Clients clients(String user) {
     return new Clients(
-        "127.0.0.1:" + PORTS.get(1),
+        CLUSTER.node(1).address("BROKERS"),
         Map.of(
             "security.protocol",
             "SASL_SSL",
@@ -190,7 +158,9 @@ class SecuredConsoleTest {
       var browsing =
           CompletableFuture.supplyAsync(() ->
               Browser.check(
-                  "secured.js", "https://127.0.0.2:" + PORTS.getFirst(), provider.issuer("ours")));
+                  "secured.js",
+                  "https://127.0.0.2:" + CLUSTER.node(1).port("CONSOLE"),
+                  provider.issuer("ours")));
       Await.until(
           "the browser is done",
           Duration.ofMinutes(10),
@@ -202,7 +172,7 @@ class SecuredConsoleTest {
           done -> done);
 
       assertThat(browsing.join()).hasSize(7);
-      assertThat(NODES.getFirst().err()).doesNotContain(SECRET, "eyJ");
+      assertThat(CLUSTER.node(1).output()).doesNotContain(SECRET, "eyJ");
       return browsing.join().stream().map(Browser.Check::asTest).toList();
     }
   }

@@ -1,13 +1,7 @@
 package io.millrace.acceptance.differential;
 
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.rolling.Software;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The processes of a [Cluster]: two brokers, of which the first is also the controller.
@@ -17,7 +11,6 @@ final class Nodes implements AutoCloseable {
   /// different steps. [Compaction] turns the latter on. The other settings shorten waits.
   private static final String COMMON =
       """
-      controller.listener.names=CONTROLLER
       log.retention.ms=-1
       producer.id.expiration.check.interval.ms=2000000000
       log.retention.check.interval.ms=2000000000
@@ -43,44 +36,21 @@ final class Nodes implements AutoCloseable {
       auto.leader.rebalance.enable=false
       """;
 
-  private final Path directory = Suite.scratchDirectory("differential");
-  private final List<Integer> ports = FreePorts.choose(3);
-  private final List<Program.Running> processes = new ArrayList<>();
+  private final TestCluster cluster = TestCluster.combined(1, "PLAINTEXT", "CONTROLLER");
 
   /// Starts the processes, and does not wait for them.
-  Nodes(Software software) throws IOException {
-    for (int id : Cluster.BROKERS) {
-      Path file = directory.resolve(id + ".properties");
-      processes.add(
-          software.node(Files.writeString(file, COMMON + PATIENT + identity(id))).start());
-    }
+  Nodes(Software software) {
+    cluster.add(2).with("process.roles", "broker").listeners("PLAINTEXT");
+    cluster.staticQuorum("CONTROLLER").with(COMMON + PATIENT);
+    cluster.nodes().forEach(node -> node.start(software.node(node.writeProperties())));
   }
 
   List<String> addresses() {
-    return Cluster.BROKERS.stream().map(this::address).toList();
-  }
-
-  private String identity(int id) {
-    String controller = "127.0.0.1:" + ports.getFirst();
-    return String.join(
-        "\n",
-        "node.id=" + id,
-        "process.roles=broker" + (id == 1 ? ",controller" : ""),
-        "listeners=PLAINTEXT://" + address(id) + (id == 1 ? ",CONTROLLER://" + controller : ""),
-        "controller.quorum.voters=1@" + controller,
-        "log.dirs=" + directory.resolve("data-" + id));
-  }
-
-  private String address(int id) {
-    return "127.0.0.1:" + ports.get(id);
+    return Cluster.BROKERS.stream().map(id -> cluster.node(id).address("PLAINTEXT")).toList();
   }
 
   @Override
   public void close() {
-    for (Program.Running process : processes) {
-      process.close();
-      process.handle().onExit().join();
-    }
-    Suite.delete(directory);
+    cluster.close();
   }
 }

@@ -81,7 +81,7 @@ class FullDiskTest {
 
       node.begin(Software.MILLRACE);
       Await.untilTrue("the node names the full disk", () -> node.output().contains("is full"));
-      node.awaitAnswer(Software.MILLRACE);
+      node.awaitAnswer();
       assertThat(node.clients().readAll(topic)).hasSize(1);
       get(node.clients().admin().deleteTopics(List.of(topic)).all());
       run(disk, "rm", ballast);

@@ -104,7 +104,7 @@ class NodeIdentityTest {
     survivor.stop();
     Suite.delete(metadata(survivor));
     survivor.startedWith("--cluster-id", "reused", "--no-initial-controllers").begin(MILLRACE);
-    survivor.awaitAnswer(MILLRACE, 3).stop();
+    survivor.awaitAnswer(3).stop();
 
     List<NodeInPlace> others = all.subList(0, 2);
     others.forEach(NodeIdentityTest::loseDisks);
@@ -155,7 +155,7 @@ class NodeIdentityTest {
 
   private static void start(List<NodeInPlace> cluster) {
     cluster.forEach(node -> node.begin(MILLRACE));
-    cluster.forEach(node -> node.awaitAnswer(MILLRACE, cluster.size()));
+    cluster.forEach(node -> node.awaitAnswer(cluster.size()));
   }
 
   private static void loseDisks(NodeInPlace node) {

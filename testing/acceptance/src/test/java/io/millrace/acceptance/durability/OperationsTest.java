@@ -10,6 +10,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
@@ -66,7 +67,7 @@ class OperationsTest {
   void aFourthBrokerTakesItsShareAndLeaves() throws IOException {
     String topic = topic("shared", 3, 3);
     try (NumberedRecords records = new NumberedRecords(clients, topic, 3, PAUSE);
-        Program.Running fourth = FourthBroker.start(CLUSTER, clients)) {
+        NodeProcess fourth = FourthBroker.start(CLUSTER, clients)) {
       Await.until("broker 4 is there", () -> broker(4), broker -> !broker.isMissingNode());
       assertThat(CLUSTER.millrace("partition", "balance", "--full-percent", "100"))
           .contains("holds more replicas than broker 4")
@@ -79,7 +80,7 @@ class OperationsTest {
           it -> it.path("replicas").asInt() > 0 && it.path("in_sync").equals(it.path("replicas")));
 
       drainWhileTopicsAreMade();
-      fourth.terminate().awaitEnd(Duration.ofSeconds(60));
+      fourth.stop();
       Await.until(
           "broker 4 is forgotten",
           () -> CLUSTER.run("broker", "remove", "4"),

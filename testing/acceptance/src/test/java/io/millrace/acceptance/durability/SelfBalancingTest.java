@@ -7,7 +7,6 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +53,7 @@ class SelfBalancingTest {
           new NumberedRecords(clients, topic, PARTITIONS, Duration.ofMillis(5))) {
         Await.until(
             "three brokers hold alike", SelfBalancingTest::brokers, found -> areAlike(found, 3));
-        try (Program.Running _ = FourthBroker.start(CLUSTER, clients)) {
+        try (var _ = FourthBroker.start(CLUSTER, clients)) {
           Await.until(
               "four brokers hold alike", SelfBalancingTest::brokers, found -> areAlike(found, 4));
           records.finish();

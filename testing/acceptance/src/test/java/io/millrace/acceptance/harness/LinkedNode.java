@@ -1,14 +1,11 @@
 package io.millrace.acceptance.harness;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import java.util.List;
 
 /// A single-node Millrace cluster for tests of links. Its address is known before it starts.
 public final class LinkedNode implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public final NodeInPlace node = new NodeInPlace(1).with("link.sync.interval.ms", "200");
 
@@ -21,7 +18,7 @@ public final class LinkedNode implements AutoCloseable {
   public static void startPair(LinkedNode one, LinkedNode other) {
     one.withRemote("peer", other.node.bootstrap()).node.begin(Software.MILLRACE);
     other.withRemote("peer", one.node.bootstrap()).start();
-    one.node.awaitAnswer(Software.MILLRACE);
+    one.node.awaitAnswer();
   }
 
   public void start() {
@@ -48,12 +45,7 @@ public final class LinkedNode implements AutoCloseable {
   }
 
   public JsonNode json(String command) {
-    String output = run(command + " --json").expectSuccess().out();
-    try {
-      return JSON.readTree(output);
-    } catch (JsonProcessingException e) {
-      throw new AssertionError("not JSON: " + output, e);
-    }
+    return LocalCluster.parse(run(command + " --json").expectSuccess().out());
   }
 
   /// Repeats a command until its output contains `text`.

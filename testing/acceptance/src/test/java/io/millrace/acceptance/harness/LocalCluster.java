@@ -1,5 +1,7 @@
 package io.millrace.acceptance.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -54,6 +56,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback {
     settings.forEach(setting -> words.addAll(List.of("--set", setting)));
     Program.Ended started = Commands.run(words);
     JsonNode told = parse(started.expectSuccess().out());
+    assertThat(started.lines()).as("the JSON on stdout").hasSize(1);
     bootstrap = told.path("bootstrap").asText();
     List<JsonNode> each = new ArrayList<>();
     told.path("nodes").forEach(each::add);
@@ -144,7 +147,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback {
     return json("topic", "describe", topic, "--no-offsets").path("partitions").path(0);
   }
 
-  private static JsonNode parse(String out) {
+  static JsonNode parse(String out) {
     try {
       return JSON.readTree(out);
     } catch (JsonProcessingException e) {

@@ -1,7 +1,5 @@
 package io.millrace.acceptance.harness;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 /// One broker process of either kind. Lives in a directory, keeps its address over restarts.
@@ -19,7 +17,4 @@ sealed interface Node permits MillraceNode, KafkaNode {
 
   /// Where clients connect, `host:port`.
   String bootstrap();
-
-  /// What it printed, for a failure's message.
-  List<Path> logs();
 }

@@ -1,19 +1,11 @@
 package io.millrace.acceptance.harness;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -34,43 +26,39 @@ public final class NodeInPlace implements AutoCloseable {
   }
 
   private final Path directory = Suite.scratchDirectory("in-place");
-  private final Path properties = directory.resolve("server.properties");
-  private final Map<String, String> settings = new LinkedHashMap<>();
+  private final NodeProcess node = singleNode(directory);
   private List<Path> logDirs;
-  private final List<Integer> ports = FreePorts.choose(2);
-  private final int port = ports.getFirst();
-  private final int controllerPort = ports.getLast();
   private @Nullable SmallDisk disk;
   private List<String> startOptions = List.of();
   private String jvmOptions = "";
   private int openFiles;
-  private Program.@Nullable Running process;
   private @Nullable Clients clients;
 
   /// @param directories how many `log.dirs`
   public NodeInPlace(int directories) {
     logDirs = IntStream.range(0, directories).mapToObj(i -> directory.resolve("data" + i)).toList();
-    settings.put("process.roles", "broker,controller");
-    settings.put("node.id", "1");
-    settings.put(
-        "listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:" + controllerPort);
-    settings.put("advertised.listeners", "PLAINTEXT://127.0.0.1:" + port);
-    settings.put("controller.listener.names", "CONTROLLER");
-    settings.put("offsets.topic.replication.factor", "1");
-    settings.put("offsets.topic.num.partitions", "3");
-    settings.put("transaction.state.log.replication.factor", "1");
-    settings.put("transaction.state.log.min.isr", "1");
-    settings.put("transaction.state.log.num.partitions", "3");
-    settings.put("share.coordinator.state.topic.replication.factor", "1");
-    settings.put("share.coordinator.state.topic.min.isr", "1");
-    settings.put("group.initial.rebalance.delay.ms", "0");
-    settings.put("group.consumer.min.heartbeat.interval.ms", "200");
-    settings.put("group.consumer.heartbeat.interval.ms", "200");
+    node.with("offsets.topic.num.partitions", "3");
+    node.with("transaction.state.log.num.partitions", "3");
+    node.with("group.initial.rebalance.delay.ms", "0");
+    node.with("group.consumer.min.heartbeat.interval.ms", "200");
+    node.with("group.consumer.heartbeat.interval.ms", "200");
+  }
+
+  /// The settings that Kafka needs to run as a single node.
+  static NodeProcess singleNode(Path directory) {
+    var node = new NodeProcess(directory).listeners("PLAINTEXT", "CONTROLLER");
+    return node.with("node.id", 1)
+        .with("advertised.listeners", "PLAINTEXT://" + node.address("PLAINTEXT"))
+        .with("offsets.topic.replication.factor", 1)
+        .with("transaction.state.log.replication.factor", 1)
+        .with("transaction.state.log.min.isr", 1)
+        .with("share.coordinator.state.topic.replication.factor", 1)
+        .with("share.coordinator.state.topic.min.isr", 1);
   }
 
   /// Sets a property, for either software.
   public NodeInPlace with(String key, String value) {
-    settings.put(key, value);
+    node.with(key, value);
     return this;
   }
 
@@ -106,7 +94,7 @@ public final class NodeInPlace implements AutoCloseable {
 
   /// The same by one of the releases.
   public NodeInPlace formattedBy(Software kafka, String... options) {
-    settings.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + controllerPort);
+    node.with("controller.quorum.bootstrap.servers", controller());
     List<String> all = new ArrayList<>(List.of("--standalone"));
     all.addAll(List.of(options));
     return format(kafka, all);
@@ -114,12 +102,12 @@ public final class NodeInPlace implements AutoCloseable {
 
   /// The same for `controller.quorum.voters`, which is all that releases before 3.9 know.
   public NodeInPlace formattedByKafkaWithStaticVoter(String... options) {
-    settings.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
+    node.with("controller.quorum.voters", "1@" + controller());
     return format(Software.KAFKA, List.of(options));
   }
 
   private NodeInPlace format(Software kafka, List<String> options) {
-    writeProperties();
+    Path properties = writeProperties();
     List<String> all =
         new ArrayList<>(
             List.of("format", "-t", Uuid.randomUuid().toString(), "-c", properties.toString()));
@@ -135,66 +123,42 @@ public final class NodeInPlace implements AutoCloseable {
 
   /// Starts it and returns when a client can use it.
   public NodeInPlace start(Software software) {
-    launch(software);
-    return awaitAnswer(software);
-  }
-
-  /// Starts it and does not wait.
-  public void begin(Software software) {
-    launch(software);
+    begin(software);
+    return awaitAnswer();
   }
 
   /// Returns when a client can use what [#begin] has started.
-  public NodeInPlace awaitAnswer(Software software) {
-    return awaitAnswer(software, 1);
+  public NodeInPlace awaitAnswer() {
+    return awaitAnswer(1);
   }
 
   /// The same in a cluster of so many brokers, all of which it has to see.
-  public NodeInPlace awaitAnswer(Software software, int brokers) {
-    Program.Running started = Objects.requireNonNull(process, "nothing was started");
-    try {
-      Await.until(
-          software + " answers",
-          Duration.ofMinutes(3),
-          () -> {
-            if (!started.isAlive()) {
-              throw new AssertionError(software + " ended");
-            }
-            try (Admin admin = Millrace.admin(bootstrap())) {
-              return admin.describeCluster().nodes().get(5, TimeUnit.SECONDS).size();
-            }
-          },
-          nodes -> nodes == brokers);
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + "\n" + output(), e);
-    }
+  public NodeInPlace awaitAnswer(int brokers) {
+    node.awaitBrokers(brokers, Duration.ofMinutes(3));
     return this;
   }
 
   /// Starts it and returns what it said when it had ended by itself.
   public Program.Ended startInVain(Software software) {
-    try (Program.Running started = launch(software)) {
-      return started.awaitEnd(Duration.ofSeconds(60));
-    } finally {
-      process = null;
+    try (node) {
+      begin(software);
+      return node.running().awaitEnd(Await.PATIENCE);
     }
   }
 
-  private Program.Running launch(Software software) {
-    writeProperties();
-    Program.Running started =
+  /// Starts it and does not wait.
+  public void begin(Software software) {
+    Path properties = writeProperties();
+    Program program =
         switch (software) {
           case KAFKA, KAFKA_4_3 ->
               Program.ofJava(
-                      List.of(("-Xmx512m " + jvmOptions).strip().split(" ")),
-                      software.kafkasClassPath(),
-                      "kafka.Kafka",
-                      properties.toString())
-                  .start();
+                  List.of(("-Xmx512m " + jvmOptions).strip().split(" ")),
+                  software.kafkasClassPath(),
+                  "kafka.Kafka",
+                  properties.toString());
           case MILLRACE -> {
-            List<String> words = new ArrayList<>(List.of("start", "-c", properties.toString()));
-            words.addAll(startOptions);
-            Program start = Millrace.command(words.toArray(String[]::new));
+            Program start = node.command(startOptions.toArray(String[]::new));
             if (!jvmOptions.isEmpty()) {
               start.behind(List.of("env", "MILLRACE_OPTS=" + jvmOptions));
             }
@@ -202,41 +166,29 @@ public final class NodeInPlace implements AutoCloseable {
               String limited = "ulimit -n " + openFiles + " && exec \"$0\" \"$@\"";
               start.behind(List.of("sh", "-c", limited));
             }
-            yield (disk == null ? start : disk.inside(start)).start();
+            yield disk == null ? start : disk.inside(start);
           }
         };
-    process = started;
-    return started;
+    node.start(program);
   }
 
   /// Asks it to end and waits until it has.
   public void stop() {
-    try (Program.Running running = process) {
-      if (running != null) {
-        running.terminate().awaitEnd(Duration.ofSeconds(60));
-      }
-    }
-    process = null;
+    node.stop();
   }
 
   /// Kills it (SIGKILL) and waits until it is gone.
   public void kill() {
-    try (Program.Running running = process) {
-      if (running != null) {
-        running.handle().destroyForcibly();
-        running.awaitEnd(Duration.ofSeconds(60));
-      }
-    }
-    process = null;
+    node.close();
   }
 
   public String bootstrap() {
-    return "127.0.0.1:" + port;
+    return node.address("PLAINTEXT");
   }
 
   /// `host:port` of its controller.
   public String controller() {
-    return "127.0.0.1:" + controllerPort;
+    return node.address("CONTROLLER");
   }
 
   /// Clients of whatever runs; closed with the node.
@@ -253,19 +205,12 @@ public final class NodeInPlace implements AutoCloseable {
 
   /// What the running process has printed, for a failure's message.
   public String output() {
-    Program.Running running = process;
-    return running == null ? "" : running.out() + running.err();
+    return node.output();
   }
 
-  private void writeProperties() {
-    settings.put("log.dirs", logDirs.stream().map(Path::toString).collect(Collectors.joining(",")));
-    StringBuilder text = new StringBuilder();
-    settings.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
-    try {
-      Files.writeString(properties, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private Path writeProperties() {
+    node.with("log.dirs", logDirs.stream().map(Path::toString).collect(Collectors.joining(",")));
+    return node.writeProperties();
   }
 
   @Override

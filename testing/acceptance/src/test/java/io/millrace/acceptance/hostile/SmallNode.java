@@ -2,9 +2,8 @@ package io.millrace.acceptance.hostile;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
-import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,12 +12,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.jspecify.annotations.Nullable;
 
 /// A node in the foreground (`millrace start`) with the launcher's flags, a small heap and little
 /// direct memory. The test knows its process, and what that used at most.
@@ -28,11 +25,8 @@ final class SmallNode implements AutoCloseable {
 
   private static final String MEMORY = "-Xmx128m -XX:MaxDirectMemorySize=64m";
 
-  private final Path directory = Suite.scratchDirectory("small-node");
-  private final List<Integer> ports = FreePorts.choose(3);
-  private final Path properties = directory.resolve("server.properties");
+  private final NodeProcess node = new NodeProcess(Suite.scratchDirectory("small-node"));
   private final Clients clients = new Clients(bootstrap());
-  private Program.@Nullable Running process;
 
   /// A node whose id no random request names.
   SmallNode() {
@@ -42,37 +36,26 @@ final class SmallNode implements AutoCloseable {
   /// @param listeners that it has besides, each after a comma
   /// @param settings further lines of its properties
   SmallNode(String listeners, String settings) {
-    String text =
+    node.with(
         """
-        process.roles=broker,controller
         node.id=1701001
         controller.quorum.voters=1701001@127.0.0.1:%2$d
-        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d%5$s
-        controller.listener.names=CONTROLLER
+        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d%4$s
         metrics.listener=127.0.0.1:%3$d
-        log.dirs=%4$s/data
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=3
         transaction.state.log.replication.factor=1
         transaction.state.log.num.partitions=3
         group.initial.rebalance.delay.ms=0
         log.cleaner.backoff.ms=500
-        %6$s
+        %5$s
         """
-            .formatted(ports.get(0), ports.get(1), ports.get(2), directory, listeners, settings);
-    try {
-      Files.writeString(properties, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+            .formatted(port(), node.port("CONTROLLER"), node.port("METRICS"), listeners, settings));
   }
 
   /// Starts it, for the first time or again, and waits until it serves.
   SmallNode start() {
-    process =
-        Millrace.command("start", "-c", properties.toString())
-            .with("MILLRACE_OPTS", MEMORY)
-            .start();
+    node.jvmOptions(MEMORY).start();
     try (Admin admin = Millrace.admin(bootstrap())) {
       Await.untilTrue(
           "the node serves",
@@ -86,7 +69,7 @@ final class SmallNode implements AutoCloseable {
 
   /// Starts it unless it runs: a test that ended it has failed already.
   void ensureRunning() {
-    if (process == null || !process.isAlive()) {
+    if (!node.isAlive()) {
       start();
     }
   }
@@ -96,11 +79,11 @@ final class SmallNode implements AutoCloseable {
   }
 
   int port() {
-    return ports.getFirst();
+    return node.port("PLAINTEXT");
   }
 
   URI metrics() {
-    return URI.create("http://127.0.0.1:" + ports.getLast() + "/metrics");
+    return URI.create("http://127.0.0.1:" + node.port("METRICS") + "/metrics");
   }
 
   Clients clients() {
@@ -122,18 +105,18 @@ final class SmallNode implements AutoCloseable {
 
   /// What it has logged.
   String log() {
-    return running().out() + running().err();
+    return node.output();
   }
 
   private void mustLive() {
-    if (!running().isAlive()) {
-      throw new AssertionError("the node ended:\n" + running().out() + errors());
+    if (!node.running().isAlive()) {
+      throw new AssertionError("the node ended:\n" + node.running().out() + errors());
     }
   }
 
   /// What it logged as errors, each with the beginning of its stack.
   private String errors() {
-    List<String> lines = running().err().lines().toList();
+    List<String> lines = node.running().err().lines().toList();
     return IntStream.range(0, lines.size())
         .filter(i -> lines.get(i).contains(" ERROR "))
         .mapToObj(i -> String.join("\n", lines.subList(i, Math.min(i + 12, lines.size()))))
@@ -157,7 +140,7 @@ final class SmallNode implements AutoCloseable {
 
   /// The most memory that the process has had resident.
   long peakKb() {
-    Path status = Path.of("/proc", Long.toString(running().handle().pid()), "status");
+    Path status = Path.of("/proc", Long.toString(node.running().handle().pid()), "status");
     try {
       return Files.readAllLines(status).stream()
           .filter(line -> line.startsWith("VmHWM:"))
@@ -171,24 +154,13 @@ final class SmallNode implements AutoCloseable {
 
   /// Ends it with SIGTERM.
   void stop() {
-    try (Program.Running ending = running()) {
-      ending.terminate().awaitEnd(Duration.ofSeconds(60));
-    }
-  }
-
-  private Program.Running running() {
-    if (process == null) {
-      throw new IllegalStateException("not started");
-    }
-    return process;
+    node.stop();
   }
 
   @Override
   public void close() {
     clients.close();
-    if (process != null) {
-      process.close();
-    }
-    Suite.delete(directory);
+    node.close();
+    Suite.delete(node.directory());
   }
 }

@@ -145,7 +145,7 @@ class KafkaSourceTest {
         .with("link.remote.kafka.ssl.truststore.type", "PEM")
         .with("link.remote.kafka.ssl.truststore.location", authority.ca().toString())
         .start(Software.MILLRACE);
-    kafka.awaitAnswer(Software.KAFKA);
+    kafka.awaitAnswer();
   }
 
   private void allow(ResourceType type, AclOperation operation) {

@@ -54,7 +54,7 @@ class MirrorMakerTest {
         var millrace = new NodeInPlace(1)) {
       kafka.begin(Software.KAFKA);
       millrace.start(Software.MILLRACE);
-      kafka.awaitAnswer(Software.KAFKA);
+      kafka.awaitAnswer();
       String orders = fill(kafka.clients(), "orders");
       String payments = fill(millrace.clients(), "payments");
       Path file =

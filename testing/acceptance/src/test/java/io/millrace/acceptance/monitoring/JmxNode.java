@@ -92,7 +92,7 @@ final class JmxNode implements AutoCloseable {
 
   /// Records, a rejected batch, an open transaction, a commit and a wrong password.
   void runLoad() {
-    Clients clients = node.awaitAnswer(software).clients();
+    Clients clients = node.awaitAnswer().clients();
     var configs = Map.of("max.message.bytes", "1000", "retention.bytes", "100000");
     get(
         clients

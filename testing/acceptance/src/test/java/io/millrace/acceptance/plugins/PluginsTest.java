@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.OpenIdServer;
 import io.millrace.acceptance.harness.Program;
@@ -184,12 +184,9 @@ class PluginsTest {
   }
 
   private static Program node(String settings, String option) throws IOException {
-    Path home = Files.createTempDirectory(DIRECTORY, "node");
-    Path file =
-        Files.writeString(
-            home.resolve("node.properties"),
-            COMMON + settings + "log.dirs=" + home.resolve("data"));
-    return Millrace.command("start", "-c", file.toString(), option)
+    return new NodeProcess(Files.createTempDirectory(DIRECTORY, "node"))
+        .with(COMMON + settings)
+        .command(option)
         .with("CLASSPATH", Suite.target().resolve("test-classes").toString())
         .with("MILLRACE_PLUGIN_DIR", Suite.target().resolve("clients/strimzi").toString())
         .with(

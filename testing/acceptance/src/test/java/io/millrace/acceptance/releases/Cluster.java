@@ -80,7 +80,7 @@ final class Cluster implements AutoCloseable {
 
   Cluster start() {
     nodes.forEach(node -> node.begin(Software.MILLRACE));
-    nodes.forEach(node -> node.awaitAnswer(Software.MILLRACE, nodes.size()));
+    nodes.forEach(node -> node.awaitAnswer(nodes.size()));
     return this;
   }
 

@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
@@ -129,17 +130,12 @@ class PreviousReleaseLinkTest {
   private static Program.Running start(
       Release release, int id, String clusterId, String controller, String... settings)
       throws IOException {
-    Path home = Files.createTempDirectory(directory, "node");
     Path properties =
-        Files.writeString(
-            home.resolve("server.properties"),
-            String.join(
-                "\n",
-                "node.id=" + id,
-                "log.dirs=" + home.resolve("data"),
-                "controller.listener.names=CONTROLLER",
-                "controller.quorum.voters=1@" + controller,
-                String.join("\n", settings)));
+        new NodeProcess(Files.createTempDirectory(directory, "node"))
+            .with("node.id", id)
+            .with("controller.quorum.voters", "1@" + controller)
+            .with(String.join("\n", settings))
+            .writeProperties();
     return Program.ofJava(
             ReleaseBuild.classPath(release),
             "io.millrace.cli.Main",

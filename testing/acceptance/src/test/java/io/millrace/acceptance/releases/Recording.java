@@ -203,7 +203,7 @@ class Recording {
       third.kill();
       writing.records("replicated", 3, 12, 18, "compression.type", "zstd", "linger.ms", 50);
       third.begin(Software.MILLRACE);
-      third.awaitAnswer(Software.MILLRACE, 3);
+      third.awaitAnswer(3);
       writing.records("replicated", 3, 18, 24);
       writing.topic("open", 1);
       writing.openTransaction("to-commit", "open");

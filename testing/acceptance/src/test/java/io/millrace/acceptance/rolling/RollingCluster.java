@@ -5,22 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
-import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -40,7 +38,6 @@ public final class RollingCluster implements AutoCloseable {
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"secret\" user_admin=\"secret\";";
   private static final String COMMON =
       """
-      controller.listener.names=CONTROLLER
       inter.broker.listener.name=BROKER
       default.replication.factor=3
       min.insync.replicas=2
@@ -62,9 +59,8 @@ public final class RollingCluster implements AutoCloseable {
       """
           .formatted(LOGIN);
 
-  private final Path directory = Suite.scratchDirectory("rolling");
-  private final List<Integer> ports = FreePorts.choose(6);
-  private final Map<Integer, Program.Running> processes = new TreeMap<>();
+  private final TestCluster cluster = new TestCluster();
+  private final Set<Integer> started = new TreeSet<>();
   private final Set<Integer> current = ConcurrentHashMap.newKeySet();
   private final List<Integer> voters;
   private final Clients clients;
@@ -76,14 +72,22 @@ public final class RollingCluster implements AutoCloseable {
       Map<String, Object> clientSecurity)
       throws IOException {
     this.voters = voters;
-    clients = new Clients(join(BROKERS, this::brokerAddress), clientSecurity);
-    Files.write(
-        directory.resolve("client.properties"),
-        clientSecurity.entrySet().stream().map(Object::toString).toList());
     for (int id = 1; id <= voters.getLast(); id++) {
-      Files.writeString(properties(id), COMMON + nodeSecurity + identity(id));
-      launch(id, software);
+      String roles =
+          !BROKERS.contains(id)
+              ? "controller"
+              : voters.contains(id) ? "broker,controller" : "broker";
+      cluster
+          .add(id)
+          .with("process.roles", roles)
+          .listeners(roles.toUpperCase(Locale.ROOT).split(","));
     }
+    cluster.staticQuorum("CONTROLLER").with(COMMON + nodeSecurity);
+    clients = new Clients(cluster.bootstrap("BROKER"), clientSecurity);
+    Files.write(
+        cluster.directory().resolve("client.properties"),
+        clientSecurity.entrySet().stream().map(Object::toString).toList());
+    cluster.nodes().forEach(node -> launch(node.id(), software));
   }
 
   /// Starts three combined nodes without authentication.
@@ -110,30 +114,14 @@ public final class RollingCluster implements AutoCloseable {
             LOGIN));
   }
 
-  private String identity(int id) {
-    Map<String, String> listenersByRole = new TreeMap<>();
-    if (BROKERS.contains(id)) {
-      listenersByRole.put("broker", "BROKER://" + brokerAddress(id));
-    }
-    if (voters.contains(id)) {
-      listenersByRole.put("controller", "CONTROLLER://" + voterAddress(id));
-    }
-    return String.join(
-        "\n",
-        "node.id=" + id,
-        "process.roles=" + String.join(",", listenersByRole.keySet()),
-        "listeners=" + String.join(",", listenersByRole.values()),
-        "controller.quorum.voters=" + join(voters, voter -> voter + "@" + voterAddress(voter)),
-        "log.dirs=" + directory.resolve("data-" + id));
-  }
-
   private void launch(int id, Software software) {
     if (software == Software.CURRENT) {
       current.add(id);
     } else {
       current.remove(id);
     }
-    processes.put(id, software.node(properties(id)).start());
+    cluster.node(id).start(software.node(cluster.node(id).writeProperties()));
+    started.add(id);
   }
 
   /// Whether all brokers run the distribution under test. Any thread.
@@ -152,9 +140,9 @@ public final class RollingCluster implements AutoCloseable {
   /// Stops a node as soon as `health --safe-to-stop` allows it.
   public void stop(int id) {
     safeToStop(id, "--wait", "120").expectSuccess();
-    try (Program.Running process = processes.remove(id)) {
-      process.terminate().awaitEnd(PATIENCE);
-    }
+    started.remove(id);
+    cluster.node(id).running().terminate().awaitEnd(PATIENCE);
+    cluster.node(id).close();
   }
 
   /// Starts a stopped node, and waits until it has caught up.
@@ -177,7 +165,8 @@ public final class RollingCluster implements AutoCloseable {
   public Program.Ended safeToStop(int id, String... options) {
     List<String> words = new ArrayList<>(List.of("health", "--safe-to-stop", Integer.toString(id)));
     words.addAll(List.of("-b", clients.bootstrap()));
-    words.addAll(List.of("--command-config", directory.resolve("client.properties").toString()));
+    words.addAll(
+        List.of("--command-config", cluster.directory().resolve("client.properties").toString()));
     words.addAll(List.of(options));
     return Commands.run(words);
   }
@@ -216,38 +205,18 @@ public final class RollingCluster implements AutoCloseable {
         PATIENCE,
         Duration.ofMillis(250),
         () -> {
-          processes.forEach((id, process) ->
-              assertThat(process.isAlive())
-                  .as(() -> "node " + id + " runs: " + process.err())
-                  .isTrue());
+          for (int id : started) {
+            NodeProcess node = cluster.node(id);
+            assertThat(node.isAlive()).as(() -> "node " + id + " runs: " + node.output()).isTrue();
+          }
           return condition.call();
         },
         holds -> holds);
   }
 
-  private Path properties(int id) {
-    return directory.resolve(id + ".properties");
-  }
-
-  private String brokerAddress(int id) {
-    return "127.0.0.1:" + ports.get(id - 1);
-  }
-
-  private String voterAddress(int id) {
-    return "127.0.0.1:" + ports.get(BROKERS.size() + voters.indexOf(id));
-  }
-
-  private static String join(List<Integer> ids, Function<Integer, String> format) {
-    return ids.stream().map(format).collect(Collectors.joining(","));
-  }
-
   @Override
   public void close() {
     clients.close();
-    for (Program.Running process : processes.values()) {
-      process.close();
-      process.handle().onExit().join();
-    }
-    Suite.delete(directory);
+    cluster.close();
   }
 }

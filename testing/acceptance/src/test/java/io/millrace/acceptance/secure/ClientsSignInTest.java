@@ -2,9 +2,7 @@ package io.millrace.acceptance.secure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -12,7 +10,6 @@ import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -34,12 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientsSignInTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("sign-in");
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String CLIENTS = "127.0.0.1:" + PORTS.get(1);
+  private static final NodeProcess NODE = NodeProcess.withClientListener(DIRECTORY, "SASL_SSL");
+  private static final String CLIENTS = NODE.address("CLIENTS");
   private static final Authority AUTHORITY = new Authority(DIRECTORY);
 
   private static String token = "";
-  private static Program.Running node;
 
   @BeforeAll
   static void start() throws Exception {
@@ -47,18 +43,10 @@ class ClientsSignInTest {
     key.setKeyId("ours");
     Path keys = Files.writeString(DIRECTORY.resolve("keys"), new JsonWebKeySet(key).toJson());
     token = signed(key);
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
-        listeners=INTERNAL://127.0.0.1:%d,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=INTERNAL:PLAINTEXT,CLIENTS:SASL_SSL,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=INTERNAL
-        controller.listener.names=CONTROLLER
         offsets.topic.replication.factor=1
         group.initial.rebalance.delay.ms=0
-        log.dirs=%s
         ssl.keystore.type=PEM
         ssl.keystore.location=%s
         listener.name.clients.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER
@@ -68,24 +56,13 @@ class ClientsSignInTest {
         listener.name.clients.sasl.oauthbearer.expected.issuer=ours
         listener.name.clients.sasl.oauthbearer.expected.audience=kafka
         """
-            .formatted(
-                PORTS.get(0),
-                CLIENTS,
-                PORTS.get(2),
-                DIRECTORY.resolve("data"),
-                AUTHORITY.renew("node"),
-                keys.toUri()));
-    node =
-        Millrace.command(
-                "start",
-                "-c",
-                properties.toString(),
-                "--add-scram",
-                "SCRAM-SHA-256=[name=alice,password=of-alice]",
-                "--add-scram",
-                "SCRAM-SHA-512=[name=alice,password=of-alice]")
-            .start();
-    Await.untilTrue("the node is ready", () -> log().contains("ready on"));
+            .formatted(AUTHORITY.renew("node"), keys.toUri()));
+    NODE.start(
+            "--add-scram",
+            "SCRAM-SHA-256=[name=alice,password=of-alice]",
+            "--add-scram",
+            "SCRAM-SHA-512=[name=alice,password=of-alice]")
+        .awaitReady();
   }
 
   private static String signed(RsaJsonWebKey key) throws JoseException {
@@ -105,11 +82,7 @@ class ClientsSignInTest {
 
   @AfterAll
   static void stop() {
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
-  }
-
-  private static String log() {
-    return node.out() + node.err();
+    NODE.stop();
   }
 
   /// What a client says that tries all mechanisms, first with the right secrets, then with others.
@@ -147,7 +120,7 @@ class ClientsSignInTest {
     assertThat(said.get(5)).contains("invalid credentials with SASL mechanism SCRAM-SHA-256");
     assertThat(said.get(6)).contains("invalid credentials with SASL mechanism SCRAM-SHA-512");
     assertThat(said.get(7)).startsWith("OAUTHBEARER: ").contains(ofToken);
-    assertThat(log()).contains("token is refused");
+    assertThat(NODE.output()).contains("token is refused");
   }
 
   @Test
@@ -161,7 +134,7 @@ class ClientsSignInTest {
       assertThat(said)
           .contains("SCRAM-SHA-256: read SCRAM-SHA-256", "SCRAM-SHA-512: read SCRAM-SHA-512");
     } else {
-      assertThat(log())
+      assertThat(NODE.output())
           .contains("SCRAM-SHA-256: Invalid client nonce", "SCRAM-SHA-512: Invalid client nonce");
     }
   }
@@ -194,7 +167,7 @@ class ClientsSignInTest {
       assertThat(reader.run().expectSuccess().lines()).containsExactly("of kcat");
     } else {
       assertThat(written.err()).contains(refusal);
-      assertThat(log()).contains(mechanism + ": Invalid client nonce");
+      assertThat(NODE.output()).contains(mechanism + ": Invalid client nonce");
     }
     assertThat(kcat(mechanism, "guess", "-L", "-m", "3").run().err()).contains(refusal);
   }

@@ -5,25 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.Suite;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import io.millrace.acceptance.harness.TestCluster;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.clients.admin.RenewDelegationTokenOptions;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,82 +27,34 @@ class ClusterTokenTest {
   private static final String PLAIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-  private final Path directory = Suite.scratchDirectory("cluster-tokens");
-  private final List<Integer> ports = FreePorts.choose(3 * NODES);
-  private final List<Program.Running> nodes = new ArrayList<>();
-
-  private String address(String listener, int id) {
-    return "127.0.0.1:"
-        + ports.get(3 * (id - 1) + List.of("OPEN", "USERS", "VOTES").indexOf(listener));
-  }
-
-  private String addresses(String listener) {
-    return String.join(
-        ",", List.of(address(listener, 1), address(listener, 2), address(listener, 3)));
-  }
+  @AutoClose
+  private final TestCluster cluster =
+      TestCluster.combined(NODES, "OPEN:PLAINTEXT", "USERS:SASL_PLAINTEXT", "VOTES:PLAINTEXT");
 
   @BeforeEach
-  void start() throws IOException {
-    String cluster = Uuid.randomUuid().toString();
-    List<String> voters = new ArrayList<>();
-    for (int id = 1; id <= NODES; id++) {
-      voters.add(id + "@" + address("VOTES", id) + ":" + Uuid.randomUuid());
-    }
-    for (int id = 1; id <= NODES; id++) {
-      Files.writeString(
-          properties(id),
-          """
-          process.roles=broker,controller
-          node.id=%d
-          log.dirs=%s
-          listeners=OPEN://%s,USERS://%s,VOTES://%s
-          listener.security.protocol.map=OPEN:PLAINTEXT,USERS:SASL_PLAINTEXT,VOTES:PLAINTEXT
-          inter.broker.listener.name=OPEN
-          controller.listener.names=VOTES
-          controller.quorum.bootstrap.servers=%s
-          delegation.token.secret.key=known-to-all-nodes
-          listener.name.users.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
-          listener.name.users.plain.sasl.jaas.config=%s user_alice="of-alice";
-          """
-              .formatted(
-                  id,
-                  directory.resolve("data" + id),
-                  address("OPEN", id),
-                  address("USERS", id),
-                  address("VOTES", id),
-                  addresses("VOTES"),
-                  PLAIN));
-      nodes.add(
-          run(id, "--cluster-id", cluster, "--initial-controllers", String.join(",", voters)));
-    }
-    nodes.forEach(ClusterTokenTest::awaitReady);
-  }
-
-  private Path properties(int id) {
-    return directory.resolve("node" + id + ".properties");
-  }
-
-  private Program.Running run(int id, String... options) {
-    List<String> words = new ArrayList<>(List.of("start", "-c", properties(id).toString()));
-    words.addAll(List.of(options));
-    return Millrace.command(words.toArray(String[]::new)).start();
-  }
-
-  private static void awaitReady(Program.Running node) {
-    Await.untilTrue("a node is ready", () -> (node.out() + node.err()).contains("ready on"));
+  void start() {
+    cluster.with(
+        """
+        inter.broker.listener.name=OPEN
+        delegation.token.secret.key=known-to-all-nodes
+        listener.name.users.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
+        listener.name.users.plain.sasl.jaas.config=%s user_alice="of-alice";
+        """
+            .formatted(PLAIN));
+    cluster.dynamicQuorum("VOTES").start().awaitReady();
   }
 
   @AfterEach
   void stop() {
-    nodes.forEach(Program.Running::terminate);
-    nodes.forEach(node -> node.awaitEnd(Duration.ofSeconds(60)));
+    cluster.nodes().forEach(node -> node.running().terminate());
+    cluster.nodes().forEach(node -> node.running().awaitEnd(Await.PATIENCE));
   }
 
   private Admin signedIn(int at, String mechanism, String module) {
     return Admin.create(
         Map.of(
             "bootstrap.servers",
-            address("USERS", at),
+            cluster.node(at).address("USERS"),
             "security.protocol",
             "SASL_PLAINTEXT",
             "sasl.mechanism",
@@ -136,7 +79,7 @@ class ClusterTokenTest {
   }
 
   private int controller() {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", addresses("OPEN")))) {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap("OPEN")))) {
       return Clients.get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
     }
   }
@@ -153,7 +96,7 @@ class ClusterTokenTest {
     }
 
     int killed = controller();
-    nodes.get(killed - 1).handle().destroyForcibly();
+    cluster.node(killed).running().handle().destroyForcibly();
     int next = killed % NODES + 1;
     int other = next % NODES + 1;
     Await.untilTrue("another node leads the controllers", () -> controller() != killed);
@@ -174,8 +117,7 @@ class ClusterTokenTest {
                   token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1))
               .expiryTimestamp());
     }
-    nodes.set(killed - 1, run(killed));
-    awaitReady(nodes.get(killed - 1));
+    cluster.node(killed).start().awaitReady();
     for (int id = 1; id <= NODES; id++) {
       int at = id;
       Await.untilAsserted(

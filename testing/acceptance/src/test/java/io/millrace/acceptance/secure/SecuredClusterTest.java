@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.Suite;
-import io.millrace.acceptance.secure.SecuredNode.Step;
-import java.nio.file.Path;
+import io.millrace.acceptance.harness.TestCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +21,9 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,36 +37,67 @@ class SecuredClusterTest {
   private static final String TOPIC = "letters";
   private static final int PARTITIONS = 6;
 
-  private final Path directory = Suite.scratchDirectory("secured");
-  private final Authority authority = new Authority(directory);
-  private final List<SecuredNode> nodes = new ArrayList<>();
+  /// How far a cluster is on its way.
+  private enum Step {
+    OPEN("OPEN,VOTERS", "OPEN", "VOTERS"),
+    BOTH("OPEN,NODES,VOTERS,QUORUM", "OPEN", "VOTERS,QUORUM"),
+    MOVED("OPEN,NODES,VOTERS,QUORUM", "NODES", "QUORUM,VOTERS"),
+    SECURE("NODES,QUORUM", "NODES", "QUORUM");
+
+    private final String listeners;
+    private final String ofBrokers;
+    private final String ofControllers;
+
+    Step(String listeners, String ofBrokers, String ofControllers) {
+      this.listeners = listeners;
+      this.ofBrokers = ofBrokers;
+      this.ofControllers = ofControllers;
+    }
+  }
+
+  @AutoClose private final TestCluster cluster = TestCluster.combined(3, "OPEN", "VOTERS");
+  private final Authority authority = new Authority(cluster.directory());
+  private final List<NodeProcess> nodes = cluster.nodes();
 
   @BeforeEach
   void start() {
-    int ofNode = SecuredNode.NAMES.size();
-    List<Integer> ports = FreePorts.choose(3 * ofNode);
-    List<String> voters = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
-      SecuredNode node =
-          new SecuredNode(id, directory, authority, ports.subList((id - 1) * ofNode, id * ofNode));
-      nodes.add(node);
-      voters.add(id + "@" + node.address("VOTERS") + ":" + Uuid.randomUuid());
+    cluster.dynamicQuorum("VOTERS");
+    for (NodeProcess node : nodes) {
+      node.with(
+          """
+          listener.security.protocol.map=OPEN:PLAINTEXT,NODES:SASL_SSL,VOTERS:PLAINTEXT,QUORUM:SSL
+          default.replication.factor=3
+          min.insync.replicas=2
+          sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
+          connections.max.reauth.ms=5000
+          listener.name.nodes.sasl.enabled.mechanisms=SCRAM-SHA-512
+          listener.name.nodes.scram-sha-512.sasl.jaas.config=\
+          org.apache.kafka.common.security.scram.ScramLoginModule required username=node password=of-nodes;
+          listener.name.nodes.ssl.client.auth=required
+          listener.name.quorum.ssl.client.auth=required
+          ssl.keystore.type=PEM
+          ssl.keystore.location=%s
+          ssl.truststore.type=PEM
+          ssl.truststore.location=%s
+          """
+              .formatted(authority.renew("node" + node.id()), authority.ca()));
+      start(node, Step.OPEN);
     }
-    String cluster = Uuid.randomUuid().toString();
-    for (SecuredNode node : nodes) {
-      node.formatWith("--cluster-id", cluster, "--initial-controllers", String.join(",", voters));
-      node.start(Step.OPEN, nodes);
-    }
-    nodes.forEach(SecuredNode::awaitReady);
+    cluster.awaitReady();
+  }
+
+  private void start(NodeProcess node, Step step) {
+    String voters = cluster.bootstrap(step.ofControllers.split(",")[0]);
+    node.listeners(step.listeners.split(","))
+        .with("inter.broker.listener.name", step.ofBrokers)
+        .with("controller.listener.names", step.ofControllers)
+        .with("controller.quorum.bootstrap.servers", voters)
+        .start();
   }
 
   @AfterEach
   void stop() {
-    nodes.forEach(SecuredNode::stop);
-  }
-
-  private String bootstrap(String listener) {
-    return String.join(",", nodes.stream().map(node -> node.address(listener)).toList());
+    nodes.forEach(NodeProcess::stop);
   }
 
   /// A client with a certificate and a password.
@@ -91,16 +120,10 @@ class SecuredClusterTest {
         authority.store("client").toString());
   }
 
-  private static Object[] pairs(Map<String, Object> settings) {
-    return settings.entrySet().stream()
-        .flatMap(entry -> List.of(entry.getKey(), entry.getValue()).stream())
-        .toArray();
-  }
-
   private void restartOneAfterTheOther(Step step, Admin admin) {
-    for (SecuredNode node : nodes) {
+    for (NodeProcess node : nodes) {
       node.stop();
-      node.start(step, nodes);
+      start(node, step);
       node.awaitReady();
       awaitInSync(admin);
     }
@@ -128,19 +151,19 @@ class SecuredClusterTest {
 
   @Test
   void aControllerMovesToAListenerThatItsMetadataLogLacks() {
-    SecuredNode early = nodes.getFirst();
-    List<SecuredNode> others = nodes.subList(1, nodes.size());
-    try (Clients open = new Clients(bootstrap("OPEN"))) {
+    NodeProcess early = nodes.getFirst();
+    List<NodeProcess> others = nodes.subList(1, nodes.size());
+    try (Clients open = new Clients(cluster.bootstrap("OPEN"))) {
       createTopicAndUser(open.admin());
-      nodes.forEach(SecuredNode::stop);
+      nodes.forEach(NodeProcess::stop);
 
-      early.start(Step.MOVED, nodes);
+      start(early, Step.MOVED);
       Await.untilTrue(
           "the controller takes its second listener",
-          () -> early.log().contains("reaches the quorum by VOTERS"));
-      others.forEach(node -> node.start(Step.BOTH, nodes));
+          () -> early.output().contains("reaches the quorum by VOTERS"));
+      others.forEach(node -> start(node, Step.BOTH));
 
-      nodes.forEach(SecuredNode::awaitReady);
+      nodes.forEach(NodeProcess::awaitReady);
       awaitInSync(open.admin());
     }
   }
@@ -149,17 +172,17 @@ class SecuredClusterTest {
   void aRunningClusterIsSecuredWithoutAnErrorAtAClient() {
     authority.renew("client");
     Map<String, Object> secured = new HashMap<>(signedIn());
-    secured.put("bootstrap.servers", bootstrap("NODES"));
+    secured.put("bootstrap.servers", cluster.bootstrap("NODES"));
     int written;
-    try (Clients open = new Clients(bootstrap("OPEN"));
-        Clients closed = new Clients(bootstrap("NODES"))) {
+    try (Clients open = new Clients(cluster.bootstrap("OPEN"));
+        Clients closed = new Clients(cluster.bootstrap("NODES"), signedIn())) {
       Admin admin = open.admin();
       createTopicAndUser(admin);
       Letters later;
       try (Letters before = new Letters(open, TOPIC)) {
         restartOneAfterTheOther(Step.BOTH, admin);
         restartOneAfterTheOther(Step.MOVED, admin);
-        later = new Letters(closed, TOPIC, pairs(signedIn()));
+        later = new Letters(closed, TOPIC);
         written = before.end();
       }
       try (later;
@@ -168,7 +191,7 @@ class SecuredClusterTest {
         nodes.forEach(node -> replaceCertificate(node, signedIn));
         // Its connections to the others are all new.
         nodes.getFirst().stop();
-        nodes.getFirst().start(Step.SECURE, nodes);
+        start(nodes.getFirst(), Step.SECURE);
         nodes.getFirst().awaitReady();
         awaitInSync(signedIn);
         written += later.end();
@@ -176,7 +199,8 @@ class SecuredClusterTest {
       }
     }
     nodes.forEach(node ->
-        assertThat(node.log()).doesNotContain("rejected this node's authentication", "of-nodes"));
+        assertThat(node.output())
+            .doesNotContain("rejected this node's authentication", "of-nodes"));
   }
 
   private static long recordsIn(Admin admin) {
@@ -189,9 +213,9 @@ class SecuredClusterTest {
         .sum();
   }
 
-  private void replaceCertificate(SecuredNode node, Admin admin) {
+  private void replaceCertificate(NodeProcess node, Admin admin) {
     String before = authority.shownBy(node.address("NODES"), "client");
-    String store = authority.renew(node.name()).toString();
+    String store = authority.renew("node" + node.id()).toString();
     List<AlterConfigOp> changes = new ArrayList<>();
     for (String listener : List.of("nodes", "quorum")) {
       changes.add(
@@ -203,12 +227,12 @@ class SecuredClusterTest {
         admin
             .incrementalAlterConfigs(
                 Map.of(
-                    new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node.id)),
+                    new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node.id())),
                     changes))
             .all());
     for (String listener : List.of("NODES", "QUORUM")) {
       Await.untilTrue(
-          node.name() + " shows its new certificate",
+          "node" + node.id() + " shows its new certificate",
           () -> !authority.shownBy(node.address(listener), "client").equals(before));
     }
     awaitInSync(admin);

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.soak;
 
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -24,12 +25,12 @@ record ResourceSample(
     long faults) {
 
   /// @param histogram receives the class histogram, which locates a leak
-  static ResourceSample of(SoakCluster.Node node, Path store, Path histogram) throws IOException {
+  static ResourceSample of(NodeProcess node, Path store, Path histogram) throws IOException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     List<String> classes =
         Program.of(
                 jcmd,
-                Long.toString(node.process().handle().pid()),
+                Long.toString(node.running().handle().pid()),
                 "GC.class_histogram",
                 "-parallel=1")
             .run()
@@ -38,14 +39,14 @@ record ResourceSample(
     Files.write(histogram, classes);
     String metrics;
     try (var in =
-        URI.create("http://127.0.0.1:" + node.metricsPort() + "/metrics").toURL().openStream()) {
+        URI.create("http://" + node.address("METRICS") + "/metrics").toURL().openStream()) {
       metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
     return new ResourceSample(
         (long) lastNumber(classes.getLast()) - fillerBytes(classes),
         (long) sum(metrics, "process_open_fds"),
-        bytes(node.data(), SoakLoad.BOUNDED) + bytes(store, ""),
-        bytes(node.data(), ""),
+        bytes(node.directory(), SoakLoad.BOUNDED) + bytes(store, ""),
+        bytes(node.directory(), ""),
         sum(metrics, "process_cpu_seconds_total"),
         (long) sum(metrics, "kafka_network_requestmetrics_requests_total"),
         (long) sum(metrics, "millrace_handler_faults_total"));

@@ -3,6 +3,7 @@ package io.millrace.acceptance.soak;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -61,7 +62,7 @@ class SoakTest {
           System::nanoTime,
           now -> now >= dueNanos);
       List<ResourceSample> nodes = new ArrayList<>();
-      for (SoakCluster.Node node : cluster.nodes) {
+      for (NodeProcess node : cluster.nodes()) {
         String name = "node-" + node.id() + "-sample-" + i;
         ResourceSample sample =
             ResourceSample.of(node, cluster.store(), output.resolve(name + ".txt"));

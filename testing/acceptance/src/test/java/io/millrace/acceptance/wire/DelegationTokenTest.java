@@ -3,18 +3,15 @@ package io.millrace.acceptance.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.KafkaTool;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,25 +29,16 @@ import org.junit.jupiter.api.Test;
 class DelegationTokenTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("tokens");
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String CLIENTS = "127.0.0.1:" + PORTS.get(1);
-
-  private static Program.Running node;
+  private static final NodeProcess NODE =
+      NodeProcess.withClientListener(DIRECTORY, "SASL_PLAINTEXT");
+  private static final String CLIENTS = NODE.address("CLIENTS");
 
   private record Token(String id, String hmac) {}
 
   @BeforeAll
   static void start() throws IOException {
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
-        listeners=INTERNAL://127.0.0.1:%d,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=INTERNAL:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=INTERNAL
-        controller.listener.names=CONTROLLER
-        log.dirs=%s
         delegation.token.secret.key=known-to-all-nodes
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS;User:alice
@@ -58,8 +46,7 @@ class DelegationTokenTest {
         listener.name.clients.plain.sasl.jaas.config=\
         org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="of-alice" \
         user_carol="of-carol";
-        """
-            .formatted(PORTS.get(0), CLIENTS, PORTS.get(2), DIRECTORY.resolve("data")));
+        """);
     for (String user : List.of("alice", "carol")) {
       Files.writeString(
           settings(user),
@@ -71,13 +58,12 @@ class DelegationTokenTest {
           """
               .formatted(user));
     }
-    node = Millrace.command("start", "-c", properties.toString()).start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+    NODE.start().awaitReady();
   }
 
   @AfterAll
   static void stop() {
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
   }
 
   private static Path settings(String user) {

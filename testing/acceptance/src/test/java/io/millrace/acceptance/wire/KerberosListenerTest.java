@@ -2,17 +2,14 @@ package io.millrace.acceptance.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.KerberosKdc;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
@@ -24,37 +21,30 @@ import org.junit.jupiter.api.Test;
 class KerberosListenerTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("kerberos");
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String CLIENTS = "localhost:" + PORTS.get(1);
+  private static final NodeProcess NODE =
+      NodeProcess.withClientListener(DIRECTORY, "SASL_PLAINTEXT");
+  private static final String CLIENTS = "localhost:" + NODE.port("CLIENTS");
   private static final String MODULE =
       "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true"
           + " keyTab=\"%s\" principal=\"%s\";";
 
   private static KerberosKdc kdc;
   private static Path alice;
-  private static Program.Running node;
 
   @BeforeAll
   static void start() throws IOException {
     kdc = new KerberosKdc();
     alice = kdc.principal("alice/office");
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
         listeners=INTERNAL://127.0.0.1:%d,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=INTERNAL:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=INTERNAL
-        controller.listener.names=CONTROLLER
-        log.dirs=%s
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS;User:alice-of-office
         listener.name.clients.sasl.enabled.mechanisms=GSSAPI
         sasl.kerberos.service.name=kafka
         sasl.kerberos.principal.to.local.rules=RULE:[2:$1-of-$2](.*-of-office),DEFAULT
         """
-            .formatted(PORTS.get(0), CLIENTS, PORTS.get(2), DIRECTORY.resolve("data")));
+            .formatted(NODE.port("INTERNAL"), CLIENTS, NODE.port("CONTROLLER")));
     Path jaas =
         Files.writeString(
             DIRECTORY.resolve("jaas.conf"),
@@ -63,21 +53,14 @@ class KerberosListenerTest {
                     PlainLoginModule.class.getName(),
                     MODULE.formatted(
                         kdc.principal("kafka/localhost"), kdc.full("kafka/localhost"))));
-    node =
-        Millrace.command("start", "-c", properties.toString())
-            .with(
-                "MILLRACE_OPTS",
-                "-Djava.security.krb5.conf="
-                    + kdc.config()
-                    + " -Djava.security.auth.login.config="
-                    + jaas)
-            .start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+    NODE.jvmOptions(
+        "-Djava.security.krb5.conf=" + kdc.config() + " -Djava.security.auth.login.config=" + jaas);
+    NODE.start().awaitReady();
   }
 
   @AfterAll
   static void stop() {
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
     kdc.close();
   }
 

@@ -3,19 +3,14 @@ package io.millrace.acceptance.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.OpenIdServer;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -35,15 +30,15 @@ class OAuthListenerTest {
       """;
 
   private static final Path DIRECTORY = Suite.scratchDirectory("oauth");
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String CLIENTS = "127.0.0.1:" + PORTS.get(1);
+  private static final NodeProcess NODE =
+      NodeProcess.withClientListener(DIRECTORY, "SASL_PLAINTEXT");
+  private static final String CLIENTS = NODE.address("CLIENTS");
   private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
   private static OpenIdServer provider;
-  private static Program.Running node;
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() {
     String mappings =
         String.join(
             ",",
@@ -58,16 +53,8 @@ class OAuthListenerTest {
               {"issuerId": "theirs", "tokenExpiry": 3600, "requestMappings": [%1$s]}]}
             """
                 .formatted(mappings));
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
-        listeners=INTERNAL://127.0.0.1:%d,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=INTERNAL:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=INTERNAL
-        controller.listener.names=CONTROLLER
-        log.dirs=%s
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS;User:alice
         listener.name.clients.sasl.enabled.mechanisms=OAUTHBEARER
@@ -75,22 +62,15 @@ class OAuthListenerTest {
         listener.name.clients.sasl.oauthbearer.expected.issuer=%s
         listener.name.clients.sasl.oauthbearer.expected.audience=kafka
         """
-            .formatted(
-                PORTS.get(0),
-                CLIENTS,
-                PORTS.get(2),
-                DIRECTORY.resolve("data"),
-                provider.keys("ours"),
-                provider.issuer("ours")));
-    node = Millrace.command("start", "-c", properties.toString()).start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+            .formatted(provider.keys("ours"), provider.issuer("ours")));
+    NODE.start().awaitReady();
     System.setProperty(ALLOWED, provider.tokens("ours") + "," + provider.tokens("theirs"));
   }
 
   @AfterAll
   static void stop() {
     System.clearProperty(ALLOWED);
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
     provider.close();
   }
 
@@ -141,7 +121,7 @@ class OAuthListenerTest {
     String token = provider.token(issuer, client);
 
     assertThat(python(token).out()).contains("invalid_token");
-    assertThat(node.out() + node.err())
+    assertThat(NODE.output())
         .contains("token is refused", reason)
         .doesNotContain(token.substring(token.lastIndexOf('.')));
   }

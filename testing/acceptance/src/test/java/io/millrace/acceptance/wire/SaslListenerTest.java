@@ -5,17 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.KafkaTool;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,35 +26,24 @@ import org.junit.jupiter.api.Test;
 class SaslListenerTest {
 
   private static final Path DIRECTORY = Suite.scratchDirectory("sasl");
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String INTERNAL = "127.0.0.1:" + PORTS.get(0);
-  private static final String CLIENTS = "127.0.0.1:" + PORTS.get(1);
-
-  private static Program.Running node;
+  private static final NodeProcess NODE =
+      NodeProcess.withClientListener(DIRECTORY, "SASL_PLAINTEXT");
+  private static final String INTERNAL = NODE.address("INTERNAL");
+  private static final String CLIENTS = NODE.address("CLIENTS");
 
   @BeforeAll
-  static void start() throws IOException {
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+  static void start() {
+    NODE.with(
         """
-        process.roles=broker,controller
-        listeners=INTERNAL://%s,CLIENTS://%s,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=INTERNAL:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=INTERNAL
-        controller.listener.names=CONTROLLER
         offsets.topic.replication.factor=1
-        log.dirs=%s
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS;User:admin
         listener.name.clients.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512
         listener.name.clients.plain.sasl.jaas.config=\
         org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="of-admin";
         connections.max.reauth.ms=3000
-        """
-            .formatted(INTERNAL, CLIENTS, PORTS.get(2), DIRECTORY.resolve("data")));
-    node = Millrace.command("start", "-c", properties.toString()).start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+        """);
+    NODE.start().awaitReady();
     KafkaTool.CONFIGS
         .run(
             "--bootstrap-server",
@@ -75,7 +60,7 @@ class SaslListenerTest {
 
   @AfterAll
   static void stop() {
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
   }
 
   private static Object[] signedInAs(String mechanism, String user, String password) {
@@ -156,7 +141,7 @@ class SaslListenerTest {
       assertThatThrownBy(() -> producer.send(new ProducerRecord<>("letters", "x")).get())
           .hasCauseInstanceOf(SaslAuthenticationException.class);
     }
-    assertThat(node.out() + node.err())
+    assertThat(NODE.output())
         .contains("Failed authentication with", "SCRAM-SHA-512: Invalid client credentials");
     assertThat(kcat("admin", "guess", "-L -m 3").run().err())
         .contains("Invalid username or password");

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.KafkaTool;
-import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -41,10 +40,9 @@ class TlsListenerTest {
   private static final Path TRUSTED = DIRECTORY.resolve("trusted.pem");
   private static final Path WITH_KEY = DIRECTORY.resolve("with-key.pem");
 
-  private static final List<Integer> PORTS = FreePorts.choose(3);
-  private static final String BOOTSTRAP = "127.0.0.1:" + PORTS.getFirst();
-
-  private static Program.Running node;
+  private static final NodeProcess NODE =
+      new NodeProcess(DIRECTORY).listeners("CLIENTS:SSL", "USERS:SASL_SSL", "CONTROLLER:SSL");
+  private static final String BOOTSTRAP = NODE.address("CLIENTS");
 
   private static final Object[] SECURED = {
     "security.protocol",
@@ -67,18 +65,11 @@ class TlsListenerTest {
     String export = "pkcs12 -in " + STORE + " -passin pass:" + PASSWORD + " -nodes -out ";
     openssl(export + TRUSTED + " -nokeys").expectSuccess();
     openssl(export + WITH_KEY).expectSuccess();
-    Path properties = DIRECTORY.resolve("node.properties");
-    Files.writeString(
-        properties,
+    NODE.with(
         """
-        process.roles=broker,controller
         node.id=1
-        listeners=CLIENTS://127.0.0.1:%d,USERS://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d
-        listener.security.protocol.map=CLIENTS:SSL,USERS:SASL_SSL,CONTROLLER:SSL
-        controller.listener.names=CONTROLLER
         inter.broker.listener.name=CLIENTS
         offsets.topic.replication.factor=1
-        log.dirs=%s
         ssl.keystore.type=PKCS12
         ssl.keystore.location=%s
         ssl.keystore.password=%s
@@ -89,21 +80,13 @@ class TlsListenerTest {
         listener.name.users.plain.sasl.jaas.config=\
         org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="of-alice";
         """
-            .formatted(
-                PORTS.getFirst(),
-                PORTS.get(1),
-                PORTS.getLast(),
-                DIRECTORY.resolve("data"),
-                STORE,
-                PASSWORD,
-                TRUSTED));
-    node = Millrace.command("start", "-c", properties.toString()).start();
-    Await.untilTrue("the node is ready", () -> (node.out() + node.err()).contains("ready on"));
+            .formatted(STORE, PASSWORD, TRUSTED));
+    NODE.start().awaitReady();
   }
 
   @AfterAll
   static void stop() {
-    node.terminate().awaitEnd(Duration.ofSeconds(60));
+    NODE.stop();
   }
 
   /// With a new key and a certificate of its own, always under the same names.
@@ -169,7 +152,7 @@ class TlsListenerTest {
 
   @Test
   void usersSignInByPasswordAndNeedNoCertificate() {
-    try (Clients clients = new Clients("127.0.0.1:" + PORTS.get(1));
+    try (Clients clients = new Clients(NODE.address("USERS"));
         Producer<String, String> producer =
             clients.producer(
                 "security.protocol",
@@ -200,7 +183,7 @@ class TlsListenerTest {
   }
 
   private static String shownToUsers() {
-    return openssl("s_client -connect 127.0.0.1:" + PORTS.get(1)).out();
+    return openssl("s_client -connect 127.0.0.1:" + NODE.port("USERS")).out();
   }
 
   private static Program.Ended useForUsers(Path store) throws IOException {
@@ -255,17 +238,16 @@ class TlsListenerTest {
   @Test
   void aClientWithoutTlsOrCertificateIsClosedAndTheLogSaysWhy() {
     Program.ofSystem("kcat", "kcat", "-L", "-b", BOOTSTRAP, "-m", "3").run();
-    Await.untilTrue(
-        "the log tells of TLS", () -> node.err().concat(node.out()).contains("security.protocol"));
+    Await.untilTrue("the log tells of TLS", () -> NODE.output().contains("security.protocol"));
 
     openssl("s_client -connect " + BOOTSTRAP + " -tls1_2 -CAfile " + TRUSTED);
     Await.untilTrue(
         "the log tells of the certificate",
-        () -> node.err().concat(node.out()).contains("Empty client certificate chain"));
+        () -> NODE.output().contains("Empty client certificate chain"));
   }
 
   private static Socket say(byte[] bytes) throws IOException {
-    Socket socket = new Socket("127.0.0.1", PORTS.getFirst());
+    Socket socket = new Socket("127.0.0.1", NODE.port("CLIENTS"));
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write(bytes);
     return socket;
@@ -291,19 +273,15 @@ class TlsListenerTest {
         Socket unfinished = say(new byte[] {22, 3, 1, 2, 0, 1, 0})) {
       List.of(http, plain, oversized, unfinished).forEach(TlsListenerTest::awaitEnd);
     }
-    Await.untilTrue(
-        "the log tells of all", () -> node.err().concat(node.out()).contains("timed out"));
-    assertThat(node.err().concat(node.out()))
+    Await.untilTrue("the log tells of all", () -> NODE.output().contains("timed out"));
+    assertThat(NODE.output())
         .contains("text that begins with \"GET \"", "a request without encryption");
   }
 
   @Test
   void aStoreThatCannotBeReadStopsTheStart() {
     Program.Ended ended =
-        Millrace.command(
-                "start",
-                "-c",
-                DIRECTORY.resolve("node.properties").toString(),
+        NODE.command(
                 "--set",
                 "listeners=CLIENTS://127.0.0.1:0,USERS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "--set",
