@@ -4,6 +4,7 @@ import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeInPlace;
@@ -41,7 +42,7 @@ class FullDiskTest {
       Clients clients = node.clients();
       String topic = clients.topic("kept", PARTITIONS);
       String other = clients.topic("in-the-way", 1, Map.of("segment.bytes", "4194304"));
-      try (NumberedRecords records = new NumberedRecords(clients, topic, PARTITIONS, PAUSE)) {
+      try (CheckedLoad records = new CheckedLoad(clients, topic, PARTITIONS, PAUSE)) {
         Await.untilTrue("records flow", () -> records.acknowledgedCount() > 300);
         int stored = fill(clients, other);
 

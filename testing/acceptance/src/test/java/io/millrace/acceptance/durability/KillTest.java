@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
 import java.util.Random;
@@ -30,7 +31,7 @@ class KillTest {
     int kills = flush ? Math.max(1, Suite.kills() / 5) : Suite.kills();
     try (Broker broker = judged.open()) {
       String topic = broker.clients().topic("killed", PARTITIONS);
-      try (NumberedRecords records = new NumberedRecords(broker.clients(), topic, PARTITIONS)) {
+      try (CheckedLoad records = new CheckedLoad(broker.clients(), topic, PARTITIONS)) {
         for (int i = 1; i <= kills; i++) {
           long before = records.acknowledgedCount();
           Await.untilTrue("records flow", () -> records.acknowledgedCount() > before);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.LocalCluster;
@@ -66,7 +67,7 @@ class OperationsTest {
   @Tag("long")
   void aFourthBrokerTakesItsShareAndLeaves() throws IOException {
     String topic = topic("shared", 3, 3);
-    try (NumberedRecords records = new NumberedRecords(clients, topic, 3, PAUSE);
+    try (CheckedLoad records = new CheckedLoad(clients, topic, 3, PAUSE);
         NodeProcess fourth = FourthBroker.start(CLUSTER, clients)) {
       Await.until("broker 4 is there", () -> broker(4), broker -> !broker.isMissingNode());
       assertThat(CLUSTER.millrace("partition", "balance", "--full-percent", "100"))
@@ -131,7 +132,7 @@ class OperationsTest {
   void aReplicaMovesToAnotherDirectory() throws IOException {
     String topic = topic("moving", 1, 3);
     TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, 1);
-    try (NumberedRecords records = new NumberedRecords(clients, topic, 1, PAUSE)) {
+    try (CheckedLoad records = new CheckedLoad(clients, topic, 1, PAUSE)) {
       records.keepSendingFor(Duration.ofSeconds(2));
       String from = directoryOf(replica);
       String to = from.endsWith("a") ? from.replaceAll("a$", "b") : from.replaceAll("b$", "a");
@@ -257,7 +258,7 @@ class OperationsTest {
   @Tag("long")
   void everyNodeIsRestartedInTurn() throws IOException {
     String topic = topic("rolling", 2, 3);
-    try (NumberedRecords records = new NumberedRecords(clients, topic, 2, PAUSE)) {
+    try (CheckedLoad records = new CheckedLoad(clients, topic, 2, PAUSE)) {
       for (int node = 1; node <= 3; node++) {
         CLUSTER.restart(node);
         CLUSTER.millrace("health", "--strict", "--wait", "100");

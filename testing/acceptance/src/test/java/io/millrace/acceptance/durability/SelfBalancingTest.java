@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -49,8 +50,8 @@ class SelfBalancingTest {
         assignment.put(i, List.of(1, 2));
       }
       Clients.get(clients.admin().createTopics(List.of(new NewTopic(topic, assignment))).all());
-      try (NumberedRecords records =
-          new NumberedRecords(clients, topic, PARTITIONS, Duration.ofMillis(5))) {
+      try (CheckedLoad records =
+          new CheckedLoad(clients, topic, PARTITIONS, Duration.ofMillis(5))) {
         Await.until(
             "three brokers hold alike", SelfBalancingTest::brokers, found -> areAlike(found, 3));
         try (var _ = FourthBroker.start(CLUSTER, clients)) {

@@ -3,6 +3,7 @@ package io.millrace.acceptance.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.NodeInPlace;
@@ -107,7 +108,7 @@ class SlowClientsTest {
   void othersDoNotNotice() throws IOException {
     Clients clients = node.clients();
     String topic = clients.topic("others", PARTITIONS);
-    try (NumberedRecords records = new NumberedRecords(clients, topic, PARTITIONS)) {
+    try (CheckedLoad records = new CheckedLoad(clients, topic, PARTITIONS)) {
       Await.untilTrue("records flow", () -> records.acknowledgedCount() > 100);
       for (int i = 0; i < 6; i++) {
         begin(98 * MEGABYTE, 90 * MEGABYTE);

@@ -1,18 +1,16 @@
 package io.millrace.acceptance.hostile;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// A producer and a member of a group that use the node as if nothing were wrong with the other
@@ -22,23 +20,20 @@ final class Neighbours implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(2);
 
   private final String topic;
-  private final Producer<String, String> producer;
+  private final CheckedLoad load;
   private final Consumer<String, String> consumer;
-  private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong read = new AtomicLong();
   private final Queue<Throwable> troubles = new ConcurrentLinkedQueue<>();
-  private final Thread sending;
   private final Thread reading;
-  private volatile boolean finished;
   private volatile boolean closed;
-  private volatile long sent;
+  private long sent;
 
   Neighbours(Clients clients) {
     topic = clients.topic("neighbours", 1);
-    producer =
+    var producer =
         clients.producer("retries", 0, "enable.idempotence", false, "delivery.timeout.ms", 30_001);
     consumer = clients.consumer("group.id", topic, "group.protocol", "consumer");
-    sending = Thread.ofPlatform().name("sending").start(this::send);
+    load = new CheckedLoad(clients, producer, topic, 1, PAUSE);
     reading = Thread.ofPlatform().name("reading").start(this::read);
     Await.untilTrue("records arrive", () -> read.get() > 0);
   }
@@ -46,11 +41,8 @@ final class Neighbours implements AutoCloseable {
   /// Ends the producer, waits until the consumer has everything, and fails for every trouble that
   /// either has had.
   long finish() {
-    finished = true;
-    join(sending);
-    Await.untilTrue(
-        "all is read",
-        () -> !troubles.isEmpty() || (acknowledged.get() == sent && read.get() == sent));
+    sent = load.finish();
+    Await.untilTrue("all is read", () -> !troubles.isEmpty() || read.get() == sent);
     closed = true;
     join(reading);
     if (!troubles.isEmpty()) {
@@ -67,29 +59,11 @@ final class Neighbours implements AutoCloseable {
   void mustBeStored(Clients clients) {
     long number = 0;
     for (ConsumerRecord<String, String> record : clients.readAll(topic)) {
-      expect(record, number++);
+      CheckedLoad.expectNext(record, number++);
     }
     if (number != sent) {
       throw new AssertionError(number + " of " + sent + " records are stored");
     }
-  }
-
-  private void send() {
-    while (!finished) {
-      String number = Long.toString(sent);
-      producer.send(
-          new ProducerRecord<>(topic, number),
-          (_, failure) -> {
-            if (failure == null) {
-              acknowledged.incrementAndGet();
-            } else {
-              troubles.add(failure);
-            }
-          });
-      sent = sent + 1;
-      LockSupport.parkNanos(PAUSE.toNanos());
-    }
-    producer.flush();
   }
 
   private void read() {
@@ -97,19 +71,13 @@ final class Neighbours implements AutoCloseable {
     try {
       while (!closed) {
         for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
-          expect(record, read.get());
+          CheckedLoad.expectNext(record, read.get());
           read.incrementAndGet();
         }
         consumer.commitSync();
       }
     } catch (RuntimeException | AssertionError e) {
       troubles.add(e);
-    }
-  }
-
-  private static void expect(ConsumerRecord<String, String> record, long number) {
-    if (record.offset() != number || !record.value().equals(Long.toString(number))) {
-      throw new AssertionError("expected " + number + ", got " + record);
     }
   }
 
@@ -124,11 +92,9 @@ final class Neighbours implements AutoCloseable {
 
   @Override
   public void close() {
-    finished = true;
+    load.close();
     closed = true;
-    join(sending);
     join(reading);
-    producer.close(Duration.ofSeconds(5));
     consumer.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ofSeconds(5)));
   }
 

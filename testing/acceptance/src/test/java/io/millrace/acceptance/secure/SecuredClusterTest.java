@@ -3,6 +3,7 @@ package io.millrace.acceptance.secure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -173,17 +174,17 @@ class SecuredClusterTest {
     authority.renew("client");
     Map<String, Object> secured = new HashMap<>(signedIn());
     secured.put("bootstrap.servers", cluster.bootstrap("NODES"));
-    int written;
+    long written;
     try (Clients open = new Clients(cluster.bootstrap("OPEN"));
         Clients closed = new Clients(cluster.bootstrap("NODES"), signedIn())) {
       Admin admin = open.admin();
       createTopicAndUser(admin);
-      Letters later;
-      try (Letters before = new Letters(open, TOPIC)) {
+      CheckedLoad later;
+      try (CheckedLoad before = CheckedLoad.sharing(open, TOPIC)) {
         restartOneAfterTheOther(Step.BOTH, admin);
         restartOneAfterTheOther(Step.MOVED, admin);
-        later = new Letters(closed, TOPIC);
-        written = before.end();
+        later = CheckedLoad.sharing(closed, TOPIC);
+        written = before.finish();
       }
       try (later;
           Admin signedIn = Admin.create(secured)) {
@@ -194,7 +195,7 @@ class SecuredClusterTest {
         start(nodes.getFirst(), Step.SECURE);
         nodes.getFirst().awaitReady();
         awaitInSync(signedIn);
-        written += later.end();
+        written += later.finish();
         assertThat(recordsIn(signedIn)).isEqualTo(written);
       }
     }

@@ -1,9 +1,7 @@
-package io.millrace.acceptance.durability;
+package io.millrace.acceptance.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Clients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -20,8 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 /// A thread that sends numbers, 0, 1, 2, … into each partition, and knows the last one
 /// acknowledged. A partition must then hold exactly the numbers from 0 on: whatever is missing,
 /// doubled or out of order is seen by its offset, since number and offset are the same.
-final class NumberedRecords implements AutoCloseable {
+public final class CheckedLoad implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofNanos(200_000);
+  private static final int MAX_UNPACED_IN_FLIGHT = 50;
 
   private final Clients clients;
   private final String topic;
@@ -33,50 +32,83 @@ final class NumberedRecords implements AutoCloseable {
   private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
   private final Thread sender;
   private final Duration pause;
+  private final boolean sharesTopic;
   private volatile boolean finished;
 
-  NumberedRecords(Clients clients, String topic, int partitions) {
+  public CheckedLoad(Clients clients, String topic, int partitions) {
     this(clients, topic, partitions, PAUSE);
   }
 
   /// @param pause between one number for every partition and the next
-  NumberedRecords(Clients clients, String topic, int partitions, Duration pause) {
+  public CheckedLoad(Clients clients, String topic, int partitions, Duration pause) {
+    this(clients, retryingProducer(clients), topic, partitions, pause);
+  }
+
+  /// @param producer is closed with the load
+  public CheckedLoad(
+      Clients clients,
+      Producer<String, String> producer,
+      String topic,
+      int partitions,
+      Duration pause) {
+    this(clients, producer, topic, partitions, pause, false);
+  }
+
+  private CheckedLoad(
+      Clients clients,
+      Producer<String, String> producer,
+      String topic,
+      int partitions,
+      Duration pause,
+      boolean sharesTopic) {
+    this.sharesTopic = sharesTopic;
     this.clients = clients;
     this.pause = pause;
     this.topic = topic;
     this.partitions = partitions;
     this.sent = new AtomicLongArray(partitions);
     this.acknowledged = new AtomicLongArray(partitions);
-    this.producer =
-        clients.producer(
-            "delivery.timeout.ms", 300_000,
-            "request.timeout.ms", 10_000,
-            "reconnect.backoff.ms", 20,
-            "reconnect.backoff.max.ms", 200,
-            "linger.ms", 1);
+    this.producer = producer;
     this.sender = Thread.ofPlatform().name("sender").start(this::send);
   }
 
+  /// Writes without a pause to any partition of a topic that has other writers. Offsets then differ
+  /// from numbers, so only [#finish] and [#acknowledgedCount] apply.
+  public static CheckedLoad sharing(Clients clients, String topic) {
+    return new CheckedLoad(clients, clients.producer(), topic, 1, Duration.ZERO, true);
+  }
+
+  private static Producer<String, String> retryingProducer(Clients clients) {
+    return clients.producer(
+        "delivery.timeout.ms", 300_000,
+        "request.timeout.ms", 10_000,
+        "reconnect.backoff.ms", 20,
+        "reconnect.backoff.max.ms", 200,
+        "linger.ms", 1);
+  }
+
   /// How many numbers were acknowledged so far, in all partitions.
-  long acknowledgedCount() {
+  public long acknowledgedCount() {
     return acknowledgedCount.get();
   }
 
   /// Lets time pass while records flow.
-  void keepSendingFor(Duration duration) {
+  public void keepSendingFor(Duration duration) {
     long end = System.nanoTime() + duration.toNanos();
     Await.untilTrue("time has passed", () -> System.nanoTime() >= end);
   }
 
   /// Everything acknowledged by now is there, once, each number at its own offset.
-  void checkAcknowledged() {
+  public void checkAcknowledged() {
     for (int partition = 0; partition < partitions; partition++) {
       check(partition, acknowledged.get(partition));
     }
   }
 
   /// Ends sending and waits until all of it is acknowledged.
-  void finish() {
+  ///
+  /// @return the number of records
+  public long finish() {
     finished = true;
     try {
       sender.join(Duration.ofSeconds(60));
@@ -86,10 +118,11 @@ final class NumberedRecords implements AutoCloseable {
     }
     producer.flush();
     assertThat(failures).as("failures of the producer").isEmpty();
+    return acknowledgedCount();
   }
 
   /// All that was sent is there, once, in order, and nothing else.
-  void checkAllOnceAndInOrder() {
+  public void checkAllOnceAndInOrder() {
     for (int partition = 0; partition < partitions; partition++) {
       assertThat(acknowledged.get(partition)).isEqualTo(sent.get(partition));
       long read = check(partition, sent.get(partition));
@@ -110,12 +143,13 @@ final class NumberedRecords implements AutoCloseable {
         long number = sent.get(partition);
         try {
           producer.send(
-              new ProducerRecord<>(topic, partition, null, Long.toString(number)),
+              new ProducerRecord<>(
+                  topic, sharesTopic ? null : partition, null, Long.toString(number)),
               (metadata, failure) -> {
                 if (failure != null) {
                   failures.add(failure);
                 } else {
-                  if (metadata.offset() != number && metadata.hasOffset()) {
+                  if (!sharesTopic && metadata.offset() != number && metadata.hasOffset()) {
                     failures.add(
                         new IllegalStateException(
                             number + " acknowledged at offset " + metadata.offset()));
@@ -128,7 +162,9 @@ final class NumberedRecords implements AutoCloseable {
           failures.add(e);
           return;
         }
-        sent.incrementAndGet(partition);
+        if (sent.incrementAndGet(partition) % MAX_UNPACED_IN_FLIGHT == 0 && sharesTopic) {
+          producer.flush();
+        }
       }
       LockSupport.parkNanos(pause.toNanos());
     }
@@ -170,7 +206,7 @@ final class NumberedRecords implements AutoCloseable {
   }
 
   /// An error, so that the waiting around it ends at once.
-  private static void expectNext(ConsumerRecord<String, String> record, long expected) {
+  public static void expectNext(ConsumerRecord<String, String> record, long expected) {
     if (record.offset() != expected || !record.value().equals(Long.toString(expected))) {
       throw new AssertionError(
           "number "
