@@ -168,12 +168,7 @@ class GroupTest {
     var shortSession =
         new AlterConfigOp(
             new ConfigEntry("consumer.session.timeout.ms", "2000"), AlterConfigOp.OpType.SET);
-    get(
-        broker
-            .clients()
-            .admin()
-            .incrementalAlterConfigs(Map.of(resource, List.of(shortSession)))
-            .all());
+    broker.clients().alter(resource, shortSession);
     Object[] configs =
         protocol == GroupProtocol.CLASSIC
             ? new Object[] {"session.timeout.ms", 2_000}
@@ -426,12 +421,7 @@ class GroupTest {
   }
 
   private static void create(String topic, int partitions) {
-    get(
-        broker
-            .clients()
-            .admin()
-            .createTopics(List.of(new NewTopic(topic, partitions, (short) 1)))
-            .all());
+    broker.clients().create(new NewTopic(topic, partitions, (short) 1));
   }
 
   private static String filled(int partitions, int records) {

@@ -228,7 +228,7 @@ class ProducerTest {
     Await.untilTrue(
         "the name is free again",
         () -> !get(broker.clients().admin().listTopics().names()).contains(topic));
-    get(broker.clients().admin().createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all());
+    broker.clients().create(new NewTopic(topic, 1, (short) 1));
     send(new ProducerRecord<>(topic, "k", "new"));
     assertThat(values(topic)).containsExactly("new");
   }

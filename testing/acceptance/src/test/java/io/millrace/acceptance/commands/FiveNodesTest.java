@@ -46,14 +46,8 @@ class FiveNodesTest {
       assertThat(quorum.voters()).extracting(QuorumInfo.ReplicaState::replicaId).hasSize(NODES);
 
       String topic = Suite.unique("five");
-      Clients.get(
-          clients
-              .admin()
-              .createTopics(
-                  List.of(
-                      new NewTopic(topic, NODES, (short) NODES)
-                          .configs(Map.of("min.insync.replicas", "3"))))
-              .all());
+      clients.create(
+          new NewTopic(topic, NODES, (short) NODES).configs(Map.of("min.insync.replicas", "3")));
       List<Future<RecordMetadata>> sent = new ArrayList<>(send(producer, topic, 0));
       kill(quorum.leaderId());
       kill(quorum.leaderId() % NODES + 1);

@@ -1,12 +1,9 @@
 package io.millrace.acceptance.console;
 
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Smoke;
-import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.Producer;
@@ -32,12 +29,7 @@ class ConsoleCallsTest {
     var forEver =
         new AlterConfigOp(new ConfigEntry("log.retention.ms", "-1"), AlterConfigOp.OpType.SET);
     var allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
-    Clients.get(
-        broker
-            .clients()
-            .admin()
-            .incrementalAlterConfigs(Map.of(allBrokers, List.of(forEver)))
-            .all());
+    broker.clients().alter(allBrokers, forEver);
 
     console.plans(
         "'kind':'set','topic':'" + topic + "','key':'retention.ms','value':'1209600000'",

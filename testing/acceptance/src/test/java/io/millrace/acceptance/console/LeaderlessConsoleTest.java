@@ -53,7 +53,7 @@ class LeaderlessConsoleTest {
     try (Clients clients = new Clients(CLUSTER.bootstrap());
         Producer<String, String> producer = clients.producer()) {
       var topic = new NewTopic(TOPIC, Map.of(0, List.of(2), 1, List.of(3)));
-      Clients.get(clients.admin().createTopics(List.of(topic)).all());
+      clients.create(topic);
       for (int i = 0; i < KEYS; i++) {
         String key = "key-" + i;
         if (Clients.get(producer.send(new ProducerRecord<>(TOPIC, key, "value"))).partition()

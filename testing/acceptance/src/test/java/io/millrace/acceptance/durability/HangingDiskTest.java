@@ -180,12 +180,7 @@ class HangingDiskTest {
   /// Each broker puts one of its two partitions on each disk.
   private static String topic(List<Integer> replicas, Map<String, String> settings) {
     String name = Suite.unique("disk");
-    get(
-        clients
-            .admin()
-            .createTopics(
-                List.of(new NewTopic(name, Map.of(0, replicas, 1, replicas)).configs(settings)))
-            .all());
+    clients.create(new NewTopic(name, Map.of(0, replicas, 1, replicas)).configs(settings));
     return name;
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.durability;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -35,11 +34,7 @@ class HiddenReplicaTest {
   @Test
   void healthReportsTheHiddenDirectoryUntilAnotherReplicaLeads() throws IOException {
     try (Clients clients = new Clients(CLUSTER.bootstrap())) {
-      get(
-          clients
-              .admin()
-              .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
-              .all());
+      clients.create(new NewTopic("orders", Map.of(0, List.of(1, 2))));
     }
     CLUSTER.awaitMetadata();
     CLUSTER.kill(2);

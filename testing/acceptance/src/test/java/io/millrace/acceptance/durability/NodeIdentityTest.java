@@ -87,12 +87,7 @@ class NodeIdentityTest {
     all.forEach(node -> node.with("controller.quorum.voters", voters));
     start(all);
     NodeInPlace survivor = all.getLast();
-    Clients.get(
-        survivor
-            .clients()
-            .admin()
-            .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(3)))))
-            .all());
+    survivor.clients().create(new NewTopic("orders", Map.of(0, List.of(3))));
     produce(survivor, "orders");
 
     NodeInPlace copy = node(3).with("controller.quorum.voters", voters);

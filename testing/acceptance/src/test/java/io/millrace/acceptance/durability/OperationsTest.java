@@ -181,7 +181,7 @@ class OperationsTest {
         new AlterConfigOp(
             new ConfigEntry("cordoned.log.dirs", directory),
             directory.isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
-    Clients.get(clients.admin().incrementalAlterConfigs(Map.of(broker, List.of(change))).all());
+    clients.alter(broker, change);
   }
 
   @Test
@@ -305,11 +305,7 @@ class OperationsTest {
 
   private static String topic(String what, int partitions, int replicas) {
     String name = Suite.unique(what);
-    Clients.get(
-        clients
-            .admin()
-            .createTopics(List.of(new NewTopic(name, partitions, (short) replicas)))
-            .all());
+    clients.create(new NewTopic(name, partitions, (short) replicas));
     return name;
   }
 }

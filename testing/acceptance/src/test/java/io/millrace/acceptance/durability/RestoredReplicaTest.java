@@ -1,6 +1,5 @@
 package io.millrace.acceptance.durability;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -46,11 +45,7 @@ class RestoredReplicaTest {
   void aSnapshotWithAMissingSegmentGetsAllRecordsBack() throws IOException {
     Path snapshot = ROOT.resolve("snapshot");
     try (Clients clients = new Clients(CLUSTER.bootstrap())) {
-      get(
-          clients
-              .admin()
-              .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
-              .all());
+      clients.create(new NewTopic("orders", Map.of(0, List.of(1, 2))));
       CLUSTER.awaitMetadata();
       write(clients, 0, 400);
       copyData(snapshot);

@@ -58,14 +58,9 @@ class RotTest {
 
   /// More than one segment, all of it synced.
   private static void write(Clients clients, String topic) {
-    Clients.get(
-        clients
-            .admin()
-            .createTopics(
-                List.of(
-                    new NewTopic(topic, 1, (short) 3)
-                        .configs(Map.of("flush.messages", "1", "segment.bytes", "1048576"))))
-            .all());
+    clients.create(
+        new NewTopic(topic, 1, (short) 3)
+            .configs(Map.of("flush.messages", "1", "segment.bytes", "1048576")));
     try (Producer<String, String> producer = clients.producer("acks", "all")) {
       String value = "v".repeat(1_000);
       List<Future<RecordMetadata>> sent = new ArrayList<>();

@@ -49,7 +49,7 @@ class SelfBalancingTest {
       for (int i = 0; i < PARTITIONS; i++) {
         assignment.put(i, List.of(1, 2));
       }
-      Clients.get(clients.admin().createTopics(List.of(new NewTopic(topic, assignment))).all());
+      clients.create(new NewTopic(topic, assignment));
       try (CheckedLoad records =
           new CheckedLoad(clients, topic, PARTITIONS, Duration.ofMillis(5))) {
         Await.until(

@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +90,16 @@ public final class Clients implements AutoCloseable {
   /// Makes a topic with configuration, returns its (unique) name.
   public String topic(String what, int partitions, Map<String, String> configs) {
     String name = Suite.unique(what);
-    get(
-        admin()
-            .createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(configs)))
-            .all());
+    create(new NewTopic(name, partitions, (short) 1).configs(configs));
     return name;
+  }
+
+  public void create(NewTopic... topics) {
+    get(admin().createTopics(List.of(topics)).all());
+  }
+
+  public void alter(ConfigResource resource, AlterConfigOp... changes) {
+    get(admin().incrementalAlterConfigs(Map.of(resource, List.of(changes))).all());
   }
 
   /// Everything in a topic at this moment, in order of partition and offset; pairs of key and value

@@ -140,7 +140,7 @@ final class Filling {
 
   private void set(ConfigResource resource, String key, String value) {
     AlterConfigOp op = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    get(clients.admin().incrementalAlterConfigs(Map.of(resource, List.of(op))).all());
+    clients.alter(resource, op);
   }
 
   /// Makes topics and returns when their leaders serve them. Kafka tells who leads before that: it

@@ -34,14 +34,9 @@ class OldMagicTest {
   void messageSetsAreServedAsTheyAre() throws IOException {
     try (NodeInPlace node = new NodeInPlace(1).formattedByKafka().start(Software.KAFKA)) {
       Clients clients = node.clients();
-      Clients.get(
-          clients
-              .admin()
-              .createTopics(
-                  List.of(
-                      new NewTopic("old", 1, (short) 1)
-                          .configs(Map.of("retention.ms", "-1", "index.interval.bytes", "100"))))
-              .all());
+      clients.create(
+          new NewTopic("old", 1, (short) 1)
+              .configs(Map.of("retention.ms", "-1", "index.interval.bytes", "100")));
       node.stop();
       replaceSegment(node.logDirs().getFirst().resolve("old-0"));
       node.start(Software.KAFKA);

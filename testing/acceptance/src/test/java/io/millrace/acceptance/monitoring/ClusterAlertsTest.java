@@ -59,7 +59,7 @@ class ClusterAlertsTest {
         new NewTopic("strict", Map.of(0, List.of(1, 2, 3)))
             .configs(Map.of("min.insync.replicas", "3"));
     var moving = new NewTopic("moving", Map.of(0, List.of(1)));
-    get(clients.admin().createTopics(List.of(single, strict, moving)).all());
+    clients.create(single, strict, moving);
   }
 
   @Test

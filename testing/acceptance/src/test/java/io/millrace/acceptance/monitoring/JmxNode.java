@@ -94,11 +94,7 @@ final class JmxNode implements AutoCloseable {
   void runLoad() {
     Clients clients = node.awaitAnswer().clients();
     var configs = Map.of("max.message.bytes", "1000", "retention.bytes", "100000");
-    get(
-        clients
-            .admin()
-            .createTopics(List.of(new NewTopic(NAME, 1, (short) 1).configs(configs)))
-            .all());
+    clients.create(new NewTopic(NAME, 1, (short) 1).configs(configs));
     var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, NAME));
     var quota = new ClientQuotaAlteration(client, List.of(new Op("producer_byte_rate", 1e8)));
     get(clients.admin().alterClientQuotas(List.of(quota)).all());

@@ -32,7 +32,7 @@ final class SteadyLoad implements AutoCloseable {
   SteadyLoad(Clients clients, String topic) {
     this.clients = clients;
     this.topic = topic;
-    get(clients.admin().createTopics(List.of(new NewTopic(topic, 6, (short) 3))).all());
+    clients.create(new NewTopic(topic, 6, (short) 3));
     ClientQuotaEntity client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, CLIENT));
     get(
         clients

@@ -137,10 +137,7 @@ class PluginsTest {
 
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, alice.topic("a", 1));
     var change = new AlterConfigOp(new ConfigEntry("retention.ms", "1"), AlterConfigOp.OpType.SET);
-    assertThatThrownBy(() ->
-            Clients.get(
-                alice.admin().incrementalAlterConfigs(Map.of(topic, List.of(change))).all()))
-        .hasMessage("retention.ms is forbidden");
+    assertThatThrownBy(() -> alice.alter(topic, change)).hasMessage("retention.ms is forbidden");
   }
 
   @Test

@@ -72,12 +72,7 @@ public record JobQueue(Clients clients, String topic, String group) {
     var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
     for (String setting : settings) {
       ConfigEntry entry = new ConfigEntry(setting.split("=", 2)[0], setting.split("=", 2)[1]);
-      get(
-          clients
-              .admin()
-              .incrementalAlterConfigs(
-                  Map.of(resource, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
-              .all());
+      clients.alter(resource, new AlterConfigOp(entry, AlterConfigOp.OpType.SET));
       Await.until(
           setting,
           () ->

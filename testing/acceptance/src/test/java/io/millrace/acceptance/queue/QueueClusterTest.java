@@ -56,11 +56,7 @@ class QueueClusterTest {
   }
 
   private String replicated(String name, int partitions, Map<String, String> settings) {
-    get(
-        clients
-            .admin()
-            .createTopics(List.of(new NewTopic(name, partitions, (short) 3).configs(settings)))
-            .all());
+    clients.create(new NewTopic(name, partitions, (short) 3).configs(settings));
     return name;
   }
 

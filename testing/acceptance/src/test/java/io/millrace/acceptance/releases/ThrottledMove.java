@@ -24,7 +24,7 @@ final class ThrottledMove {
 
   static void write(Cluster cluster) {
     var topic = new NewTopic("moving", Map.of(0, List.of(1)));
-    get(cluster.clients().admin().createTopics(List.of(topic)).all());
+    cluster.clients().create(topic);
     try (Producer<String, String> producer = cluster.clients().producer()) {
       for (int i = 0; i < RECORDS; i++) {
         get(producer.send(new ProducerRecord<>("moving", VALUE)));

@@ -51,7 +51,7 @@ final class Writing implements AutoCloseable {
       }
       topic.configs(configs);
     }
-    get(clients.admin().createTopics(List.of(topic)).all());
+    clients.create(topic);
   }
 
   /// Sends records with headers, one second apart, in batches of several.
@@ -87,11 +87,7 @@ final class Writing implements AutoCloseable {
 
   void set(ConfigResource.Type type, String name, String key, String value) {
     AlterConfigOp op = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    get(
-        clients
-            .admin()
-            .incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(op)))
-            .all());
+    clients.alter(new ConfigResource(type, name), op);
   }
 
   /// A member that has committed its offsets with a note, and stays.

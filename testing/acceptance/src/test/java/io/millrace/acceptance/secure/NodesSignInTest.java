@@ -14,7 +14,6 @@ import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -128,7 +127,7 @@ class NodesSignInTest {
           () -> clients.admin().describeCluster().nodes().get().size() == NODES);
       NewTopic topic =
           new NewTopic("letters", NODES, (short) NODES).configs(Map.of("min.insync.replicas", "2"));
-      Clients.get(clients.admin().createTopics(List.of(topic)).all());
+      clients.create(topic);
       int sent = 0;
       for (long end = System.nanoTime() + WRITING.toNanos(); System.nanoTime() < end; sent++) {
         Clients.get(producer.send(new ProducerRecord<>("letters", sent % NODES, "", "hello")));

@@ -160,7 +160,7 @@ final class SoakLoad implements AutoCloseable {
   /// A topic, a producer, a consumer and a group that exist for one record.
   private void churn(long number) {
     String name = "shop-churn-" + number;
-    Clients.get(shop.admin().createTopics(List.of(new NewTopic(name, 2, (short) 3))).all());
+    shop.create(new NewTopic(name, 2, (short) 3));
     try (var producer = shop.producer("client.id", name);
         var consumer = member(name, number % 2 == 0 ? "classic" : "consumer")) {
       Clients.get(producer.send(new ProducerRecord<>(name, PAYLOAD)));

@@ -50,21 +50,16 @@ final class TieredTopic {
 
   TieredTopic(Clients clients, int replicas) {
     this.clients = clients;
-    get(
-        clients
-            .admin()
-            .createTopics(
-                List.of(
-                    new NewTopic(name, 2, (short) replicas)
-                        .configs(
-                            Map.of(
-                                "remote.storage.enable",
-                                "true",
-                                "segment.bytes",
-                                "1048576",
-                                "local.retention.bytes",
-                                "1"))))
-            .all());
+    clients.create(
+        new NewTopic(name, 2, (short) replicas)
+            .configs(
+                Map.of(
+                    "remote.storage.enable",
+                    "true",
+                    "segment.bytes",
+                    "1048576",
+                    "local.retention.bytes",
+                    "1")));
   }
 
   /// Goes on in another cluster, which has the offsets below `end`.

@@ -257,12 +257,7 @@ class TopicLifeTest {
 
   private void set(String topic, String key, String value) {
     AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    get(
-        clients
-            .admin()
-            .incrementalAlterConfigs(
-                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
-            .all());
+    clients.alter(new ConfigResource(ConfigResource.Type.TOPIC, topic), change);
     CLUSTER.awaitMetadata();
   }
 

@@ -75,13 +75,8 @@ class TopicOriginTest {
   }
 
   private void createFrom(String origin) {
-    Clients.get(
-        clients
-            .admin()
-            .createTopics(
-                List.of(
-                    new NewTopic(Suite.unique("restored"), 1, (short) 1)
-                        .configs(Map.of("millrace.restored.from", origin))))
-            .all());
+    clients.create(
+        new NewTopic(Suite.unique("restored"), 1, (short) 1)
+            .configs(Map.of("millrace.restored.from", origin)));
   }
 }
