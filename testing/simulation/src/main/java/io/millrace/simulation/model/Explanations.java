@@ -93,7 +93,7 @@ public record Explanations(Model model, String cluster) {
         || model.operator.any(it -> it.has("group", group.name()));
   }
 
-  boolean mayHaveGrown(String topic) {
+  public boolean mayHaveGrown(String topic) {
     return model.operator.all("create-partitions").anyMatch(it -> it.has("topic", topic));
   }
 

@@ -33,7 +33,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
           single(
               "groups get no offsets for added partitions",
               "nodes=1 seconds=16 faults=none workloads=mixed,operator,classic-group",
-              "east create-partitions",
+              "east create-partitions partitions=7 topic=events",
               "client consumer events classic-group"),
           single("trusts a clone", "faults=clone"),
           single(

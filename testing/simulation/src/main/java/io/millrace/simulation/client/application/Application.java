@@ -257,6 +257,10 @@ public abstract class Application {
 
   /// Any partition except the copier's output.
   final int anyPartition() {
+    // Like metadata.max.age.ms, without its requests in runs that add no partitions.
+    if (context.explanations().mayHaveGrown(client.topic()) && cluster.random().nextInt(8) == 0) {
+      cluster.refresh(List.of(topic), _ -> {});
+    }
     int partition = cluster.random().nextInt(cluster.partitions(topic) - 1);
     return partition < Program.SharedTopic.OUTPUT ? partition : partition + 1;
   }
