@@ -31,6 +31,7 @@ public final class TrashItem {
   private volatile long bytes;
   private volatile boolean removed;
   private volatile boolean evicted;
+private volatile boolean missedUpdate;
   private volatile boolean dirty = true;
 
   TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
@@ -71,7 +72,10 @@ public final class TrashItem {
     return evicted;
   }
 
-  void markEvicted() {
+  /// Whether its folder was missing at an update.
+  boolean hasMissedUpdate() {return missedUpdate;}
+
+void markEvicted() { TrashInvariants.checkEviction(note);
     evicted = true;
   }
 
@@ -118,12 +122,12 @@ public final class TrashItem {
   void update(Update update) throws IOException {
     try (var _ = lock()) {
       if (exists()) {
-        TrashNote next = update.apply(note);
+        TrashNote next = update.apply(note); TrashInvariants.checkUpdate(note, next);
         NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
         note = next;
         dirty = true;
         onChange.run();
-      }
+      } else {missedUpdate = true;}
     }
   }
 

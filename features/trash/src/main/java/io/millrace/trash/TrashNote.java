@@ -172,12 +172,12 @@ public record TrashNote(
         openTransactions);
   }
 
-  /// Without the records that were removed before this time. The last removal must not be among
-  /// them.
+  /// Without the records that were removed before this time. Unchanged if that includes the last
+  /// removal, as after a concurrent erasure: the whole item expires then.
   TrashNote since(long timeMs) {
     var expired = removals.headMap(timeMs).lastEntry();
     // A compacted log still has records below the offset.
-    return expired == null || cause == TrashCause.COMPACTION
+    return expired == null || lastRemovalMs() < timeMs || cause == TrashCause.COMPACTION
         ? this
         : new TrashNote(
             partition,
@@ -217,7 +217,16 @@ public record TrashNote(
     if (lines.isEmpty()) {
       return null;
     }
-    NoteFile.Line line = lines.getLast();
+    try {
+      TrashNote note = parse(lines.getLast());
+      return note.removals.isEmpty() ? null : note;
+    } catch (IllegalArgumentException _) {
+      // A later release may have written another cause.
+      return null;
+    }
+  }
+
+  private static TrashNote parse(NoteFile.Line line) {
     SortedMap<Long, Long> removals = new TreeMap<>();
     line.map("removals")
         .forEach((time, offset) -> removals.put(Long.valueOf(time), Long.valueOf(offset)));
