@@ -304,12 +304,12 @@ public final class LogTrash implements RemovalListener {
     } else {
       // Local retention: the store has these segments, and keeps them for the item.
       updateHead(note -> note.with(note.extent().continuedBy(log, endOffset), note.keepBelow()));
-}
-TrashInvariants.checkCovered(item, endOffset);
-}
+    }
+    TrashInvariants.checkCovered(item, endOffset);
+  }
 
-@Override
-public void beforeRewrite(long endOffset) throws IOException {
+  @Override
+  public void beforeRewrite(long endOffset) throws IOException {
     beforeStartStored();
     if (isCompactionChanged()) {
       onGapsBelow(endOffset);
@@ -317,7 +317,8 @@ public void beforeRewrite(long endOffset) throws IOException {
           TrashCause.COMPACTION, LogExtent.of(log, log.logStartOffset(), endOffset), endOffset);
     }
     if (openHead() instanceof TrashItem item) {
-      keepIfNeeded(item, endOffset); TrashInvariants.checkCovered(item, endOffset);
+      keepIfNeeded(item, endOffset);
+      TrashInvariants.checkCovered(item, endOffset);
     }
   }
 

@@ -16,8 +16,15 @@ final class TrashInvariants {
   private TrashInvariants() {}
 
   static void checkUpdate(TrashNote before, TrashNote after) {
-    check(after.partition().equals(before.partition()) && (after.cause() == before.cause() || before.cause() == TrashCause.STAGED), 1, after);
-    check(!before.cause().isHead() || after.extent().committed() >= before.extent().committed(), 2, after);
+    check(
+        after.partition().equals(before.partition())
+            && (after.cause() == before.cause() || before.cause() == TrashCause.STAGED),
+        1,
+        after);
+    check(
+        !before.cause().isHead() || after.extent().committed() >= before.extent().committed(),
+        2,
+        after);
     check(after.skippedOffsets() >= before.skippedOffsets(), 3, after);
     check(!after.removals().isEmpty(), 5, after);
     check(after.isErased() || !before.isErased(), 4, after);
@@ -30,7 +37,12 @@ final class TrashInvariants {
   /// @param endOffset the segments below it leave the log
   static void checkCovered(TrashItem head, long endOffset) {
     TrashNote note = head.note();
-    check(head.isRemoved() || head.hasMissedUpdate() || note.extent().end() >= Math.min(endOffset, note.keepBelow()), 7, note);
+    check(
+        head.isRemoved()
+            || head.hasMissedUpdate()
+            || note.extent().end() >= Math.min(endOffset, note.keepBelow()),
+        7,
+        note);
   }
 
   private static void check(boolean holds, int number, TrashNote note) {

@@ -31,7 +31,7 @@ public final class TrashItem {
   private volatile long bytes;
   private volatile boolean removed;
   private volatile boolean evicted;
-private volatile boolean missedUpdate;
+  private volatile boolean missedUpdate;
   private volatile boolean dirty = true;
 
   TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
@@ -73,9 +73,12 @@ private volatile boolean missedUpdate;
   }
 
   /// Whether its folder was missing at an update.
-  boolean hasMissedUpdate() {return missedUpdate;}
+  boolean hasMissedUpdate() {
+    return missedUpdate;
+  }
 
-void markEvicted() { TrashInvariants.checkEviction(note);
+  void markEvicted() {
+    TrashInvariants.checkEviction(note);
     evicted = true;
   }
 
@@ -122,12 +125,15 @@ void markEvicted() { TrashInvariants.checkEviction(note);
   void update(Update update) throws IOException {
     try (var _ = lock()) {
       if (exists()) {
-        TrashNote next = update.apply(note); TrashInvariants.checkUpdate(note, next);
+        TrashNote next = update.apply(note);
+        TrashInvariants.checkUpdate(note, next);
         NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
         note = next;
         dirty = true;
         onChange.run();
-      } else {missedUpdate = true;}
+      } else {
+        missedUpdate = true;
+      }
     }
   }
 

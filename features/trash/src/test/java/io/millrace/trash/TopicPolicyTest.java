@@ -22,9 +22,12 @@ final class TopicPolicyTest {
     "compact, min.compaction.lag.ms, 1000, 1, false, true",
     "compact, min.compaction.lag.ms, 1, 1000, false, false"
   })
-  void onlyAStricterSettingUsesTheTrash(String cleanup, String key, String before, String after, boolean expires, boolean compacts) {
+  void onlyAStricterSettingUsesTheTrash(
+      String cleanup, String key, String before, String after, boolean expires, boolean compacts) {
     LogConfig base = LogConfig.DEFAULTS.with("cleanup.policy", cleanup);
-    var policy = new TopicPolicy(true, base.with(key, before), Map.of(key, before), TopicPolicy.Definition.UNKNOWN);
+    var policy =
+        new TopicPolicy(
+            true, base.with(key, before), Map.of(key, before), TopicPolicy.Definition.UNKNOWN);
 
     assertThat(policy.expiresMore(base.with(key, after))).isEqualTo(expires);
     assertThat(policy.compactsMore(base.with(key, after))).isEqualTo(compacts);

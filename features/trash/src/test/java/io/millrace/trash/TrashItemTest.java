@@ -41,7 +41,8 @@ final class TrashItemTest {
   @Test
   void aFolderThatAnOperatorRemovedNeedNotCoverItsLog() throws IOException {
     TrashItem head = item(TRIM.with(TRIM.extent(), 20));
-    assertThatThrownBy(() -> TrashInvariants.checkCovered(head, 20)).hasMessageContaining("invariant 7");
+    assertThatThrownBy(() -> TrashInvariants.checkCovered(head, 20))
+        .hasMessageContaining("invariant 7");
 
     disk.deleteTree(FOLDER);
     head.update(note -> note);
@@ -58,17 +59,21 @@ final class TrashItemTest {
 
     item.expireBefore(2_000);
 
-    assertThat(disk.list(FOLDER)).containsExactly(LogFiles.name(18, LogFiles.LOG), LogFiles.name(30, LogFiles.LOG), TrashNote.FILE);
+    assertThat(disk.list(FOLDER))
+        .containsExactly(
+            LogFiles.name(18, LogFiles.LOG), LogFiles.name(30, LogFiles.LOG), TrashNote.FILE);
   }
 
   private void assertViolates(int invariant, TrashNote before, TrashNote after) throws IOException {
     TrashItem item = item(before);
-    assertThatThrownBy(() -> item.update(_ -> after)).hasMessageContaining("invariant " + invariant);
+    assertThatThrownBy(() -> item.update(_ -> after))
+        .hasMessageContaining("invariant " + invariant);
     assertThat(disk.list(FOLDER)).isEmpty();
   }
 
   private TrashItem item(TrashNote note) throws IOException {
     disk.createDirectories(FOLDER);
-    return new TrashItem(disk, new LogDirectory(Path.of("/"), new Uuid(1, 2)), FOLDER, note, () -> {});
+    return new TrashItem(
+        disk, new LogDirectory(Path.of("/"), new Uuid(1, 2)), FOLDER, note, () -> {});
   }
 }

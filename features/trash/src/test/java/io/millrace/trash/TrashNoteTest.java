@@ -29,9 +29,13 @@ final class TrashNoteTest {
 
   /// Offsets 10 to 19 were removed at the time 1,000.
   static TrashNote note(TrashCause cause) {
-    return TrashNote.of(new TopicIdPartition(new Uuid(1, 2), 3, "orders"), cause, 1_000,
+    return TrashNote.of(
+        new TopicIdPartition(new Uuid(1, 2), 3, "orders"),
+        cause,
+        1_000,
         new TopicPolicy.Definition(4, 2, Map.of("cleanup.policy", "compact,delete")),
-        new LogExtent(10, 20, 15, 12, new TreeMap<>(Map.of(0, 0L, 5, 11L))), true);
+        new LogExtent(10, 20, 15, 12, new TreeMap<>(Map.of(0, 0L, 5, 11L))),
+        true);
   }
 
   @BeforeEach
@@ -41,12 +45,13 @@ final class TrashNoteTest {
 
   @Test
   void keepsTheReleasedFormat() {
-    assertThat(NoteFile.encode(note(TrashCause.CORRUPTION).fields())).isEqualTo(
-        "cause=UNCLEAN_ELECTION&committed=20&corruption=true&created-ms=1000&end=15"
-            + "&epochs=0%3D0%265%3D11&in-sync=true&keep-below=-1&open-transactions=false"
-            + "&partition=3&partitions=4&recovery-point=12&removals=1000%3D20&replicas=2"
-            + "&settings=cleanup.policy%3Dcompact%252Cdelete&skipped-offsets=0&start=10"
-            + "&topic-id=AAAAAAAAAAEAAAAAAAAAAg&topic=orders");
+    assertThat(NoteFile.encode(note(TrashCause.CORRUPTION).fields()))
+        .isEqualTo(
+            "cause=UNCLEAN_ELECTION&committed=20&corruption=true&created-ms=1000&end=15"
+                + "&epochs=0%3D0%265%3D11&in-sync=true&keep-below=-1&open-transactions=false"
+                + "&partition=3&partitions=4&recovery-point=12&removals=1000%3D20&replicas=2"
+                + "&settings=cleanup.policy%3Dcompact%252Cdelete&skipped-offsets=0&start=10"
+                + "&topic-id=AAAAAAAAAAEAAAAAAAAAAg&topic=orders");
   }
 
   @ParameterizedTest

@@ -22,6 +22,7 @@ import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
 import io.millrace.simulation.scene.TrashTransactionScenes;
+import io.millrace.simulation.scene.UndoScenes;
 import io.millrace.simulation.scene.UndoneElectionScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -39,6 +40,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> growth() {
     return SharedLoader.scenes(GrowthScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> undo() {
+    return SharedLoader.scenes(UndoScenes.class);
   }
 
   @TestFactory

@@ -3,6 +3,8 @@ package org.apache.kafka.controller;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.ProducerIdsRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /// Creates a topic under the id that it had in another cluster, for which Kafka has no request.
@@ -37,7 +40,7 @@ public final class RestoredTopics {
           if (replication.getTopic(topicId) != null) {
             throw new TopicExistsException("A topic with the id " + topicId + " already exists.");
           }
-          var created = replication.createTopics(context, request, Set.of(), true);
+          var created = createDespiteCordons(controller, context, request);
           if (created.records().isEmpty()) {
             return created;
           }
@@ -47,6 +50,28 @@ public final class RestoredTopics {
           created.response().topics().forEach(topic -> topic.setTopicId(topicId));
           return ControllerResult.atomicOf(records, created.response());
         });
+  }
+
+  /// A restore assigns the brokers that already have the records, and Kafka would refuse cordoned
+  /// ones. Their registrations are replaced only within this call, so no other event sees that.
+  private static ControllerResult<CreateTopicsResponseData> createDespiteCordons(
+      QuorumController controller,
+      ControllerRequestContext context,
+      CreateTopicsRequestData request) {
+    Map<Integer, BrokerRegistration> brokers = controller.clusterControl().brokerRegistrations();
+    boolean assigned = request.topics().stream().noneMatch(it -> it.assignments().isEmpty());
+    List<BrokerRegistration> cordoned =
+        brokers.values().stream().filter(it -> assigned && !it.hasUncordonedDirs()).toList();
+    try {
+      cordoned.forEach(it ->
+          brokers.put(
+              it.id(),
+              it.cloneWith(
+                  Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(List.of()))));
+      return controller.replicationControl().createTopics(context, request, Set.of(), true);
+    } finally {
+      cordoned.forEach(it -> brokers.put(it.id(), it));
+    }
   }
 
   /// Replaces the topic id and the leader epoch in the records of new partitions.

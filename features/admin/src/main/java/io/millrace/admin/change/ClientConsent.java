@@ -33,6 +33,12 @@ public final class ClientConsent {
     return clientId.contains(MARKER) || ADMIN.matcher(clientId).matches();
   }
 
+  /// Whether the request has passed a review that the user has seen: it carries consent, or comes
+  /// from a command, the console or the HTTP API.
+  public static boolean isFrontEnd(String clientId) {
+    return isBroker(clientId) || (isAdminTool(clientId) && !clientId.matches("adminclient-\\d+"));
+  }
+
   /// A broker's own request applies a change that it has reviewed, or copies offsets for a link.
   public static boolean isBroker(String clientId) {
     return BROKER.matcher(clientId).matches();

@@ -19,6 +19,11 @@ public interface Facts {
   /// Empty if the topic does not exist.
   Map<Integer, Placement> partitions(String topic);
 
+  /// Empty if it is unknown.
+  default String topicId(String topic) {
+    return "";
+  }
+
   /// The settings of the resource itself, by their stored names.
   Map<String, String> overrides(ConfigResource resource);
 

@@ -9,7 +9,9 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.plan.Risk.Kind;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.PartitionOffsets;
+import io.millrace.admin.trash.UndoReference;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +48,28 @@ final class OffsetRules {
         change instanceof ResetOffsets reset
             ? reset(reset, group.type(), committed)
             : deletion(change, committed.size());
+    Map<TopicPartition, Long> former =
+        change instanceof ResetOffsets reset ? replaced(reset, committed, group.type()) : committed;
     return new Review(
         refusals(change, group),
-        risk.map(it -> Undo.ofOffsets(it, change.group(), facts)).stream().toList());
+        risk
+            .map(it ->
+                former.isEmpty()
+                    ? Undo.impossible(it)
+                    : Undo.ofOffsets(it, change.group(), former, facts))
+            .stream()
+            .toList());
+  }
+
+  /// The former offsets of the partitions that a reset changes, as the trash saves them.
+  private static Map<TopicPartition, Long> replaced(
+      ResetOffsets reset, Map<TopicPartition, Long> committed, GroupType type) {
+    Map<TopicPartition, Long> former = new HashMap<>(committed);
+    if (type != GroupType.SHARE) {
+      reset.offsets().keySet().forEach(it -> former.putIfAbsent(it, UndoReference.NO_OFFSET));
+    }
+    reset.offsets().forEach(former::remove);
+    return former;
   }
 
   /// The topics whose protection can apply to the change.

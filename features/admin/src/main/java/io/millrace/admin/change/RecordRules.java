@@ -50,7 +50,7 @@ final class RecordRules {
     return Review.of(
             isRoutine(change) || change.topic().startsWith("__")
                 ? Undo.erasureOfRecords(loss, facts)
-                : Undo.ofRecords(loss, change.resource(), facts))
+                : Undo.ofTrim(loss, change.resource(), facts))
         .and(unread(change.topic(), change.offsets(), usage));
   }
 

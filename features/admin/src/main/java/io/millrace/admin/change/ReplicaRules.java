@@ -7,6 +7,7 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.plan.Risk.Kind;
 import io.millrace.admin.text.Counts;
+import io.millrace.admin.trash.UndoReference.Part;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -40,6 +41,7 @@ final class ReplicaRules {
                         + offline
                         + " lose the committed records that their new leader lacks. Only a replica that returns still has them."),
                 change.resource(),
+                Part.TAIL,
                 facts));
   }
 

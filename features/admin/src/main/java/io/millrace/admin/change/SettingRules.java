@@ -7,6 +7,7 @@ import io.millrace.admin.config.RecordLoss;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.plan.Risk.Kind;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.RegionSettings;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public final class SettingRules {
       risks.add(
           settings.becomes(AddedTopicSettings.TRASH_ENABLE, false)
               ? Undo.erasureOfRecords(loss, settings.facts())
-              : Undo.ofRecords(loss, settings.subject(), settings.facts()));
+              : Undo.ofRecords(loss, settings.subject(), Part.HEAD, settings.facts()));
     }
     weakenings(settings)
         .forEach(detail -> risks.add(settings.risk(Kind.WEAKENS_GUARANTEE, detail)));

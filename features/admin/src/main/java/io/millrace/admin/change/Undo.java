@@ -3,7 +3,12 @@ package io.millrace.admin.change;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Durations;
 import io.millrace.admin.text.ShellCommand;
+import io.millrace.admin.trash.UndoReference;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.config.AddedTopicSettings;
+import java.util.Comparator;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
@@ -19,15 +24,34 @@ final class Undo {
 
   static Risk ofTopic(Risk risk, String topic, Facts facts) {
     return keepsRecords(Resources.topic(topic), facts)
-        ? possible(risk, facts, restore(topic).toString())
+        ? possible(risk, facts, restore(reference(topic, Part.WHOLE, facts)).toString())
         : erasure(risk, facts);
   }
 
+  static Risk ofRecords(Risk risk, ConfigResource resource, Part part, Facts facts) {
+    return inNewTopic(risk, resource, reference(resource.name(), part, facts), facts);
+  }
+
+  static Risk ofTrim(Risk risk, ConfigResource topic, Facts facts) {
+    String anyTrim = reference(topic.name(), Part.HEAD, facts);
+    String reference =
+        risk.ranges().stream()
+            .max(Comparator.comparingLong(it -> it.to() - it.from()))
+            .map(it -> UndoReference.withRecord(anyTrim, it))
+            .orElse(anyTrim);
+    return inNewTopic(risk, topic, reference, facts);
+  }
+
+  private static String reference(String topic, Part part, Facts facts) {
+    return UndoReference.ofRecords(topic, facts.topicId(topic), part);
+  }
+
   /// A log start offset never moves back, so the records return in a new topic.
-  static Risk ofRecords(Risk risk, ConfigResource resource, Facts facts) {
+  private static Risk inNewTopic(
+      Risk risk, ConfigResource resource, String reference, Facts facts) {
     String command =
         resource.type() == ConfigResource.Type.TOPIC
-            ? restore(resource.name()).option("--as", resource.name() + "-restored").toString()
+            ? restore(reference).option("--as", resource.name() + "-restored").toString()
             : "millrace trash list";
     return keepsRecords(resource, facts)
         ? possible(risk, facts, command)
@@ -41,9 +65,10 @@ final class Undo {
         : risk;
   }
 
-  static Risk ofOffsets(Risk risk, String group, Facts facts) {
+  static Risk ofOffsets(Risk risk, String group, Map<TopicPartition, Long> former, Facts facts) {
     return facts.trashRetentionMs() > 0
-        ? possible(risk, facts, restore(group).flag("--group").toString())
+        ? possible(
+            risk, facts, restore(UndoReference.ofOffsets(group, former)).flag("--group").toString())
         : impossible(risk);
   }
 

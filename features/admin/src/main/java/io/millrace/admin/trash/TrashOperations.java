@@ -64,7 +64,7 @@ public final class TrashOperations {
       implements Reviewed {
     public String describe(Risk.Range range) {
       if (entry.isGroup()) {
-        return "offset " + range.from();
+        return range.from() == UndoReference.NO_OFFSET ? "no offset" : "offset " + range.from();
       }
       return range.from() == range.to()
           ? "empty"

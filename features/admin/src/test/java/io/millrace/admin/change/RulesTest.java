@@ -152,7 +152,7 @@ class RulesTest {
   @Test
   void anUndoIsOfferedOnlyIfTheTrashKeepsTheRecords() {
     assertThat(review("delete-topic t").risks().getFirst().undo())
-        .isEqualTo("millrace trash restore t --execute");
+        .matches("millrace trash restore t@[0-9a-f]{12} --execute");
     assertThat(review("configure-topic t retention.ms=7 trash.enable=false").risks())
         .allMatch(it -> it.undo() == null);
     facts.trashRetentionMs = 0;

@@ -1,6 +1,8 @@
 package io.millrace.trash.feature;
 
 import io.millrace.admin.change.ClientConsent;
+import io.millrace.admin.trash.UndoReference;
+import io.millrace.coordination.group.InitialOffsets;
 import io.millrace.metadata.peer.GroupOffsets;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
@@ -10,10 +12,12 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.trash.feature.SavedOffsets.Cause;
 import io.millrace.trash.feature.SavedOffsets.Offset;
+import io.millrace.trash.feature.SavedOffsets.Origin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -74,9 +78,9 @@ final class OffsetRecorder {
       } else if (commit.generationIdOrMemberEpoch() < 0
           && (request.caller().isNode() || isReset(commit.groupId(), request))) {
         // The commit does not wait for the read, so a connection's commits keep their order.
-        Set<String> groups = Set.of(commit.groupId());
+
         inner.handle(
-            request, body, new Recording(Cause.OFFSET_RESET, () -> committed(groups), out));
+            request, body, new Recording(request, Cause.OFFSET_RESET, reader(commit), out));
       } else {
         inner.handle(request, body, out);
       }
@@ -114,14 +118,20 @@ final class OffsetRecorder {
     Recording recording =
         switch (body) {
           case OffsetDeleteRequestData it ->
-              new Recording(Cause.OFFSET_DELETION, () -> committed(Set.of(it.groupId())), out);
+              new Recording(
+                  request, Cause.OFFSET_DELETION, () -> committed(Set.of(it.groupId())), out);
           case DeleteShareGroupOffsetsRequestData it ->
-              new Recording(Cause.OFFSET_DELETION, () -> shareStarts(Set.of(it.groupId())), out);
+              new Recording(
+                  request, Cause.OFFSET_DELETION, () -> shareStarts(Set.of(it.groupId())), out);
           case AlterShareGroupOffsetsRequestData it ->
-              new Recording(Cause.OFFSET_RESET, () -> shareStarts(Set.of(it.groupId())), out);
+              new Recording(
+                  request, Cause.OFFSET_RESET, () -> shareStarts(Set.of(it.groupId())), out);
           case DeleteGroupsRequestData it ->
               new Recording(
-                  Cause.GROUP_DELETION, () -> all(new LinkedHashSet<>(it.groupsNames())), out);
+                  request,
+                  Cause.GROUP_DELETION,
+                  () -> all(new LinkedHashSet<>(it.groupsNames())),
+                  out);
           default -> throw new IllegalArgumentException("unexpected API " + body.apiKey());
         };
     var _ =
@@ -131,6 +141,49 @@ final class OffsetRecorder {
             .exceptionally(failure -> {
               out.fail(ErrorResponses.unwrap(failure));
               return null;
+            });
+  }
+
+  private static Origin origin(Request request) {
+    String clientId = String.valueOf(request.clientId());
+    boolean mayBeLink =
+        request.api() == ApiKeys.ALTER_SHARE_GROUP_OFFSETS && ClientConsent.isBroker(clientId);
+    if (ClientConsent.isFrontEnd(clientId) && !mayBeLink) {
+      return Origin.OPERATOR;
+    }
+    return request.api() != ApiKeys.OFFSET_COMMIT
+            || request.caller().isNode()
+            || request.connection().identity().isGroupAdmin()
+            || ClientConsent.isAdminTool(clientId)
+        ? Origin.ADMIN_CLIENT
+        : Origin.UNKNOWN_CLIENT;
+  }
+
+  /// Only the request's partitions, because other clients may commit at the same time.
+  private Supplier<CompletableFuture<List<Offset>>> reader(OffsetCommitRequestData commit) {
+    TopicsImage topics = broker.quorum().image().topics();
+    Map<TopicPartition, Offset> absent = new LinkedHashMap<>();
+    for (var requested : commit.topics()) {
+      TopicImage topic =
+          requested.topicId().equals(Uuid.ZERO_UUID)
+              ? topics.getTopic(requested.name())
+              : topics.getTopic(requested.topicId());
+      for (var partition : requested.partitions()) {
+        if (topic != null && topic.partitions().containsKey(partition.partitionIndex())) {
+          var id = new TopicPartition(topic.name(), partition.partitionIndex());
+          absent.put(
+              id,
+              new Offset(
+                  commit.groupId(), false, id, topic.id().toString(), UndoReference.NO_OFFSET, ""));
+        }
+      }
+    }
+    return () ->
+        committed(Set.of(commit.groupId()))
+            .thenApply(all -> {
+              Map<TopicPartition, Offset> offsets = new LinkedHashMap<>(absent);
+              all.forEach(it -> offsets.replace(it.partition(), it));
+              return List.copyOf(offsets.values());
             });
   }
 
@@ -148,6 +201,9 @@ final class OffsetRecorder {
         .offsetsOfGroups(groups)
         .thenApply(all ->
             all.stream()
+                .filter(it ->
+                    !InitialOffsets.isUnused(
+                        topics, it.partition().topic(), it.partition().partition(), it.offset()))
                 .map(it ->
                     Offset.of(
                         it,
@@ -186,12 +242,18 @@ final class OffsetRecorder {
   }
 
   private final class Recording implements Responder {
+    private final Origin origin;
     private final Cause cause;
     private final Supplier<CompletableFuture<List<Offset>>> read;
     private final Responder out;
     final CompletableFuture<List<Offset>> before;
 
-    Recording(Cause cause, Supplier<CompletableFuture<List<Offset>>> read, Responder out) {
+    Recording(
+        Request request,
+        Cause cause,
+        Supplier<CompletableFuture<List<Offset>>> read,
+        Responder out) {
+      this.origin = origin(request);
       this.cause = cause;
       this.read = read;
       this.out = out;
@@ -219,7 +281,7 @@ final class OffsetRecorder {
       before.resultNow().stream()
           .filter(it -> !unchanged.contains(key.apply(it)))
           .collect(Collectors.groupingBy(Offset::group, TreeMap::new, Collectors.toList()))
-          .forEach((group, offsets) -> trash.save(cause, group, offsets));
+          .forEach((group, offsets) -> trash.save(cause, origin, group, offsets));
     }
 
     @Override

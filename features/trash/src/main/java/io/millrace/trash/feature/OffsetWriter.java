@@ -4,6 +4,7 @@ import io.millrace.coordination.group.ImportedOffset;
 import io.millrace.metadata.peer.GroupOffsets;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.spi.BrokerContext;
+import io.millrace.spi.management.KafkaResponses;
 import io.millrace.trash.feature.SavedOffsets.Offset;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Writes saved offsets back, at their groups' coordinator.
@@ -63,8 +67,31 @@ record OffsetWriter(BrokerContext broker) {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /// An ordinary reset of one group, which the trash records in turn.
+  /// Ordinary requests for one group, which the trash records in turn.
   CompletableFuture<Void> reset(List<Offset> offsets) {
+    List<Offset> absent = offsets.stream().filter(Offset::isAbsent).toList();
+    return absent.isEmpty() ? commit(offsets) : commit(offsets).thenCompose(_ -> delete(absent));
+  }
+
+  /// Consumers treat a committed -1 as no offset, but tools would list it.
+  private CompletableFuture<Void> delete(List<Offset> offsets) {
+    var request = new OffsetDeleteRequestData().setGroupId(offsets.getFirst().group());
+    for (Offset offset : offsets) {
+      String topic = offset.partition().topic();
+      if (request.topics().find(topic) == null) {
+        request.topics().add(new OffsetDeleteRequestTopic().setName(topic));
+      }
+      request
+          .topics()
+          .find(topic)
+          .partitions()
+          .add(
+              new OffsetDeleteRequestPartition().setPartitionIndex(offset.partition().partition()));
+    }
+    return broker.localApis().apply(request).thenAccept(KafkaResponses::requireSuccess);
+  }
+
+  private CompletableFuture<Void> commit(List<Offset> offsets) {
     Offset first = offsets.getFirst();
     var entries =
         offsets.stream()

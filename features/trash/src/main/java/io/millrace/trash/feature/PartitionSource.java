@@ -1,5 +1,6 @@
 package io.millrace.trash.feature;
 
+import io.millrace.admin.trash.UndoReference.Part;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,18 +20,18 @@ record PartitionSource(int index, List<LogCopy> copies, long start, long end, bo
   /// @param unusable the brokers whose copies are ignored
   /// @param reachedAll whether no disk can have a further copy
   static PartitionSource choose(
-      int index, List<LogCopy> all, Survey.Part part, Set<Integer> unusable, boolean reachedAll) {
+      int index, List<LogCopy> all, Part part, Set<Integer> unusable, boolean reachedAll) {
     List<LogCopy> candidates =
         all.stream().filter(copy -> !unusable.contains(copy.broker())).toList();
     if (candidates.isEmpty()) {
-      return new PartitionSource(index, List.of(), 0, 0, part == Survey.Part.TAIL && all.isEmpty());
+      return new PartitionSource(index, List.of(), 0, 0, part == Part.TAIL && all.isEmpty());
     }
     long committed = all.stream().mapToLong(copy -> copy.extent().committed()).max().orElseThrow();
     List<LogCopy> ranked =
         candidates.stream()
             .sorted(
-                Comparator.comparing((LogCopy copy) ->
-                        part == Survey.Part.WHOLE ? 0 : copy.offsetsBelow(committed))
+                Comparator.comparing(
+                        (LogCopy copy) -> part == Part.WHOLE ? 0 : copy.offsetsBelow(committed))
                     .thenComparing(LogCopy::inSync)
                     .thenComparingInt(LogCopy::lastEpoch)
                     .thenComparingLong(copy -> copy.extent().end())
@@ -62,13 +63,13 @@ record PartitionSource(int index, List<LogCopy> copies, long start, long end, bo
             && best.extent().end() >= committed
             && (reachedAll || brokers == 1);
     boolean current = best.inSync() || best.cause().isHead() || hasAllReplicas;
-    long required = part == Survey.Part.HEAD ? committed : best.extent().committed();
+    long required = part == Part.HEAD ? committed : best.extent().committed();
     return new PartitionSource(
         index,
         List.copyOf(equal.values()),
         best.extent().start(),
         equal.values().stream().mapToLong(copy -> copy.extent().end()).min().orElseThrow(),
-        part == Survey.Part.TAIL
+        part == Part.TAIL
             || (current && best.extent().end() >= required && best.skippedOffsets() == 0));
   }
 }

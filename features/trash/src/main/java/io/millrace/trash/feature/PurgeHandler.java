@@ -5,6 +5,7 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations.Purge;
 import io.millrace.admin.trash.TrashOperations.PurgePlan;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.TopicDeletion.Copies;
@@ -51,7 +52,7 @@ record PurgeHandler(
                         "Deletes entry "
                             + entry.id()
                             + " permanently."
-                            + (found.part() == Survey.Part.HEAD ? SEGMENTS_STAY : ""))
+                            + (found.part() == Part.HEAD ? SEGMENTS_STAY : ""))
                     .withRanges(entry.partitions());
             review = review.and(Review.of(isProtected(found) ? loss.requiringConsent() : loss));
             review = review.and(remainder(survey, found));
@@ -117,7 +118,7 @@ record PurgeHandler(
                   // A restored topic may have its former id, which a lagging broker still takes for
                   // deleted.
                   List<String> deleted =
-                      topicIds(purged, Survey.Part.WHOLE)
+                      topicIds(purged, Part.WHOLE)
                           .filter(
                               it -> history.image().topics().getTopic(Uuid.fromString(it)) == null)
                           .toList();
@@ -131,7 +132,7 @@ record PurgeHandler(
                                           .flatMap(it -> it.itemsOf(broker).stream())
                                           .toList(),
                                       deleted,
-                                      topicIds(purged, Survey.Part.HEAD).toList(),
+                                      topicIds(purged, Part.HEAD).toList(),
                                       deleted)));
                 }));
   }
@@ -143,7 +144,7 @@ record PurgeHandler(
     List<Survey.Found> remaining = new ArrayList<>(survey.entries());
     remaining.removeAll(purged);
     for (Survey.Found found : purged) {
-      if (found.part() == Survey.Part.WHOLE && deleted.contains(found.topicId())) {
+      if (found.part() == Part.WHOLE && deleted.contains(found.topicId())) {
         Uuid id = Uuid.fromString(found.topicId());
         Copies copies =
             remaining.stream().anyMatch(it -> it.topicId().equals(found.topicId()))
@@ -157,7 +158,7 @@ record PurgeHandler(
         puts.add(Put.of(image, TopicDeletion.TABLE, found.topicId(), deletion.text()));
       }
     }
-    topicIds(purged, Survey.Part.HEAD)
+    topicIds(purged, Part.HEAD)
         .distinct()
         .map(Uuid::fromString)
         .forEach(id ->
@@ -169,7 +170,7 @@ record PurgeHandler(
     return puts;
   }
 
-  private static Stream<String> topicIds(List<Survey.Found> entries, Survey.Part part) {
+  private static Stream<String> topicIds(List<Survey.Found> entries, Part part) {
     return entries.stream().filter(it -> it.part() == part).map(Survey.Found::topicId);
   }
 

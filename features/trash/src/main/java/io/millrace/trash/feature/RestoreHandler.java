@@ -61,8 +61,6 @@ record RestoreHandler(
                 : planTopic(context, survey, found, request));
   }
 
-  /// A client may have created the deleted topic again, and an operator deleted that one to free
-  /// the name. So an entry with records comes first.
   private <T> CompletableFuture<T> find(
       OperationContext context,
       String name,
@@ -71,12 +69,7 @@ record RestoreHandler(
     return calls
         .survey(null)
         .thenCompose(survey -> {
-          List<Survey.Found> matches = survey.select(context, name, type);
-          Survey.Found found =
-              matches.stream()
-                  .filter(it -> it.entry().offsetCount() > 0)
-                  .findFirst()
-                  .orElse(matches.getFirst());
+          Survey.Found found = Survey.choose(survey.select(context, name, type), name);
           return found.entry().isGroup()
               ? then.apply(survey, found)
               : calls
@@ -131,7 +124,7 @@ record RestoreHandler(
                     config, keepsSuperseded, target, nowMs, nowMs + survey.retentionMs())));
   }
 
-  private static RestorePlan describe(
+  private RestorePlan describe(
       OperationContext context, Survey survey, TopicRestore restore, Map<String, String> settings) {
     Survey.Found found = restore.source();
     String target = restore.target();
@@ -149,6 +142,7 @@ record RestoreHandler(
       notes.add(
           "A share group with members does not get its offsets, and may skip jobs. Stop its members, then run: millrace trash restore GROUP --group --execute");
     }
+    notes.addAll(restore.placement(broker.quorum().image().cluster()).notes());
     if (found.topic().isTiered() && !restore.keepsId()) {
       notes.add("Remote segments are copied within the store.");
     }
@@ -175,6 +169,12 @@ record RestoreHandler(
     if (offsets.isEmpty()) {
       review =
           Review.refused("The topics of these offsets were deleted, or you may not read them.");
+    } else if (isPartial(found, offsets) && found.hasReference(request.name())) {
+      review =
+          Review.refused(
+              "Some topics of these offsets were deleted, or you may not read them. To restore the others, use the entry's id "
+                  + entry.id()
+                  + ".");
     } else if (replaces) {
       review =
           Review.of(

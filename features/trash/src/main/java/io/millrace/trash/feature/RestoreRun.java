@@ -2,6 +2,7 @@ package io.millrace.trash.feature;
 
 import io.millrace.admin.text.Redaction;
 import io.millrace.admin.trash.TrashOperations;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.network.request.ErrorResponses;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.TopicImage;
 
 /// Executes one [TopicRestore].
@@ -61,7 +61,6 @@ final class RestoreRun {
   /// By partition.
   private final List<List<Integer>> replicas;
 
-  /// Kafka creates all partitions with equally many replicas, and each of those needs a copy.
   private final int initialReplicas;
 
   private final Map<Integer, Long> localStarts = new ConcurrentSkipListMap<>();
@@ -84,16 +83,9 @@ final class RestoreRun {
         new Uuid(
             random.getMostSignificantBits() & Long.MAX_VALUE, random.getLeastSignificantBits());
     this.topicId = restore.keepsId() ? Uuid.fromString(restore.source().topicId()) : attempt;
-    ClusterImage cluster = broker.quorum().image().cluster();
-    this.replicas = restore.partitions().stream().map(it -> restore.replicas(it, cluster)).toList();
-    this.initialReplicas =
-        restore.partitions().stream()
-            .mapToInt(it ->
-                Math.min(
-                    replicas.get(it.index()).size(),
-                    it.copies().isEmpty() ? Integer.MAX_VALUE : it.copies().size()))
-            .min()
-            .orElse(1);
+    RestorePlacement placement = restore.placement(broker.quorum().image().cluster());
+    this.replicas = placement.replicas();
+    this.initialReplicas = placement.initialReplicas();
   }
 
   CompletableFuture<Void> run(ShareStartRestore shares) {
@@ -361,7 +353,7 @@ final class RestoreRun {
     if (restore.keepsEntry() || offsets().size() < restore.offsets().size()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (restore.source().part() != Survey.Part.HEAD) {
+    if (restore.source().part() != Part.HEAD) {
       return discardItems();
     }
     return calls
@@ -384,7 +376,7 @@ final class RestoreRun {
   private CompletableFuture<Void> discardItems() {
     Survey.Found source = restore.source();
     boolean unused =
-        source.part() == Survey.Part.WHOLE
+        source.part() == Part.WHOLE
             && !restore.keepsId()
             && survey.entries().stream().filter(it -> it.topicId().equals(source.topicId())).count()
                 == 1;

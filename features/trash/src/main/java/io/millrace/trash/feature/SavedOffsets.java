@@ -1,15 +1,34 @@
 package io.millrace.trash.feature;
 
+import io.millrace.admin.trash.UndoReference;
 import io.millrace.coordination.group.ImportedOffset;
 import io.millrace.coordination.share.SharePosition;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Group offsets as they were before a change.
 ///
 /// @param subject the group; for [Cause#TOPIC_DELETION], the topic id
-record SavedOffsets(String id, Cause cause, String subject, long timeMs, List<Offset> offsets) {
+/// @param origin null in the entries of releases up to 0.5
+record SavedOffsets(
+    String id,
+    Cause cause,
+    @Nullable Origin origin,
+    String subject,
+    long timeMs,
+    List<Offset> offsets) {
+  /// The sender of the change. Entries are evicted in this order. The names are stored.
+  enum Origin {
+    /// A script, or a consumer with manual assignment: their requests are identical.
+    UNKNOWN_CLIENT,
+    /// Kafka's tools, a link, or an application that may reset offsets routinely.
+    ADMIN_CLIENT,
+    /// A command, the console or the HTTP API, which have shown an undo command.
+    OPERATOR
+  }
+
   enum Cause {
     OFFSET_RESET,
     OFFSET_DELETION,
@@ -25,6 +44,11 @@ record SavedOffsets(String id, Cause cause, String subject, long timeMs, List<Of
       String topicId,
       long offset,
       String metadata) {
+    /// Whether the partition had no offset before a reset.
+    boolean isAbsent() {
+      return offset == UndoReference.NO_OFFSET;
+    }
+
     /// Share state has no topic name, so the id takes its place until a restore.
     static Offset of(SharePosition position) {
       return new Offset(

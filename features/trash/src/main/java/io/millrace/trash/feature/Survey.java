@@ -4,6 +4,8 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.UndoReference;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.trash.TopicPolicy;
 import io.millrace.trash.TrashCause;
@@ -16,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -24,26 +25,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of the cluster's trash, derived from the reports of its brokers.
 record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
 
-  /// The part of a log that an entry holds.
-  enum Part {
-    WHOLE,
-    HEAD,
-    TAIL,
-    OFFSETS;
-
-    static Part of(TrashCause cause) {
-      return switch (cause) {
-        case TRIM, RETENTION, COMPACTION -> HEAD;
-        case CORRUPTION, UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> TAIL;
-        case TOPIC_DELETION, MISSED_DELETION, STAGED -> WHOLE;
-      };
-    }
+  static Part partOf(TrashCause cause) {
+    return switch (cause) {
+      case TRIM, RETENTION, COMPACTION -> Part.HEAD;
+      case CORRUPTION, UNCLEAN_ELECTION, CONFLICT, REMOTE_CONFLICT -> Part.TAIL;
+      case TOPIC_DELETION, MISSED_DELETION, STAGED -> Part.WHOLE;
+    };
   }
 
   /// An entry with its sources.
@@ -56,6 +48,10 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
       TopicPolicy.Definition topic,
       List<LogCopy> copies,
       List<SavedOffsets> saved) {
+    boolean hasReference(String reference) {
+      return UndoReference.matches(reference, entry, topicId, part);
+    }
+
     List<String> itemsOf(int broker) {
       return Stream.concat(
               copies.stream()
@@ -64,10 +60,6 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
               saved.stream().map(SavedOffsets::id))
           .toList();
     }
-  }
-
-  static String entryId(String key) {
-    return UUID.nameUUIDFromBytes(Utils.utf8(key)).toString().replace("-", "").substring(0, 12);
   }
 
   <T> Stream<T> all(Function<LocalTrash.Report, List<T>> list) {
@@ -89,7 +81,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
             add.accept(
                 new Found(
                     new TrashEntry(
-                        entryId(it.id()),
+                        UndoReference.digest(it.id()),
                         TrashEntry.TOPIC,
                         it.name(),
                         label(TrashCause.TOPIC_DELETION),
@@ -107,7 +99,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
         .sorted(Comparator.comparingLong(LogCopy::createdMs))
         .collect(
             Collectors.groupingBy(
-                copy -> copy.topicId() + copy.partition().topic() + Part.of(copy.cause())))
+                copy -> copy.topicId() + copy.partition().topic() + partOf(copy.cause())))
         .values()
         .stream()
         .flatMap(copies -> events(copies).stream())
@@ -123,7 +115,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
 
   /// Splits a topic's copies, oldest first, wherever a partition has lost records a second time.
   private static List<List<LogCopy>> events(List<LogCopy> copies) {
-    Part part = Part.of(copies.getFirst().cause());
+    Part part = partOf(copies.getFirst().cause());
     List<List<LogCopy>> events = new ArrayList<>();
     Map<TopicPartition, List<LogCopy>> seen = new HashMap<>();
     for (LogCopy copy : copies) {
@@ -147,7 +139,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
 
   private Found ofCopies(List<LogCopy> copies, Map<String, List<SavedOffsets>> ofTopics) {
     LogCopy first = copies.getFirst();
-    Part part = Part.of(first.cause());
+    Part part = partOf(first.cause());
     long removedMs = copies.stream().mapToLong(LogCopy::removedMs).max().orElseThrow();
     SortedMap<Integer, Risk.Range> ranges = new TreeMap<>();
     for (LogCopy copy : copies) {
@@ -171,7 +163,8 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
             .orElse(null);
     var entry =
         new TrashEntry(
-            entryId(part == Part.WHOLE ? first.topicId() : String.valueOf(first.item())),
+            UndoReference.digest(
+                part == Part.WHOLE ? first.topicId() : String.valueOf(first.item())),
             TrashEntry.TOPIC,
             first.partition().topic(),
             label(first.corruption() ? TrashCause.CORRUPTION : first.cause()),
@@ -229,7 +222,9 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     List<Found> matches =
         visibleTo(context).stream()
             .filter(it ->
-                (it.entry.id().equals(name) || it.entry.name().equals(name))
+                (it.entry.id().equals(name)
+                        || it.entry.name().equals(name)
+                        || it.hasReference(name))
                     && (type == null || it.entry.type().equals(type)))
             .toList();
     if (matches.isEmpty()) {
@@ -243,6 +238,34 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
       throw new InvalidRequestException("A topic and a group have this name. Use the entry's id.");
     }
     return matches;
+  }
+
+  /// The entry to restore among those that [#select] has returned for this name.
+  static Found choose(List<Found> matches, String name) {
+    Found newest = matches.getFirst();
+    if (newest.entry.isGroup()) {
+      // After a reset, consumers without membership each add an entry for their own partitions.
+      int partitions =
+          matches.stream()
+              .filter(it -> it.saved.getFirst().origin() != SavedOffsets.Origin.UNKNOWN_CLIENT)
+              .findFirst()
+              .orElse(newest)
+              .entry
+              .partitions()
+              .size();
+      return matches.stream()
+          .filter(it -> it.entry.partitions().size() >= partitions)
+          .findFirst()
+          .orElseThrow();
+    }
+    if (matches.size() > 1 && newest.hasReference(name)) {
+      throw new InvalidRequestException(
+          "Several entries may belong to this change. Restore one by its id: "
+              + matches.stream().map(it -> it.entry.id()).toList());
+    }
+    // A client may have created the deleted topic again, and an operator deleted that one to free
+    // the name. So an entry with records comes first.
+    return matches.stream().filter(it -> it.entry.offsetCount() > 0).findFirst().orElse(newest);
   }
 
   boolean isComplete() {

@@ -3,11 +3,11 @@ package io.millrace.trash.feature;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Counts;
+import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The decision how to restore records as a topic. Pure.
 ///
@@ -59,9 +58,8 @@ record TopicRestore(
         byPartition(
             related.stream()
                 .filter(copy ->
-                    found.part() == Survey.Part.HEAD
-                        && (copy.item() == null
-                            || Survey.Part.of(copy.cause()) == Survey.Part.WHOLE)));
+                    found.part() == Part.HEAD
+                        && (copy.item() == null || Survey.partOf(copy.cause()) == Part.WHOLE)));
     int count =
         related.stream()
             .mapToInt(copy -> copy.partition().partition() + 1)
@@ -86,12 +84,11 @@ record TopicRestore(
             .reduce(0, Math::max);
     // With its former id, a linked topic would also get its former role.
     boolean keepsId =
-        found.part() == Survey.Part.WHOLE
+        found.part() == Part.WHOLE
             && found.topic().isTiered()
             && target.equals(found.entry().name())
             && LinkStore.get(image, LinkedTopic.TABLE, target) == null;
-    List<Long> producers =
-        found.part() == Survey.Part.WHOLE ? committedProducers(survey) : List.of();
+    List<Long> producers = found.part() == Part.WHOLE ? committedProducers(survey) : List.of();
     // In an incomplete copy, the open transaction of a producer may be an earlier one.
     Map<Integer, List<Long>> commits =
         partitions.stream()
@@ -171,7 +168,7 @@ record TopicRestore(
             .flatMap(it -> it.offsets().stream());
     return Stream.concat(atDeletion, survey.all(LocalTrash.Report::current))
         .filter(it ->
-            found.part() != Survey.Part.TAIL
+            found.part() != Part.TAIL
                 && it.topicId().equals(found.topicId())
                 && it.partition().partition() < partitions)
         .toList();
@@ -234,32 +231,11 @@ record TopicRestore(
     return settings;
   }
 
-  /// Each partition's replicas, those with a copy first. Further replicas prefer unused racks.
-  List<Integer> replicas(PartitionSource partition, ClusterImage cluster) {
-    List<Integer> replicas =
-        new ArrayList<>(partition.copies().stream().map(LogCopy::broker).sorted().toList());
-    Collections.rotate(replicas, -partition.index());
-    List<BrokerRegistration> brokers = new ArrayList<>(new TreeMap<>(cluster.brokers()).values());
-    Collections.rotate(brokers, -partition.index());
-    int wanted =
-        Math.clamp(
-            source.topic().replicas() > 0 ? source.topic().replicas() : replicas.size(),
-            1,
-            brokers.size());
-    while (replicas.size() < wanted) {
-      replicas.add(
-          brokers.stream()
-              .filter(it -> !replicas.contains(it.id()))
-              .min(
-                  Comparator.comparing(BrokerRegistration::fenced)
-                      .thenComparingLong(it ->
-                          brokers.stream()
-                              .filter(other ->
-                                  replicas.contains(other.id()) && other.rack().equals(it.rack()))
-                              .count()))
-              .orElseThrow()
-              .id());
-    }
-    return replicas.subList(0, wanted);
+  RestorePlacement placement(ClusterImage cluster) {
+    return RestorePlacement.of(
+        partitions.stream().map(it -> it.copies().stream().map(LogCopy::broker).toList()).toList(),
+        source.topic().replicas(),
+        new TreeMap<>(cluster.brokers())
+            .values().stream().map(RestorePlacement.Broker::of).toList());
   }
 }

@@ -94,7 +94,11 @@ public final class TrashFeature implements Feature {
 
     private void saveOffsets(Uuid topicId, Stream<SavedOffsets.Offset> deleted) {
       if (history.keepsDeleted(topicId)) {
-        offsets.save(SavedOffsets.Cause.TOPIC_DELETION, topicId.toString(), deleted.toList());
+        offsets.save(
+            SavedOffsets.Cause.TOPIC_DELETION,
+            SavedOffsets.Origin.OPERATOR,
+            topicId.toString(),
+            deleted.toList());
       }
     }
 

@@ -148,6 +148,11 @@ public final class MetadataFacts implements Facts {
   }
 
   @Override
+  public String topicId(String topic) {
+    return image.topics().getTopic(topic) instanceof TopicImage known ? known.id().toString() : "";
+  }
+
+  @Override
   public List<Integer> stoppedBrokers() {
     return image.cluster().brokers().values().stream()
         .filter(BrokerRegistration::fenced)

@@ -52,9 +52,12 @@ final class SceneMutants {
             "a saved tail blocks a truncation on a full disk",
             "TrashScenes.aCorruptFollowerRejoinsWithoutSpaceForItsRecords",
             in("trash.LogTrash", "releaseTails").returns(false)),
-        of("trimmed segments are deleted before the trash has linked them", "TrashScenes.trimmedTransactionsKeepTheirOutcome",
- in("trash.LogTrash", "keepIfNeeded").isEmpty()).caught(1, Set.of("Violation: trash invariant 7")),
-of(
+        of(
+                "trimmed segments are deleted before the trash has linked them",
+                "TrashScenes.trimmedTransactionsKeepTheirOutcome",
+                in("trash.LogTrash", "keepIfNeeded").isEmpty())
+            .caught(1, Set.of("Scene: io.millrace.runtime.Invariant$Violation: trash invariant 7")),
+        of(
             "a trash copy that follows an eviction counts as complete",
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
             in("trash.LogTrash", "onOriginalsLost").isEmpty()),
