@@ -91,7 +91,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     directories.scrubber().listen(repairs);
     this.tailCopies = new TailCopies(this);
     Runnable recheck = () -> reportLoop.execute(recheckFollowers);
-    this.links = new RegionLinks(this, environment.world().loops().getFirst(), recheck);
+    this.links = new RegionLinks(this, environment.world().controlLoop(), recheck);
     this.metadataLease = new Lease(replication.metadataPatienceNanos());
     this.lease = new LeaderLease(this, session, metadataLease, links, recheck);
     this.logStarts = new LogStarts(directories, reportLoop);

@@ -35,6 +35,18 @@ public interface Network {
     return listen(host, port, backlog, handlers);
   }
 
+  /// The same with the listening socket and all its connections on one loop.
+  default Acceptor listenOn(
+      EventLoop loop,
+      String host,
+      int port,
+      int backlog,
+      @Nullable Supplier<TlsSettings> tls,
+      Supplier<ConnectionHandler> handlers)
+      throws IOException {
+    throw new UnsupportedOperationException("this network only serves the connection loops");
+  }
+
   /// The same with a backlog of [#DEFAULT_BACKLOG].
   default Acceptor listen(String host, int port, Supplier<ConnectionHandler> handlers)
       throws IOException {

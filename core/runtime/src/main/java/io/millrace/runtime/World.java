@@ -39,9 +39,10 @@ public interface World {
     return serviceLoop("internal");
   }
 
-  /// A loop for outgoing connections that never calls a disk and takes no partition's guard.
+  /// The loop for Raft messages and heartbeats, in both directions. It serves no broker listener,
+  /// never calls a disk and takes no partition's guard.
   default EventLoop controlLoop() {
-    return loops().getFirst();
+    return serviceLoop("control");
   }
 
   /// Makes a loop of its own for work that may block (Raft's flush). In production it has a thread

@@ -6,6 +6,7 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.ListenerSettings;
 import io.millrace.network.request.connection.RequestPath;
+import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.Network;
 import io.millrace.runtime.World;
 import io.millrace.security.SignInObserver;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.network.ListenerName;
 
 /// A node's listening sockets. Bound before anything else is opened, because a quorum's members are
@@ -53,15 +55,23 @@ final class BoundListeners {
               config.sockets().requestMaxBytes(),
               config.sockets().maxIdleMs());
       try {
+        Network network = world.network();
+        var tls = security.tls(listener.name());
+        Supplier<ConnectionHandler> handlers =
+            () -> path.accept(settings, () -> tables.apply(listener.role()));
         Network.Acceptor acceptor =
-            world
-                .network()
-                .listen(
-                    listener.host(),
-                    listener.port(),
-                    backlog(config),
-                    security.tls(listener.name()),
-                    () -> path.accept(settings, () -> tables.apply(listener.role())));
+            switch (listener.role()) {
+              case BROKER ->
+                  network.listen(listener.host(), listener.port(), backlog(config), tls, handlers);
+              case CONTROLLER ->
+                  network.listenOn(
+                      world.controlLoop(),
+                      listener.host(),
+                      listener.port(),
+                      backlog(config),
+                      tls,
+                      handlers);
+            };
         path.gate(listener.role()).attach(listener.name(), acceptor);
         bound.acceptors.put(listener, acceptor);
         bound.ports.put(listener.name(), acceptor.port());

@@ -8,6 +8,7 @@ import io.millrace.simulation.identity.CopyScenes;
 import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
+import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.GrowthScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
@@ -64,8 +65,8 @@ class ClusterScenesTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> leaderLeases() {
-    return SharedLoader.scenes(LeaderLeaseScenes.class);
+  Stream<DynamicTest> failureDetection() {
+    return SharedLoader.scenes(LeaderLeaseScenes.class, BusyLoopScenes.class);
   }
 
   @TestFactory

@@ -67,14 +67,16 @@ class ImpairmentTest {
     assertThat(leaderChangesUntilReturn()).isBetween(2, 4);
   }
 
-  /// The next controller fences the silent broker before it learns of the impairment.
+  /// The next controller fences the broker, whose report of the impairment arrives late.
   @Test
   void aFormerControllerLeadsAgainWhenItsDiskRecovers() {
     start(7);
     hang(3);
+    dropConnects(true);
     stage.await("leadership moves", () -> cluster.leads(target) == 0);
     assertThat(quorumEpoch()).as("the controller changes").isEqualTo(2);
     assertThat(cluster.fenced()).containsExactly(target.id());
+    dropConnects(false);
     run(15);
     assertThat(cluster.leads(target)).isPositive();
     assertThat(leaderChangesUntilReturn()).isEqualTo(2);
@@ -88,6 +90,12 @@ class ImpairmentTest {
     cluster.nodes().forEach(node -> faults(node).calm());
     run(10);
     assertThat(leaderChangesUntilReturn()).isZero();
+  }
+
+  private void dropConnects(boolean dropped) {
+    cluster
+        .nodes()
+        .forEach(it -> stage.world.network().link(target.name(), it.name()).dropConnects(dropped));
   }
 
   private int quorumEpoch() {

@@ -3,6 +3,7 @@ package io.millrace.virtual;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
+import io.millrace.runtime.TlsSettings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -47,6 +48,28 @@ final class NodeNetwork implements Network {
   @Override
   public Acceptor listen(String host, int port, int backlog, Supplier<ConnectionHandler> handlers)
       throws IOException {
+    return bind(node.loops(), host, port, backlog, handlers);
+  }
+
+  @Override
+  public Acceptor listenOn(
+      EventLoop loop,
+      String host,
+      int port,
+      int backlog,
+      @Nullable Supplier<TlsSettings> tls,
+      Supplier<ConnectionHandler> handlers)
+      throws IOException {
+    return bind(List.of(loop), host, port, backlog, handlers);
+  }
+
+  private Acceptor bind(
+      List<EventLoop> loops,
+      String host,
+      int port,
+      int backlog,
+      Supplier<ConnectionHandler> handlers)
+      throws IOException {
     if (!node.alive()) {
       throw new NodeCrashed(node.name());
     }
@@ -58,7 +81,7 @@ final class NodeNetwork implements Network {
     if (listeners.containsKey(chosen)) {
       throw new BindException("cannot listen on " + host + ":" + port + ": already in use");
     }
-    Listener listener = new Listener(chosen, backlog, handlers);
+    Listener listener = new Listener(loops, chosen, backlog, handlers);
     listeners.put(chosen, listener);
     return listener;
   }
@@ -115,7 +138,7 @@ final class NodeNetwork implements Network {
   }
 
   private VirtualConnection accept(Listener listener, VirtualConnection client, Wire back) {
-    List<EventLoop> loops = node.loops();
+    List<EventLoop> loops = listener.loops;
     VirtualLoop loop = (VirtualLoop) loops.get(nextLoop++ % loops.size());
     VirtualConnection server =
         new VirtualConnection(
@@ -182,13 +205,15 @@ final class NodeNetwork implements Network {
   }
 
   private final class Listener implements Acceptor {
+    private final List<EventLoop> loops;
     private final int port;
     private final int backlog;
     private final Supplier<ConnectionHandler> handlers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private boolean accepting = true;
 
-    Listener(int port, int backlog, Supplier<ConnectionHandler> handlers) {
+    Listener(List<EventLoop> loops, int port, int backlog, Supplier<ConnectionHandler> handlers) {
+      this.loops = loops;
       this.port = port;
       this.backlog = backlog;
       this.handlers = handlers;

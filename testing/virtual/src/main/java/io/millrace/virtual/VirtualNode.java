@@ -163,6 +163,11 @@ public final class VirtualNode implements World {
     pausedUntil = Math.max(pausedUntil, scheduler.now() + nanos);
   }
 
+  /// Gives each connection loop a step that takes this long. The other threads continue.
+  public void occupyLoops(long nanos) {
+    loops.forEach(loop -> loop.execute(() -> scheduler.elapse(nanos)));
+  }
+
   /// Moves the machine's wall clock.
   public void jumpClock(long ms) {
     machine.clock().jump(ms);

@@ -233,7 +233,7 @@ public final class ControllerHost implements AutoCloseable {
               builder.build(),
               config.originals(),
               clock,
-              world.loops().getFirst(),
+              world.controlLoop(),
               time,
               sessionTimeoutMs * 1_000_000L,
               settings.isSessionFixed(),

@@ -176,12 +176,7 @@ public final class RaftHost {
     this.succession = new Succession(loop, signals);
     var pulse =
         new LeaderPulse(
-            loop,
-            world.loops().getFirst(),
-            world.clock(),
-            identity.nodeId(),
-            localListeners,
-            timings);
+            loop, world.controlLoop(), world.clock(), identity.nodeId(), localListeners, timings);
     log.onLeaderSync(pulse::onSync);
     log.onCut(offset -> RaftClients.readAgainFrom(client, offset));
     this.hosted = new HostedRaftClient(client, listeners);

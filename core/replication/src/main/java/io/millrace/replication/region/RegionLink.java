@@ -74,12 +74,18 @@ final class RegionLink implements ResponseHandler {
     return recoveryTicks > 0 ? Reachability.RECOVERING : Reachability.REACHABLE;
   }
 
+  /// Whether a heartbeat of the peer is overdue.
+  boolean isLate() {
+    return silentTicks.get() > 1;
+  }
+
   /// Whether the peer responds to this broker's heartbeats.
   boolean responds() {
     return ticksWithoutResponse < SILENT_TICKS;
   }
 
-  /// @param expectsHeartbeats false while the peer may still be starting
+  /// @param expectsHeartbeats false while the peer may still be starting, or this broker is too
+  ///   busy to tell
   void onTick(boolean expectsHeartbeats) {
     ticksWithoutResponse++;
     boolean silent = expectsHeartbeats && silentTicks.incrementAndGet() >= maxSilentTicks;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class RegionLinks {
   private final RegionRoutes routes;
   private final Map<Integer, RegionLink> links = new ConcurrentSkipListMap<>();
 
+  private final AtomicInteger unpolledLoops = new AtomicInteger();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile Map<Integer, String> regions = Map.of();
   private volatile List<Integer> unreachable = List.of();
@@ -129,21 +131,33 @@ public final class RegionLinks {
     }
     BrokerRegistration self = brokers.broker(host.brokerId());
 
+    boolean polled = unpolledLoops.get() == 0;
     Map<Integer, RegionLink> unfenced = new TreeMap<>();
     for (int id : regions.keySet()) {
       BrokerRegistration peer = brokers.broker(id);
       if (self != null && peer != null && isRemote(id)) {
         RegionLink link = links.computeIfAbsent(id, _ -> new RegionLink(host, loop, peer));
-        link.onTick(!self.fenced() && !peer.fenced());
+        link.onTick(polled && !self.fenced() && !peer.fenced());
         if (!peer.fenced()) {
           unfenced.put(id, link);
         }
       }
     }
 
+    if (polled && unfenced.values().stream().anyMatch(RegionLink::isLate)) {
+      awaitPolls();
+    }
     routes.update(unfenced);
     reportUnreachable(unfenced.keySet());
     loop.schedule(RegionLink.TICK_MS * 1_000_000L, this::tick);
+  }
+
+  /// A heartbeat may be waiting at a busy connection loop. Silence counts again once each loop has
+  /// read its sockets.
+  private void awaitPolls() {
+    List<EventLoop> loops = host.world().loops();
+    unpolledLoops.set(loops.size());
+    loops.forEach(it -> it.execute(() -> it.executeAfterPoll(unpolledLoops::decrementAndGet)));
   }
 
   private void reportUnreachable(Collection<Integer> peers) {

@@ -87,10 +87,34 @@ final class NettyNetwork implements Network {
       @Nullable Supplier<TlsSettings> settings,
       Supplier<ConnectionHandler> handlers)
       throws IOException {
+    return bind(null, host, port, backlog, settings, handlers);
+  }
+
+  @Override
+  public Acceptor listenOn(
+      EventLoop loop,
+      String host,
+      int port,
+      int backlog,
+      @Nullable Supplier<TlsSettings> tls,
+      Supplier<ConnectionHandler> handlers)
+      throws IOException {
+    return bind((NettyLoop) loop, host, port, backlog, tls, handlers);
+  }
+
+  /// @param only null for the connection loops in turn
+  private Acceptor bind(
+      @Nullable NettyLoop only,
+      String host,
+      int port,
+      int backlog,
+      @Nullable Supplier<TlsSettings> settings,
+      Supplier<ConnectionHandler> handlers)
+      throws IOException {
     CurrentTls tls = settings == null ? null : new CurrentTls(settings, TlsChannels::accepting);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
-            .group(group, group)
+            .group(only == null ? group : only.netty())
             .channel(transport.serverChannel())
             .option(ChannelOption.SO_BACKLOG, backlog)
             .option(ChannelOption.SO_REUSEADDR, true)
@@ -100,7 +124,7 @@ final class NettyNetwork implements Network {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    NettyLoop loop = loopOf(channel);
+                    NettyLoop loop = only == null ? loopOf(channel) : only;
                     if (tls != null) {
                       tls.channels().encrypt(channel, loop.scheduler());
                     }

@@ -92,7 +92,10 @@ public final class RealWorld implements World, AutoCloseable {
     workers = new ThreadWorkers("worker", options.workers, TimeSlice::usual, faults);
     coldReaders =
         new ThreadWorkers("cold-reader", options.coldReaders, TimeSlice::yielding, faults);
-    network = new NettyNetwork(transport, group, loops, workers, new ColdReads(coldReaders));
+    // A connection to a new controller must not wait behind the workers' queue.
+    var resolvers = new ThreadWorkers("resolver", options.workers, TimeSlice::usual, faults);
+    pools.add(resolvers);
+    network = new NettyNetwork(transport, group, loops, resolvers, new ColdReads(coldReaders));
     disk = new MonitoredDisk(new NioDisk(), watchdog, coldReaders, this::replaceStuckThreads);
   }
 

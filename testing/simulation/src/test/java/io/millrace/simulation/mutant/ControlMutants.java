@@ -57,11 +57,18 @@ final class ControlMutants {
                 ACKS_ONE + "pause",
                 in("replication.lease.LeaderLease", "isHeld").returns(true))
             .caught(1, Set.of("ReplacedLeadersLoseNothing")),
-        Mutant.of(
-                "a cut-off leader keeps its lease",
-                ACKS_ONE + "cut",
-                in("metadata.broker.Lease", "isExpired").returns(false))
-            .caught(17, Set.of("ReplacedLeadersLoseNothing")),
+        SceneMutants.of(
+            "a cut-off leader keeps its lease",
+            "LeaderLeaseScenes.anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients",
+            in("replication.BrokerServices", "holdsLease").returns(true)),
+        SceneMutants.of(
+            "a short pause causes an unclean election",
+            "LeaderLeaseScenes.aShortPauseCausesNoUncleanElection",
+            inKafka("controller.IsrRequirements", "mayElectOutsideIsr").returns(false)),
+        SceneMutants.of(
+            "a busy leader takes its own delay for silence",
+            "BusyLoopScenes.busyLoopsChangeNoIsrAcrossRegions",
+            in("replication.region.RegionLinks", "awaitPolls").isEmpty()),
         Mutant.of(
                 "gives a producer id twice",
                 "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none",

@@ -79,6 +79,9 @@ public final class RequestPath {
     for (EventLoop loop : world.loops()) {
       contexts.add(new LoopContext(loop, clock, this));
     }
+    if (!world.loops().contains(world.controlLoop())) {
+      contexts.add(new LoopContext(world.controlLoop(), clock, this));
+    }
   }
 
   /// A handler for one accepted connection.
