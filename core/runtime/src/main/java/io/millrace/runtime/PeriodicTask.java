@@ -19,6 +19,7 @@ public final class PeriodicTask {
   private final LongSupplier intervalMs;
   private final Body body;
   private @Nullable EventLoop loop;
+  private Timer timer = () -> {};
 
   /// Identifies the only timer that may start a run.
   private long generation;
@@ -73,6 +74,7 @@ public final class PeriodicTask {
   /// A current run continues, and may itself call this. The task can be started again.
   public synchronized void stop() {
     loop = null;
+    timer.cancel();
   }
 
   /// Starts an extra run now, or after the current one.
@@ -104,7 +106,7 @@ public final class PeriodicTask {
   private void schedule(long delayMs) {
     long scheduled = ++generation;
     if (loop != null) {
-      loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> onTimer(scheduled));
+      timer = loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> onTimer(scheduled));
     }
   }
 
