@@ -1,5 +1,6 @@
 package io.millrace.metadata.config;
 
+import io.millrace.runtime.Backoff;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -62,9 +63,8 @@ public record QueueSettings(
   public long backoffMs(int deliveries) {
     return deliveries == 0
         ? 0
-        : Math.min(
-            (long) retryBackoffMs << Math.min(deliveries - 1, 31),
-            Math.max(retryBackoffMs, retryBackoffMaxMs));
+        : new Backoff(retryBackoffMs, Math.max(retryBackoffMs, retryBackoffMaxMs))
+            .delayMs(deliveries - 1);
   }
 
   /// @throws UnsupportedVersionException if the cluster has not enabled share groups

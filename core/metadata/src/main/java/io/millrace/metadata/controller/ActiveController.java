@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ImageLoader;
 import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
@@ -54,7 +55,7 @@ public final class ActiveController
   private static final int RETRY_MS = 20;
 
   /// A new leader's controller is active a few milliseconds after its election.
-  private static final int FIRST_RETRY_MS = 1;
+  private static final Backoff ACTIVATION_BACKOFF = new Backoff(1, RETRY_MS);
 
   private final EventLoop loop;
   private final Clock clock;
@@ -92,7 +93,7 @@ public final class ActiveController
     private final Timer patience;
     private @Nullable Timer retry;
     private String lastFailure = "no active controller";
-    private int retryMs = FIRST_RETRY_MS;
+    private int retries;
     private boolean done;
 
     Pending(
@@ -160,14 +161,15 @@ public final class ActiveController
 
     private void onAnswer(ApiMessage answer) {
       if (isNotController(answer)) {
-        retryAfter(retryMs, "node " + leaderId + " leads the quorum, but is not active yet");
-        retryMs = Math.min(RETRY_MS, 2 * retryMs);
+        retryAfter(
+            ACTIVATION_BACKOFF.delayMs(retries++),
+            "node " + leaderId + " leads the quorum, but is not active yet");
       } else {
         end(new ControllerReply.Answered(answer));
       }
     }
 
-    private void retryAfter(int delayMs, String failure) {
+    private void retryAfter(long delayMs, String failure) {
       if (done) {
         return;
       }

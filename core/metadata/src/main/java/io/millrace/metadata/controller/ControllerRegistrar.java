@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.EventLoop;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ControllerRegistrar implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRegistrar.class);
-  private static final long FIRST_RETRY_NANOS = 100_000_000;
-  private static final long LAST_RETRY_NANOS = 10_000_000_000L;
+  private static final Backoff BACKOFF = new Backoff(100, 10_000);
 
   private final EventLoop loop;
   private final ControllerChannel controller;
@@ -38,7 +38,7 @@ public final class ControllerRegistrar implements ImageListener {
   private boolean supported;
   private boolean inFlight;
   private boolean stopped;
-  private long retryNanos = FIRST_RETRY_NANOS;
+  private int retries;
 
   public ControllerRegistrar(
       EventLoop loop,
@@ -96,12 +96,11 @@ public final class ControllerRegistrar implements ImageListener {
         && answer.errorCode() == Errors.NONE.code()) {
       // The image will say so, too; until then nothing is to be done.
       registered = true;
-      retryNanos = FIRST_RETRY_NANOS;
+      retries = 0;
       return;
     }
     LOG.info("Controller {} could not register: {}", nodeId, reply);
-    loop.schedule(retryNanos, this::maybeRegister);
-    retryNanos = Math.min(LAST_RETRY_NANOS, retryNanos * 2);
+    loop.schedule(BACKOFF.delayNanos(retries++), this::maybeRegister);
   }
 
   private ControllerRegistrationRequestData request() {

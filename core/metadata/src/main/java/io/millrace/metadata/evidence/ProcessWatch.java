@@ -1,6 +1,7 @@
 package io.millrace.metadata.evidence;
 
 import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
@@ -47,7 +48,7 @@ final class ProcessWatch {
   private @Nullable Attempt attempt;
   private @Nullable Timer retry;
   private boolean wasHeld;
-  private long soonMs = SOON_MS;
+  private int retries;
   private boolean stopped;
 
   ProcessWatch(World world, EventLoop loop, String host, int port, OnRefused onRefused) {
@@ -85,8 +86,7 @@ final class ProcessWatch {
   }
 
   private void startSoon(long mostMs) {
-    startAfter(Math.min(soonMs, mostMs));
-    soonMs = Math.min(SILENT_RETRY_MS, 2 * soonMs);
+    startAfter(new Backoff(SOON_MS, mostMs).delayMs(retries++));
   }
 
   private void startAfter(long delayMs) {
@@ -136,7 +136,7 @@ final class ProcessWatch {
       if (isShort(openedNanos)) {
         startSoon(RETRY_MS);
       } else {
-        soonMs = SOON_MS;
+        retries = 0;
         start();
       }
     }

@@ -3,6 +3,7 @@ package io.millrace.replication.fetcher;
 import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.limits.ReplicationThrottle;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /// The fetch state of one partition in one leader epoch. Belongs to its [ReplicaFetcher]'s loop.
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 final class FollowedPartition {
 
-  private static final long MIN_JOIN_BACKOFF_NANOS = 50_000_000L;
-  private static final long MAX_JOIN_BACKOFF_NANOS = 10_000_000_000L;
+  private static final Backoff JOIN_BACKOFF = new Backoff(50, 10_000);
 
   final Partition partition;
   final Key key;
@@ -61,7 +61,7 @@ final class FollowedPartition {
   /// Null unless it is in frames.
   @Nullable FramedPartition framed;
 
-  private long joinBackoffNanos;
+  private int joinRetries;
   private long nextJoinNanos = Long.MIN_VALUE;
 
   FollowedPartition(Partition partition, int leaderEpoch) {
@@ -81,10 +81,8 @@ final class FollowedPartition {
   /// A join was refused, or the partition has left frames. Each attempt costs a round trip, so the
   /// backoff doubles until one lasts.
   void backOffJoin(long nowNanos) {
-    boolean lasted = nowNanos - MAX_JOIN_BACKOFF_NANOS >= nextJoinNanos;
-    joinBackoffNanos =
-        Math.clamp(
-            lasted ? 0 : 2 * joinBackoffNanos, MIN_JOIN_BACKOFF_NANOS, MAX_JOIN_BACKOFF_NANOS);
-    nextJoinNanos = nowNanos + joinBackoffNanos;
+    boolean lasted = nowNanos - JOIN_BACKOFF.maxMs() * 1_000_000 >= nextJoinNanos;
+    joinRetries = lasted ? 0 : joinRetries + 1;
+    nextJoinNanos = nowNanos + JOIN_BACKOFF.delayNanos(joinRetries);
   }
 }

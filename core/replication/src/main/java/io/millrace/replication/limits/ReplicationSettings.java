@@ -1,5 +1,7 @@
 package io.millrace.replication.limits;
 
+import io.millrace.runtime.Backoff;
+
 /// How this broker replicates, from Kafka's `replica.*` properties.
 ///
 /// @param lagTimeMaxMs `replica.lag.time.max.ms`: a follower in sync that has not caught up for
@@ -60,7 +62,7 @@ public record ReplicationSettings(
 
   /// The delay after so many consecutive failed fetches: it doubles from 10 ms.
   public long backoffNanos(int failures) {
-    return Math.min(fetchBackoffMs, 10L << Math.min(10, failures - 1)) * 1_000_000L;
+    return new Backoff(10, Math.min(fetchBackoffMs, 10_240)).delayNanos(failures - 1);
   }
 
   public int fetchersPerPeer(int peers) {

@@ -14,6 +14,7 @@ import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.remote.RemoteLog;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.EventLoop;
 import java.io.IOException;
@@ -459,7 +460,7 @@ public final class CorruptionRepairs implements ScrubListener {
       repair.range = repair.partition.corruption().markLost(repair.range);
     }
     long longest = repair.unheard ? LONGEST_WAIT_MS : LONGEST_PAUSE_MS;
-    long pause = Math.min(longest, FIRST_PAUSE_MS << Math.min(10, repair.failures++));
+    long pause = new Backoff(FIRST_PAUSE_MS, longest).delayMs(repair.failures++);
     resting.add(repair);
     loop.schedule(
         pause * 1_000_000L,

@@ -17,6 +17,7 @@ import io.millrace.log.StartReason;
 import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,8 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// A share of a link's partitions on one connection loop. Each partition is in a fetcher, or waits
 /// for a retry, or is with the loop `links` for a truncation or a new leader epoch.
 final class MirrorShard {
-  private static final long FIRST_BACKOFF_NANOS = 50_000_000L;
-  private static final int MAX_DOUBLINGS = 4;
+  private static final Backoff BACKOFF = new Backoff(50, 800);
 
   /// A change of leader at the source causes fewer failures, and is not reported.
   private static final int REPORTED_FAILURES = 5;
@@ -145,7 +145,7 @@ final class MirrorShard {
     RemoteMetadata metadata = source;
     MetadataResponsePartition remote = atSource(partition);
     if (!(partition.link.position() instanceof PartitionLink.Position position)) {
-      delay(partition, FIRST_BACKOFF_NANOS);
+      delay(partition, BACKOFF.delayNanos(0));
     } else if (metadata == null) {
       retry(partition, mirror.metadataError());
     } else if (remote == null && metadata.topics().containsKey(partition.key.topicId())) {
@@ -161,7 +161,7 @@ final class MirrorShard {
         && partition.link.mayBeCompacted()
         && !partition.link.isReplicated(position)) {
       // A follower that has not seen the empty log would keep its old copy.
-      delay(partition, FIRST_BACKOFF_NANOS);
+      delay(partition, BACKOFF.delayNanos(0));
     } else {
       partition.leaderEpoch = position.leaderEpoch();
       partition.sourceEpoch = remote.leaderEpoch();
@@ -262,7 +262,7 @@ final class MirrorShard {
   }
 
   void backOff(MirrorPartition partition) {
-    delay(partition, FIRST_BACKOFF_NANOS << Math.min(MAX_DOUBLINGS, partition.failures++));
+    delay(partition, BACKOFF.delayNanos(partition.failures++));
   }
 
   void delay(MirrorPartition partition, long delayNanos) {

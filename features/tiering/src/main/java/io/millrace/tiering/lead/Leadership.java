@@ -1,6 +1,7 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.hosted.Impairment;
+import io.millrace.runtime.Backoff;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.host.PartitionTier;
 import io.millrace.tiering.host.TieringSettings;
@@ -254,8 +255,7 @@ public final class Leadership {
   private void onFailed(Slot slot, IOException failure) {
     TieringSettings settings = reign.host().settings();
     long pauseMs =
-        Math.min(
-            settings.longestBackoffMs(), settings.firstBackoffMs() << Math.min(16, slot.failures));
+        new Backoff(settings.firstBackoffMs(), settings.longestBackoffMs()).delayMs(slot.failures);
     // Ever more seldom: thousands of partitions fail with their store.
     if (Integer.bitCount(++slot.failures) == 1 && reign.lasts()) {
       LOG.warn(

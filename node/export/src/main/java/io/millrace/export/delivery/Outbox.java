@@ -1,5 +1,6 @@
 package io.millrace.export.delivery;
 
+import io.millrace.runtime.Backoff;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -158,7 +159,8 @@ public final class Outbox<T> implements AutoCloseable {
 
   private void deliver(List<T> batch) throws InterruptedException {
     List<T> left = batch;
-    long retryMs = pace.firstRetry();
+    var backoff = new Backoff(pace.firstRetry(), pace.mostRetry());
+    int retries = 0;
     while (!left.isEmpty()) {
       SendResult<T> answer;
       try {
@@ -171,16 +173,13 @@ public final class Outbox<T> implements AutoCloseable {
                 : SendResult.rejected(left.size(), "cannot be written: " + e);
       }
       note(answer);
-      if (!answer.retry().isEmpty() && !pause(retryMs, answer.retryAfterMs())) {
+      if (!answer.retry().isEmpty() && !pause(backoff.delayMs(retries), answer.retryAfterMs())) {
         synchronized (this) {
           dropped += answer.retry().size();
         }
         return;
       }
-      retryMs =
-          answer.retry().size() < left.size()
-              ? pace.firstRetry()
-              : Math.min(2 * retryMs, pace.mostRetry());
+      retries = answer.retry().size() < left.size() ? 0 : retries + 1;
       left = answer.retry();
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.toolkit.load.client;
 
+import io.millrace.runtime.Backoff;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.load.client.Leaders.Broker;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Connection {
   static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Backoff BACKOFF = new Backoff(50, 1_000);
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -56,7 +57,7 @@ abstract class Connection {
   private int requests;
   private int responses;
   private long waitingSinceNanos;
-  private long backoffNanos = RETRY_NANOS;
+  private int retries;
 
   Connection(LoadLoop loop, Broker broker) {
     this.loop = loop;
@@ -174,7 +175,7 @@ abstract class Connection {
     }
     onVersions(Responses.other(in, (short) 0, new ApiVersionsResponseData()));
     state = State.READY;
-    backoffNanos = RETRY_NANOS;
+    retries = 0;
     loop.handshakes.release(this);
   }
 
@@ -203,8 +204,7 @@ abstract class Connection {
     boolean wasInHandshake = state == State.CONNECTING || state == State.NEGOTIATING;
     close();
     loop.onProblem(broker, Objects.requireNonNullElse(cause.getMessage(), cause));
-    loop.pause(this, backoffNanos);
-    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+    loop.pause(this, BACKOFF.delayNanos(retries++));
     onClosed();
     if (wasInHandshake) {
       loop.handshakes.release(this);

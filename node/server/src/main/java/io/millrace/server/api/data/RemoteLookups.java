@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.Responder;
+import io.millrace.runtime.Backoff;
 import io.millrace.runtime.EventLoop;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -15,23 +16,23 @@ record RemoteLookups(
     ApiMessage response,
     Responder out) {
 
-  private static final long FIRST_PAUSE_MS = 2;
-  private static final long LONGEST_PAUSE_MS = 100;
+  private static final Backoff BACKOFF = new Backoff(2, 100);
 
   /// A client that is gone is not searched for longer.
   private static final long LONGEST_WAIT_MS = 300_000;
 
   void begin(long timeoutMs) {
-    pause(FIRST_PAUSE_MS, Math.min(timeoutMs, LONGEST_WAIT_MS));
+    pause(0, Math.min(timeoutMs, LONGEST_WAIT_MS));
   }
 
-  private void pause(long pauseMs, long leftMs) {
+  private void pause(int retries, long leftMs) {
+    long pauseMs = BACKOFF.delayMs(retries);
     loop.schedule(
         Math.min(pauseMs, leftMs) * 1_000_000L,
-        () -> workers.execute(() -> look(pauseMs, leftMs - pauseMs)));
+        () -> workers.execute(() -> look(retries, leftMs - pauseMs)));
   }
 
-  private void look(long pausedMs, long leftMs) {
+  private void look(int retries, long leftMs) {
     try {
       waiting.removeIf(OffsetLookup::attempt);
     } catch (RuntimeException e) {
@@ -41,7 +42,7 @@ record RemoteLookups(
     if (waiting.isEmpty() || leftMs <= 0) {
       out.respond(response);
     } else {
-      pause(Math.min(2 * pausedMs, LONGEST_PAUSE_MS), leftMs);
+      pause(retries + 1, leftMs);
     }
   }
 }
