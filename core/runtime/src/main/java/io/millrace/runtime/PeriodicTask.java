@@ -58,11 +58,15 @@ public final class PeriodicTask {
     this.body = body;
   }
 
-  /// Schedules the first run after one interval. Does nothing if the task is already started.
-  public synchronized void start(EventLoop on) {
-    if (loop == null) {
-      start(on, Long.MAX_VALUE);
+  /// Schedules the first run after one interval.
+  ///
+  /// @return false if the task was already started, and nothing has changed
+  public synchronized boolean start(EventLoop on) {
+    if (loop != null) {
+      return false;
     }
+    start(on, Long.MAX_VALUE);
+    return true;
   }
 
   /// @param maxDelayMs limits the time before the first run
@@ -105,6 +109,7 @@ public final class PeriodicTask {
 
   private void schedule(long delayMs) {
     long scheduled = ++generation;
+    timer.cancel();
     if (loop != null) {
       timer = loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> onTimer(scheduled));
     }

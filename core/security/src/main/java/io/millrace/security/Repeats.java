@@ -1,6 +1,7 @@
 package io.millrace.security;
 
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
@@ -29,14 +30,12 @@ public final class Repeats<E extends Repeats.Event<E>> {
   static final int MOST_DETAILED = 200;
 
   private final EventLoop loop;
+  private final PeriodicTask task = new PeriodicTask(MINUTE_NANOS / 1_000_000, this::onMinute);
   private final ObjLongConsumer<E> teller;
   private final Object guard = new Object();
 
   /// How often each kind came since it was told of.
   private final Map<E, Long> untold = new LinkedHashMap<>();
-
-  /// Whether [#onMinute] is due.
-  private boolean timed;
 
   /// @param loop where the sums are told
   /// @param teller gets a kind, and how often it has come since it was told of last
@@ -50,10 +49,7 @@ public final class Repeats<E extends Repeats.Event<E>> {
   /// @return whether the caller is to tell of it; else it is counted
   public boolean isNew(E event) {
     synchronized (guard) {
-      if (!timed) {
-        timed = true;
-        loop.schedule(MINUTE_NANOS, this::onMinute);
-      }
+      task.start(loop);
       E kind = event;
       if (!untold.containsKey(kind) && untold.size() >= MOST_DETAILED) {
         kind = kind.broader();
@@ -70,9 +66,8 @@ public final class Repeats<E extends Repeats.Event<E>> {
   private void onMinute() {
     tell();
     synchronized (guard) {
-      timed = !untold.isEmpty();
-      if (timed) {
-        loop.schedule(MINUTE_NANOS, this::onMinute);
+      if (untold.isEmpty()) {
+        task.stop();
       }
     }
   }

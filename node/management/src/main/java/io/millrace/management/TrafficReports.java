@@ -16,6 +16,7 @@ import io.millrace.replication.traffic.TrafficBook;
 import io.millrace.replication.traffic.TrafficTotals;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.ArrayDeque;
@@ -40,7 +41,7 @@ public final class TrafficReports {
   private final long startedMs;
   private final long startedNanos;
   private final Deque<Sample> history = new ArrayDeque<>();
-  private volatile boolean closed;
+  private final PeriodicTask sampling = new PeriodicTask(60_000, this::sampleEveryMinute);
 
   public TrafficReports(Partitions partitions, RequestPath path, Clock clock, EventLoop loop) {
     this.partitions = partitions;
@@ -53,20 +54,17 @@ public final class TrafficReports {
 
   public void register(OperationRegistry registry) {
     registry.perBroker(BrokerReports.TRAFFIC, _ -> report(), TrafficReports::visible);
-    loop.execute(this::sampleEveryMinute);
+    sampling.start(loop, 0);
   }
 
   public void close() {
-    closed = true;
+    sampling.stop();
   }
 
   private void sampleEveryMinute() {
     history.addLast(sample(partitions.traffic().read((_, _) -> {})));
     if (history.size() > MAX_SAMPLES) {
       history.removeFirst();
-    }
-    if (!closed) {
-      loop.schedule(TimeUnit.MINUTES.toNanos(1), this::sampleEveryMinute);
     }
   }
 

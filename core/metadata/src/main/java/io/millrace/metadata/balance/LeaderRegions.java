@@ -3,6 +3,7 @@ package io.millrace.metadata.balance;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// for a moment gets no leaders.
 public final class LeaderRegions implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRegions.class);
-  private static final long CHECK_INTERVAL_NANOS = 2_000_000_000L;
+  private static final long CHECK_INTERVAL_MS = 2_000;
 
   /// As in Kafka's periodic preferred election.
   private static final int MAX_PARTITIONS_PER_CHECK = 1_000;
@@ -34,7 +35,7 @@ public final class LeaderRegions implements ImageListener {
   private Set<TopicPartition> previousCandidates = Set.of();
   private boolean inUse;
   private boolean active;
-  private boolean scheduled;
+  private final PeriodicTask checks = new PeriodicTask(CHECK_INTERVAL_MS, this::check);
   private volatile boolean stopped;
 
   /// @param elects `auto.leader.rebalance.enable`; without it, replicas are only reordered
@@ -72,14 +73,13 @@ public final class LeaderRegions implements ImageListener {
   }
 
   private void scheduleCheck() {
-    if (inUse && active && !scheduled && !stopped) {
-      scheduled = true;
-      loop.schedule(CHECK_INTERVAL_NANOS, this::check);
+    if (inUse && active && !stopped) {
+      checks.start(loop);
     }
   }
 
   private void check() {
-    scheduled = false;
+    checks.stop();
     if (!active || stopped) {
       return;
     }

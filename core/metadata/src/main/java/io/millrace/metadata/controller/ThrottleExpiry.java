@@ -5,6 +5,7 @@ import io.millrace.metadata.config.ReassignmentThrottles.NewReplica;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,7 @@ public final class ThrottleExpiry implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(ThrottleExpiry.class);
 
   private static final long START_TIMEOUT_NANOS = 30_000_000_000L;
-  private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
+  private static final long CHECK_INTERVAL_MS = 1_000;
 
   private final int nodeId;
   private final EventLoop loop;
@@ -47,7 +48,7 @@ public final class ThrottleExpiry implements ImageListener {
 
   private MetadataImage image = MetadataImage.EMPTY;
   private boolean active;
-  private boolean scheduled;
+  private final PeriodicTask checks = new PeriodicTask(CHECK_INTERVAL_MS, this::onTimer);
   private volatile boolean stopped;
 
   public ThrottleExpiry(int nodeId, EventLoop loop, Clock clock, ControllerHost host) {
@@ -120,7 +121,7 @@ public final class ThrottleExpiry implements ImageListener {
     if (active && !Objects.equals(stored, throttles.without(expired).value())) {
       remove(topic, expired);
     }
-    scheduleCheck();
+    checks.start(loop);
   }
 
   /// A removal that fails is repeated by the next check.
@@ -141,15 +142,9 @@ public final class ThrottleExpiry implements ImageListener {
         });
   }
 
-  private void scheduleCheck() {
-    if (!scheduled) {
-      scheduled = true;
-      loop.schedule(
-          CHECK_INTERVAL_NANOS,
-          () -> {
-            scheduled = false;
-            checkAll();
-          });
-    }
+  /// A check that finds throttles starts the task again.
+  private void onTimer() {
+    checks.stop();
+    checkAll();
   }
 }

@@ -9,6 +9,7 @@ import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.metadata.peer.RoundTrip;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.World;
 import java.util.ArrayDeque;
@@ -34,7 +35,6 @@ import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftClients;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
-import org.jspecify.annotations.Nullable;
 
 /// The raft client's way to the other voters' controller listeners: one connection an address, made
 /// when it is needed and kept. A request that fails in any way gets an error response, which the
@@ -57,7 +57,7 @@ final class RaftChannel implements NetworkChannel {
   private static final int GREETING_TIMEOUT_MS = 5_000;
 
   private static final int FLEXIBLE_HEADER_VERSION = 2;
-  private static final long RECONNECT_NANOS = 10_000_000_000L;
+  private static final long RECONNECT_MS = 10_000;
 
   private final QuorumRoute route;
   private final EventLoop loop;
@@ -77,7 +77,7 @@ final class RaftChannel implements NetworkChannel {
   /// Whom this node may have to reach at once.
   private List<Node> voters = List.of();
 
-  private @Nullable Timer reconnecting;
+  private final PeriodicTask reconnects = new PeriodicTask(RECONNECT_MS, this::reconnect);
   private boolean closed;
 
   private record Held(Runnable toClient, Timer timer) {}
@@ -192,20 +192,17 @@ final class RaftChannel implements NetworkChannel {
     if (route.preferred().takeTimeToConnect()) {
       loop.execute(() -> {
         voters = others;
-        reconnect();
+        if (!closed) {
+          reconnect();
+          reconnects.start(loop, RECONNECT_MS);
+        }
       });
     }
   }
 
   /// Others close connections that are idle.
   private void reconnect() {
-    if (reconnecting != null) {
-      reconnecting.cancel();
-    }
-    if (!closed) {
-      voters.forEach(voter -> connection(route.preferred(), voter).connect());
-      reconnecting = loop.schedule(RECONNECT_NANOS, this::reconnect);
-    }
+    voters.forEach(voter -> connection(route.preferred(), voter).connect());
   }
 
   private PeerConnection connection(Peers peers, Node to) {
@@ -300,9 +297,7 @@ final class RaftChannel implements NetworkChannel {
   public void close() {
     loop.execute(() -> {
       closed = true;
-      if (reconnecting != null) {
-        reconnecting.cancel();
-      }
+      reconnects.stop();
       held.forEach(each -> each.timer.cancel());
       held.clear();
       connections.values().forEach(PeerConnection::close);

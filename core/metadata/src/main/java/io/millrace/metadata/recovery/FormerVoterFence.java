@@ -9,11 +9,11 @@ import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.metadata.raft.RaftHost;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.ClusterImage;
@@ -27,7 +27,7 @@ import org.apache.kafka.image.loader.LoaderManifest;
 ///
 /// The state belongs to one connection loop.
 public final class FormerVoterFence implements ImageListener {
-  private static final long INTERVAL_NANOS = 500_000_000L;
+  private static final long INTERVAL_MS = 500;
   private static final int TIMEOUT_MS = 2_000;
 
   private final EventLoop loop;
@@ -35,7 +35,7 @@ public final class FormerVoterFence implements ImageListener {
   private final Peers peers;
   private final Map<String, PeerConnection> connections = new TreeMap<>();
   private final Set<String> inFlight = new TreeSet<>();
-  private final AtomicBoolean started = new AtomicBoolean();
+  private final PeriodicTask ticks = new PeriodicTask(INTERVAL_MS, this::onTick);
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private boolean stopped;
 
@@ -48,14 +48,15 @@ public final class FormerVoterFence implements ImageListener {
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     cluster = image.cluster();
-    if (QuorumGeneration.of(image.offset()) > 0 && started.compareAndSet(false, true)) {
-      loop.execute(this::onTick);
+    if (QuorumGeneration.of(image.offset()) > 0 && ticks.start(loop)) {
+      ticks.runSoon();
     }
   }
 
   private void onTick() {
-    if (!stopped) {
-      loop.schedule(INTERVAL_NANOS, this::onTick);
+    if (stopped) {
+      ticks.stop();
+    } else {
       raft.leaderAnnouncement(request -> loop.execute(() -> announce(request)));
     }
   }

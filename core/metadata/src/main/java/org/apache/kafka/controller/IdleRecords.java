@@ -1,9 +1,9 @@
 package org.apache.kafka.controller;
 
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.metadata.NoOpRecord;
 import org.apache.kafka.raft.MetadataLogConfig;
@@ -12,15 +12,14 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /// Writes no-op records at Kafka's default interval, for brokers that have joined a standalone
 /// node. Its controller has a longer interval, so they would consider their metadata stale.
 public final class IdleRecords {
-  private static final long INTERVAL_NANOS =
-      MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_DEFAULT * 1_000_000L;
+  private static final long INTERVAL_MS = MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_DEFAULT;
   private static final List<ApiMessageAndVersion> NO_OP =
       List.of(new ApiMessageAndVersion(new NoOpRecord(), (short) 0));
 
   private final QuorumController controller;
   private final EventLoop loop;
   private final BooleanSupplier needed;
-  private final AtomicBoolean running = new AtomicBoolean();
+  private final PeriodicTask task = new PeriodicTask(INTERVAL_MS, this::write);
 
   public IdleRecords(QuorumController controller, EventLoop loop, BooleanSupplier needed) {
     this.controller = controller;
@@ -30,18 +29,17 @@ public final class IdleRecords {
 
   /// Writes records until they are no longer needed. Any thread.
   public void startIfNeeded() {
-    if (needed.getAsBoolean() && running.compareAndSet(false, true)) {
-      loop.execute(this::write);
+    if (needed.getAsBoolean() && task.start(loop)) {
+      task.runSoon();
     }
   }
 
   private void write() {
     if (!controller.isActive() || !needed.getAsBoolean()) {
-      running.set(false);
+      task.stop();
       return;
     }
     controller.appendWriteEvent(
         "writeNoOpRecord", OptionalLong.empty(), () -> ControllerResult.of(NO_OP, null));
-    loop.schedule(INTERVAL_NANOS, this::write);
   }
 }

@@ -9,6 +9,7 @@ import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Mailbox;
+import io.millrace.runtime.PeriodicTask;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +38,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   /// The quota may have been raised meanwhile.
   private static final long MAX_THROTTLE_NANOS = 500_000_000L;
 
-  private static final long TICK_NANOS = 1_000_000_000L;
+  private static final long TICK_MS = 1_000;
 
   private final FetcherHost host;
   private final EventLoop loop;
@@ -59,7 +60,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   /// The partitions whose position the session lacks.
   private final Set<FollowedPartition> pending = new LinkedHashSet<>();
 
-  private boolean ticking;
+  private final PeriodicTask ticks = new PeriodicTask(TICK_MS, this::onTick);
   private boolean closed;
 
   /// @param inSync whether its partitions are in the ISR, which frames require
@@ -218,10 +219,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     if (followed.isJoinDue(nowNanos) && frames.join(followed, nowNanos)) {
       leaveOrdinaryFetch(followed);
     }
-    if (!ticking) {
-      ticking = true;
-      loop.schedule(TICK_NANOS, this::onTick);
-    }
+    ticks.start(loop);
   }
 
   /// Tries all partitions, since idle ones get no response that would make them join.
@@ -234,13 +232,13 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   }
 
   private void onTick() {
-    ticking = !partitions.isEmpty() && !frames.isUnsupported();
-    if (ticking) {
-      loop.schedule(TICK_NANOS, this::onTick);
-      joinFrames();
-      frames.maybeSend();
+    if (partitions.isEmpty() || frames.isUnsupported()) {
+      ticks.stop();
+      return;
     }
-    if (ticking && frames.isOpen()) {
+    joinFrames();
+    frames.maybeSend();
+    if (frames.isOpen()) {
       // A failover must not wait for a new connection.
       connection.keepAlive();
     }

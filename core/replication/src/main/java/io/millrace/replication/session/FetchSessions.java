@@ -4,6 +4,7 @@ import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.Charge;
@@ -56,7 +57,7 @@ public final class FetchSessions {
   private final LinkedHashMap<Integer, FetchSession> consumers = new LinkedHashMap<>();
 
   private long evictions;
-  private boolean expiryScheduled;
+  private final PeriodicTask expiry = new PeriodicTask(IDLE_NANOS / 2 / 1_000_000, this::expire);
 
   public FetchSessions(Clock clock, EventLoop expiryLoop, Limits limits, RandomGenerator random) {
     this.clock = clock;
@@ -107,7 +108,7 @@ public final class FetchSessions {
       id = 1 + random.nextInt(Integer.MAX_VALUE - 1);
     } while (byId.containsKey(id));
     register(session, id, follower, charge);
-    scheduleExpiry();
+    expiry.start(expiryLoop);
     return true;
   }
 
@@ -213,13 +214,6 @@ public final class FetchSessions {
     return nowNanos - session.lastUsedNanos() > IDLE_NANOS;
   }
 
-  private void scheduleExpiry() {
-    if (!expiryScheduled && !byId.isEmpty()) {
-      expiryScheduled = true;
-      expiryLoop.schedule(IDLE_NANOS / 2, this::expire);
-    }
-  }
-
   /// A follower's session expires even with a connection, since nothing evicts it.
   private synchronized void expire() {
     long nowNanos = clock.nanos();
@@ -229,8 +223,9 @@ public final class FetchSessions {
           .toList()
           .forEach(this::remove);
     }
-    expiryScheduled = false;
-    scheduleExpiry();
+    if (byId.isEmpty()) {
+      expiry.stop();
+    }
   }
 
   /// Sessions that had to make room, since the process started.

@@ -6,6 +6,7 @@ import io.millrace.metadata.peer.PeerCredentials;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.SaslTokens;
 import io.millrace.runtime.Entropy;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import io.millrace.security.LoginCredentials;
 import io.millrace.security.RenewableTls;
@@ -19,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// The TLS stores and the login of one remote. They are opened at the first use, so that a broker
 /// starts while another region's identity provider is down. Thread-safe.
 final class RemoteSecurity {
-  private static final long RELOAD_NANOS = 10_000_000_000L;
+  private static final long RELOAD_MS = 10_000;
 
   private final World world;
   private volatile RemoteSettings settings;
   private volatile @Nullable PeerCredentials credentials;
   private final Executor blocking;
+  private final PeriodicTask reloads = new PeriodicTask(RELOAD_MS, this::reload);
+  private volatile @Nullable RenewableTls tls;
   private @Nullable CompletableFuture<Peers> peers;
   private CompletableFuture<Boolean> rotation = completedFuture(false);
   private volatile boolean opened;
@@ -99,13 +102,12 @@ final class RemoteSecurity {
   private Peers open() {
     String name = RemoteSettings.PREFIX + settings.name();
     try {
-      RenewableTls tls =
-          settings.usesTls() ? new RenewableTls(name, false, settings.values()) : null;
+      tls = settings.usesTls() ? new RenewableTls(name, false, settings.values()) : null;
       if (credentials instanceof LoginCredentials login) {
         login.logIn(blocking);
       }
       if (tls != null) {
-        scheduleReload(tls);
+        reloads.start(world.internalLoop());
       }
       opened = true;
       return new Peers(world, name, tls, credentials == null ? null : new CurrentCredentials());
@@ -115,18 +117,12 @@ final class RemoteSecurity {
     }
   }
 
-  private void scheduleReload(RenewableTls tls) {
-    world
-        .loops()
-        .getLast()
-        .schedule(
-            RELOAD_NANOS,
-            () -> {
-              if (!closed) {
-                blocking.execute(() -> tls.renew(settings.values()));
-                scheduleReload(tls);
-              }
-            });
+  private void reload() {
+    if (closed) {
+      reloads.stop();
+    } else if (tls instanceof RenewableTls stores) {
+      blocking.execute(() -> stores.renew(settings.values()));
+    }
   }
 
   void close() {

@@ -5,6 +5,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.BrokerContext;
@@ -32,7 +33,7 @@ import org.apache.kafka.image.loader.LoaderManifest;
 public final class TrashFeature implements Feature {
   private static final String RETENTION_MS = "trash.retention.ms";
   private static final long DAY_MS = 86_400_000;
-  private static final long TICK_NANOS = 1_000_000_000;
+  private static final long TICK_MS = 1_000;
 
   @Override
   public ConfigDef settings() {
@@ -65,6 +66,7 @@ public final class TrashFeature implements Feature {
     /// The directories whose maintenance is under way.
     private final Set<LogDirectory> busy = ConcurrentHashMap.newKeySet();
 
+    private final PeriodicTask ticks = new PeriodicTask(TICK_MS, this::tick);
     private volatile boolean stopped;
 
     Running(BrokerContext broker, long retentionMs) {
@@ -169,7 +171,7 @@ public final class TrashFeature implements Feature {
       }
       // Only now have staged logs had their chance to be adopted.
       if (first && (retentionMs > 0 || !trash.isIdle() || !offsets.all().isEmpty())) {
-        broker.dutyLoop().schedule(TICK_NANOS, this::tick);
+        ticks.start(broker.dutyLoop());
       }
     }
 
@@ -206,6 +208,7 @@ public final class TrashFeature implements Feature {
 
     private void tick() {
       if (stopped) {
+        ticks.stop();
         return;
       }
       long oldestMs = broker.world().clock().expiryMs() - retentionMs;
@@ -227,7 +230,6 @@ public final class TrashFeature implements Feature {
               });
         }
       }
-      broker.dutyLoop().schedule(TICK_NANOS, this::tick);
     }
 
     @Override

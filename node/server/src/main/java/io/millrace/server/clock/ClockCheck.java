@@ -7,6 +7,7 @@ import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.server.clock.ClockProbe.Reading;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -50,7 +50,7 @@ public final class ClockCheck implements ImageListener {
   private final EventLoop loop;
   private final ClockProbe controllers;
   private final ClockProbe brokers;
-  private final AtomicBoolean started = new AtomicBoolean();
+  private final PeriodicTask ticks = new PeriodicTask(TICK_NANOS / 1_000_000, this::onTick);
   private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
   private volatile ClusterImage cluster = ClusterImage.EMPTY;
   private volatile List<ClockStatus.Skew> skews = List.of();
@@ -102,8 +102,8 @@ public final class ClockCheck implements ImageListener {
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
     cluster = image.cluster();
-    if (!started.getAndSet(true)) {
-      loop.execute(this::onTick);
+    if (ticks.start(loop)) {
+      ticks.runSoon();
       loop.schedule(TICK_NANOS, () -> firstRound.complete(null));
     }
   }
@@ -132,9 +132,9 @@ public final class ClockCheck implements ImageListener {
 
   private void onTick() {
     if (closed) {
+      ticks.stop();
       return;
     }
-    loop.schedule(TICK_NANOS, this::onTick);
     boolean inDoubt = clock.expiryMs() == Clock.UNVERIFIED || !skews.isEmpty();
     if (!polling && (inDoubt || clock.monotonicMs() >= nextRoundMs)) {
       polling = true;
