@@ -106,7 +106,7 @@ final class QueueMutants {
         scene(
             "counts finished records as lag",
             "theLagOperationCountsUnfinishedRecords",
-            in("management.ShareOffsets", "add").takes("lag", -1L)),
+            in("management.lag.ShareOffsets", "add").takes("lag", -1L)),
         scene(
             "reports a negative lag",
             "aStartOffsetBeyondTheEndHasNoLag",
