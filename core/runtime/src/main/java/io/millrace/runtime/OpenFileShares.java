@@ -6,8 +6,8 @@ package io.millrace.runtime;
 /// | share | for |
 /// |---|---|
 /// | [#OWN] | the process itself: its jars, loops, the metadata log, connections to other nodes |
-/// | half of the rest | connections of clients |
-/// | the other half | the files of logs that were used last |
+/// | up to 15/16 of the rest | connections of clients |
+/// | what sockets leave of the rest, up to half | the files of logs that were used last |
 ///
 /// @param limit of the process (`ulimit -n`)
 public record OpenFileShares(long limit) {
@@ -18,14 +18,15 @@ public record OpenFileShares(long limit) {
   private static final int LEAST = 16;
 
   public int connections() {
-    return half();
+    return clamp((limit - OWN) / 16 * 15);
   }
 
-  public int files() {
-    return half();
+  /// The share of logs while so many sockets are open.
+  public int files(int sockets) {
+    return clamp(Math.min((limit - OWN) / 2, limit - OWN - sockets));
   }
 
-  private int half() {
-    return Math.clamp((limit - OWN) / 2, LEAST, Integer.MAX_VALUE);
+  private static int clamp(long share) {
+    return Math.clamp(share, LEAST, Integer.MAX_VALUE);
   }
 }

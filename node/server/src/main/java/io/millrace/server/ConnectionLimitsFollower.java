@@ -39,7 +39,6 @@ final class ConnectionLimitsFollower implements ConfigView.Listener, ImageListen
   private final World world;
   private final NodeConfig node;
   private final RequestPath path;
-  private final OpenFileShares files;
   private final Map<String, Optional<InetAddress>> addresses = new LinkedHashMap<>();
   private final Map<InetAddress, Integer> rateByAddress = new LinkedHashMap<>();
   private int ratePerAddress = ConnectionLimits.NONE;
@@ -49,7 +48,6 @@ final class ConnectionLimitsFollower implements ConfigView.Listener, ImageListen
     this.world = world;
     this.node = node;
     this.path = path;
-    this.files = new OpenFileShares(world.disk().openFileLimit());
     this.sockets = node.sockets();
     synchronized (this) {
       publish();
@@ -116,7 +114,7 @@ final class ConnectionLimitsFollower implements ConfigView.Listener, ImageListen
     }
     ListenerName interBroker = node.listeners().interBroker();
     return new ConnectionLimits(
-        Math.min(sockets.maxConnections(), files.connections()),
+        Math.min(sockets.maxConnections(), path.connectionCapacity()),
         sockets.maxConnectionCreationRate(),
         byListener,
         sockets.maxConnectionsPerIp(),

@@ -1,5 +1,6 @@
 package io.millrace.network.request;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.security.Caller;
 import java.util.EnumSet;
 import java.util.Set;
@@ -36,6 +37,10 @@ public record RebootstrapRule(Set<String> listeners, Set<String> principals) {
 
   public static boolean isOwnClient(Caller caller) {
     return caller.software().softwareName().equals(OWN_SOFTWARE)
-        || OWN_CLIENT_IDS.matcher(String.valueOf(caller.clientId())).matches();
+        || isOwnClientId(caller.clientId());
+  }
+
+  public static boolean isOwnClientId(@Nullable String clientId) {
+    return clientId != null && OWN_CLIENT_IDS.matcher(clientId).matches();
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import java.util.function.IntConsumer;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
@@ -47,6 +48,7 @@ final class NettyNetwork implements Network {
   private final List<NettyLoop> loops;
   private final ThreadWorkers resolvers;
   private final ColdReads coldReads;
+  private final IntConsumer onOpenSockets;
 
   private final Map<Supplier<TlsSettings>, CurrentTls> connecting = new IdentityHashMap<>();
 
@@ -59,7 +61,8 @@ final class NettyNetwork implements Network {
       EventLoopGroup group,
       List<NettyLoop> loops,
       ThreadWorkers resolvers,
-      ColdReads coldReads) {
+      ColdReads coldReads, IntConsumer onOpenSockets) {
+    this.onOpenSockets = onOpenSockets;
     this.transport = transport;
     this.group = group;
     this.loops = loops;
@@ -265,6 +268,11 @@ final class NettyNetwork implements Network {
 
   private void attach(NettyLoop loop, Channel channel, ConnectionHandler handler) {
     channels.add(channel);
+    // Only connection loops may call a disk, which closing a file does.
+    if (loops.contains(loop)) {
+      onOpenSockets.accept(channels.size());
+      channel.closeFuture().addListener(_ -> onOpenSockets.accept(channels.size()));
+    }
     channel.pipeline().addLast(new NettyConnection(loop, channel, handler, coldReads));
   }
 

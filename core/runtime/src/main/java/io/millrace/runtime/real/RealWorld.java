@@ -95,8 +95,9 @@ public final class RealWorld implements World, AutoCloseable {
     // A connection to a new controller must not wait behind the workers' queue.
     var resolvers = new ThreadWorkers("resolver", options.workers, TimeSlice::usual, faults);
     pools.add(resolvers);
-    network = new NettyNetwork(transport, group, loops, resolvers, new ColdReads(coldReaders));
-    disk = new MonitoredDisk(new NioDisk(), watchdog, coldReaders, this::replaceStuckThreads);
+    var files = new NioDisk();
+    network = new NettyNetwork(transport, group, loops, resolvers, new ColdReads(coldReaders), files::onOpenSockets);
+    disk = new MonitoredDisk(files, watchdog, coldReaders, this::replaceStuckThreads);
   }
 
   private void replaceStuckThreads() {

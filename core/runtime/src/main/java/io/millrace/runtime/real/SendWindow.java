@@ -25,6 +25,10 @@ final class SendWindow {
         : Math.clamp((budgetBytes - usedBytes) / 2, TLS_RECORD_BYTES, Connection.HIGH_MARK);
   }
 
+  long usedBytes() {
+    return usedBytes;
+  }
+
   /// A connection's unsent output takes more direct memory, or less.
   void add(long bytes) {
     usedBytes += bytes;

@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.DiskFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.Peer;
@@ -16,6 +17,35 @@ class OutputMemoryTest {
   private static final int LARGE = 9 << 20;
   private static final int SMALL = 20;
   private static final int MANY = 2_000;
+
+  @Test
+  void encryptedRecordsWaitInTheirFileWhileMemoryIsShort() throws IOException {
+    try (TlsStage stage = new TlsStage(true)) {
+      byte[] content = new byte[LARGE];
+      new Random(2).nextBytes(content);
+      DiskFile file = stage.world().disk().open(stage.directory().resolve("segment"));
+      file.write(ByteBuffer.wrap(content), 0);
+      Peer reader = new Peer();
+      Peer writer = new Peer();
+      var loop = (NettyLoop) stage.world().loops().getFirst();
+      var acceptor = stage.world().network().listen("127.0.0.1", 0, () -> reader);
+      stage.world().network().connect(loop, "127.0.0.1", acceptor.port(), 10_000, writer);
+      SendWindow window = loop.memory().sendWindow();
+      long othersBytes = 1L << 40;
+
+      stage.await(
+          writer.run(c -> {
+            window.add(othersBytes);
+            c.write(file, 0, LARGE, true);
+            assertThat(window.usedBytes()).isEqualTo(othersBytes + SendWindow.MIN_BYTES);
+            c.flush();
+          }));
+
+      assertThat(Arrays.equals(stage.await(reader.received(LARGE)), content)).isTrue();
+      stage.await(writer.run(_ -> assertThat(window.usedBytes()).isEqualTo(othersBytes)));
+      assertThat(stage.faults()).isEmpty();
+    }
+  }
 
   @Test
   void littleForALargeAnswerAndForManySmallOnes() throws IOException {

@@ -63,6 +63,9 @@ final class Admission implements ConnectionGate.Arrival {
       case ConnectionGate.Verdict.Admitted _ -> admit();
       case ConnectionGate.Verdict.Waiting _ -> {
         connection.pauses().begin(Pause.NOT_ADMITTED);
+        if (gate.isPlaceWanted(listener())) {
+          connection.context().warn(LOG, "connection from {} waits: listener {} is at its limit of connections", peer(), listener().value());
+        }
         path.makeRoom(connection.listener().role());
       }
       case ConnectionGate.Verdict.Refused refused -> refuse(refused);
@@ -78,20 +81,13 @@ final class Admission implements ConnectionGate.Arrival {
     sinceNanos = path.clock().nanos();
     connection.activity().note(sinceNanos);
     path.counters().onOpened();
-    onIdentity();
+    connection.context().connections().onIdentity(connection);
     if (!path.isServing(connection.listener().role())) {
       connection.pauses().begin(Pause.NOT_SERVING);
     }
     connection.pauses().end(Pause.NOT_ADMITTED);
     if (gate.isOverfull()) {
       path.shed(connection.listener().role());
-    }
-  }
-
-  /// The connection's application is known, or has changed.
-  void onIdentity() {
-    if (!connection.isClosed()) {
-      connection.context().connections().onIdentity(connection);
     }
   }
 

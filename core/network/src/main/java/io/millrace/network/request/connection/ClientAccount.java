@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.scheduling.WorkClass;
@@ -18,7 +19,9 @@ final class ClientAccount {
   private final WireConnection connection;
   private Application application;
   private ApplicationUsage usage;
+  private boolean identified;
   private boolean node;
+  private boolean changed;
 
   // The values from which the application was derived.
   private @Nullable String clientId;
@@ -39,6 +42,16 @@ final class ClientAccount {
     return usage;
   }
 
+  /// Whether the client has sent a request after authenticating.
+  boolean isIdentified() {
+    return identified;
+  }
+
+  /// Whether the client says that it is Millrace's command line or console.
+  boolean isOperator() {
+    return RebootstrapRule.isOwnClientId(clientId);
+  }
+
   /// Whether the client has authenticated, and says that it is another node.
   boolean isNode() {
     return node;
@@ -49,7 +62,7 @@ final class ClientAccount {
   void identify(ClientIdentity identity, @Nullable String newClientId) {
     if (newClientId == clientId
         && identity.principal() == principal
-        && identity.software() == software) {
+        && identity.software() == software && identified) {
       return;
     }
     clientId = newClientId;
@@ -59,7 +72,8 @@ final class ClientAccount {
     application = Application.of(principal.toString(), clientId, connection.peer());
     usage = connection.context().applications().connect(application, connection.peer());
     usage.onSoftware(software);
-    node |= connection.isAuthenticated() && software.softwareName().equals(NODE_SOFTWARE);
+    identified = connection.isAuthenticated();
+    node |= identified && software.softwareName().equals(NODE_SOFTWARE);
     publish();
   }
 
@@ -74,7 +88,17 @@ final class ClientAccount {
     connection
         .transport()
         .scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);
-    connection.admission().onIdentity();
+    changed = true;
+  }
+
+  /// Applies the connection budget, which may close the connection. It follows a request, because
+  /// only a handled ApiVersions shows a node, and a write with `acks=0` must not be lost.
+  void onRequestHandled(ClientIdentity identity) {
+    if (changed && !connection.isClosed()) {
+      identify(identity, clientId);
+      changed = false;
+      connection.context().connections().onIdentity(connection);
+    }
   }
 
   void close() {

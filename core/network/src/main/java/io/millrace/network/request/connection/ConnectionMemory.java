@@ -49,8 +49,8 @@ final class ConnectionMemory {
   ConnectionMemory(WireConnection connection, RequestPath path) {
     this.connection = connection;
     this.path = path;
-    requests = path.requestMemory();
-    heap = path.heapMemory();
+    requests = path.requestMemory(connection.listener().role());
+    heap = path.heapMemory(connection.listener().role());
     ofRequests = new Claim(this::onGranted);
     ofHeap = new Claim(this::onGranted);
   }
@@ -64,7 +64,7 @@ final class ConnectionMemory {
       return Math.min(frameBytes, FIRST_BYTES);
     }
     if (ofRequests.held() == 0 && !ofRequests.waits()) {
-      requests = connection.isAuthenticated() ? path.requestMemory() : path.strangerMemory();
+      requests = connection.isAuthenticated() ? path.requestMemory(connection.listener().role()) : path.unauthenticatedMemory();
     }
     int room = frameBytes;
     while (room / 4 > have && room / 4 >= FIRST_BYTES) {

@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.runtime.budget.Budget;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.traffic.ConnectionCounts;
@@ -32,6 +33,7 @@ public final class LoopConnections {
 
   private final EventLoop loop;
   private final Clock clock;
+  private final ConnectionBudget budget;
   private final LinkedHashSet<WireConnection> open = new LinkedHashSet<>();
   private final ConnectionCounts counts = new ConnectionCounts();
 
@@ -41,7 +43,8 @@ public final class LoopConnections {
   private boolean sweeping;
   private boolean awaitingGrace;
 
-  LoopConnections(EventLoop loop, Clock clock) {
+  LoopConnections(EventLoop loop, Clock clock, Budget budget) {
+    this.budget = new ConnectionBudget(budget, clock.nanos());
     this.loop = loop;
     this.clock = clock;
   }
@@ -57,6 +60,7 @@ public final class LoopConnections {
 
   void remove(WireConnection connection) {
     open.remove(connection);
+    budget.release(connection);
     unauthenticated.remove(connection);
     counts.onClosed(connection.listener().name().value());
   }
@@ -68,6 +72,7 @@ public final class LoopConnections {
     } else {
       unauthenticated.add(connection);
     }
+    budget.charge(connection);
   }
 
   void onFailedAuthentication(WireConnection connection) {

@@ -38,7 +38,7 @@ public final class LoopContext {
     this.loop = loop;
     this.clock = clock;
     this.counters = path.counters();
-    this.connections = new LoopConnections(loop, clock);
+    this.connections = new LoopConnections(loop, clock, path.connectionBudget());
     this.memory = new MemoryWatch(loop, clock, connections, path);
     this.mailbox = new Mailbox(loop, this::flushAll);
   }

@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.runtime.budget.Budget;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// [ConnectionHandler]s that listeners hand to the network.
 public final class RequestPath {
 
+  /// Controller listeners get this part of each memory share in addition, so the quorum never waits
+  /// for a broker's clients.
+  private static final int CONTROLLER_PART = 8;
+
   private final Clock clock;
   private final List<LoopContext> contexts = new ArrayList<>();
   private final ConnectionGate brokerGate;
@@ -34,8 +39,12 @@ public final class RequestPath {
   private final ClientQuotas quotas;
   private final MemoryShares shares;
   private final MemoryShare requestMemory;
-  private final MemoryShare strangerMemory;
+  private final MemoryShare unauthenticatedMemory;
   private final MemoryShare heapMemory;
+  private final MemoryShare controllerRequestMemory;
+  private final MemoryShare controllerHeapMemory;
+  private final int connectionCapacity;
+  private final Budget connectionBudget;
   private final RequestCounters counters = new RequestCounters();
   private final Repeats<RefusedSignIn> refusals;
   private final AtomicLong connectionIds = new AtomicLong();
@@ -73,8 +82,12 @@ public final class RequestPath {
     this.quotas = quotas;
     this.shares = shares;
     this.requestMemory = new MemoryShare(shares.requestBytes());
-    this.strangerMemory = new MemoryShare(shares.strangerBytes());
+    this.unauthenticatedMemory = new MemoryShare(shares.unauthenticatedBytes());
     this.heapMemory = new MemoryShare(shares.heapBytes());
+    this.controllerRequestMemory = new MemoryShare(shares.requestBytes() / CONTROLLER_PART);
+    this.controllerHeapMemory = new MemoryShare(shares.heapBytes() / CONTROLLER_PART);
+    this.connectionCapacity = ConnectionBudget.capacity(world);
+    this.connectionBudget = world.budgets().register(ConnectionBudget.create(connectionCapacity));
     this.refusals = new Repeats<>(world.loops().getFirst(), FailedSignIn::logRepeated);
     for (EventLoop loop : world.loops()) {
       contexts.add(new LoopContext(loop, clock, this));
@@ -192,23 +205,32 @@ public final class RequestPath {
     return quotas;
   }
 
+  /// The connections for which the node has file descriptors and heap.
+  public int connectionCapacity() {
+    return connectionCapacity;
+  }
+
+  Budget connectionBudget() {
+    return connectionBudget;
+  }
+
   MemoryShares shares() {
     return shares;
   }
 
   /// For large requests that are being received.
-  MemoryShare requestMemory() {
-    return requestMemory;
+  MemoryShare requestMemory(Request.ListenerRole role) {
+    return role == Request.ListenerRole.CONTROLLER ? controllerRequestMemory : requestMemory;
   }
 
   /// The same for clients that have not signed in, so that they use up nobody's.
-  MemoryShare strangerMemory() {
-    return strangerMemory;
+  MemoryShare unauthenticatedMemory() {
+    return unauthenticatedMemory;
   }
 
   /// For decoded requests and large answers.
-  MemoryShare heapMemory() {
-    return heapMemory;
+  MemoryShare heapMemory(Request.ListenerRole role) {
+    return role == Request.ListenerRole.CONTROLLER ? controllerHeapMemory : heapMemory;
   }
 
   /// @param connectionBytes the sum of [LoopContext#heldBytes]
@@ -224,7 +246,7 @@ public final class RequestPath {
   }
 
   boolean isMemoryShort() {
-    return requestMemory.isShort() || strangerMemory.isShort() || heapMemory.isShort();
+    return requestMemory.isShort() || unauthenticatedMemory.isShort() || heapMemory.isShort() || controllerRequestMemory.isShort() || controllerHeapMemory.isShort();
   }
 
   /// Somebody waits for memory: those that have it are to go on. Any thread.

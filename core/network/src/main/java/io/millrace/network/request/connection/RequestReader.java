@@ -123,6 +123,7 @@ final class RequestReader {
       state = State.RECEIVING;
       in.readIndex(start + 4 + size);
       memory.requestHandled();
+      connection.account().onRequestHandled(connection.identity());
     }
     return 0;
   }

@@ -16,7 +16,7 @@ import io.millrace.runtime.MemoryLimits;
 public record MemoryShares(long requestBytes, long loopBytes, long heapBytes) {
 
   /// The part of [#requestBytes] that clients may have, all together, who have not signed in.
-  private static final int STRANGERS = 8;
+  private static final int UNAUTHENTICATED_PART = 8;
 
   /// A decoded request takes about so many times its bytes.
   public static final int DECODED = 4;
@@ -39,8 +39,8 @@ public record MemoryShares(long requestBytes, long loopBytes, long heapBytes) {
   }
 
   /// For large requests of clients that have not signed in.
-  public long strangerBytes() {
-    return requestBytes / STRANGERS;
+  public long unauthenticatedBytes() {
+    return requestBytes / UNAUTHENTICATED_PART;
   }
 
   /// The largest request that can be received.

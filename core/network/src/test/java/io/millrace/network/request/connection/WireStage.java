@@ -64,8 +64,13 @@ final class WireStage {
   }
 
   WireStage(long seed, ApiTable table, MemoryShares shares) {
+    this(seed, table, shares, Integer.MAX_VALUE);
+  }
+
+  WireStage(long seed, ApiTable table, MemoryShares shares, int openFileLimit) {
     world = VirtualWorld.builder(seed).loops(1).build();
     server = world.node("server");
+    server.disk().faults().openFiles(openFileLimit);
     gate = new ConnectionGate(server.clock(), 11, 1);
     quotas = ClientQuotas.usual(new BusyClock());
     path = new RequestPath(server, gate, new ConnectionGate(server.clock(), 11, 1), quotas, shares);

@@ -22,7 +22,8 @@ final class Descriptors {
   /// mapping, and a process may have only 65,530.
   private static final int MOST_OPEN_TWICE = 32_000;
 
-  private final int most;
+  private final int twice;
+  private volatile int most;
   private final Semaphore openTwice;
 
   /// The first is looked at next.
@@ -33,9 +34,18 @@ final class Descriptors {
 
   /// @param share of the process' descriptors. More are open only while all of these are in use
   Descriptors(int share) {
-    int twice = Math.min(MOST_OPEN_TWICE, share / 4);
+    this.twice = Math.min(MOST_OPEN_TWICE, share / 4);
     this.most = share - twice;
     this.openTwice = new Semaphore(twice);
+  }
+
+  /// Changes the share, and closes the idle files beyond it.
+  void resize(int share) {
+    int newMost = Math.max(share - twice, share / 2);
+    if (newMost != most) {
+      most = newMost;
+      retireBeyond(newMost).forEach(Descriptor::close);
+    }
   }
 
   /// Takes a channel that was just opened. The caller is the descriptor's first user.
@@ -48,8 +58,14 @@ final class Descriptors {
 
   /// @return those that have lost their place to it
   private synchronized List<Descriptor> admit(Descriptor added) {
+    List<Descriptor> retired = retireBeyond(most - 1);
+    open.add(added);
+    return retired;
+  }
+
+  private synchronized List<Descriptor> retireBeyond(int count) {
     List<Descriptor> retired = new ArrayList<>();
-    for (int looks = 2 * open.size(); looks > 0 && open.size() >= most; looks--) {
+    for (int looks = 2 * open.size(); looks > 0 && open.size() > count; looks--) {
       Descriptor oldest = open.removeFirst();
       if (oldest.retireIfIdle()) {
         retired.add(oldest);
@@ -57,7 +73,6 @@ final class Descriptors {
         open.add(oldest);
       }
     }
-    open.add(added);
     return retired;
   }
 

@@ -54,12 +54,17 @@ public final class NioDisk implements Disk {
   private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
   public NioDisk() {
-    this(new OpenFileShares(OPEN_FILE_LIMIT).files());
+    this(new OpenFileShares(OPEN_FILE_LIMIT).files(0));
   }
 
   /// @param descriptors how many its files may have together
   NioDisk(int descriptors) {
     this.descriptors = new Descriptors(descriptors);
+  }
+
+  /// Closes idle files if sockets need their descriptors. Any thread.
+  public void onOpenSockets(int count) {
+    descriptors.resize(new OpenFileShares(OPEN_FILE_LIMIT).files(count));
   }
 
   @Override

@@ -85,6 +85,19 @@ class DescriptorsTest {
   }
 
   @Test
+  void closesIdleFilesWhenSocketsNeedTheirDescriptors() throws IOException {
+    disk.onOpenSockets(0);
+    crowd();
+    crowd();
+    assertThat(openInKernel()).isGreaterThanOrEqualTo(files.size());
+
+    disk.onOpenSockets(Integer.MAX_VALUE);
+
+    assertThat(openInKernel()).isLessThan(files.size() / 2);
+    assertThat(text(files.getFirst())).isEqualTo("other-0");
+  }
+
+  @Test
   void readsOnWhatWasDeletedReplacedOrMovedWhileItHadNoDescriptor() throws IOException {
     disk.createDirectories(directory.resolve("d"));
     List<DiskFile> held = List.of(file("deleted"), file("replaced"), file("moved"), file("d/in"));
