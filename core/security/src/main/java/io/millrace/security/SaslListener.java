@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 /// How clients sign in at one listener. Immutable, any thread.
 ///
 /// @param mechanisms that a client may choose from
-/// @param judges looks at tokens where that may take long, off the connections' loops
+/// @param logins checks tokens where that may take long, off the connections' loops
 /// @param failureDelayMs `connection.failed.authentication.delay.ms`: how long a refused client
 ///   waits for the answer, which makes guessing slow
 /// @param maxTokenBytes `sasl.server.max.receive.size`: the largest request of a stranger
 public record SaslListener(
-    SaslMechanisms mechanisms, Executor judges, int failureDelayMs, int maxTokenBytes) {}
+    SaslMechanisms mechanisms, LoginQueue logins, int failureDelayMs, int maxTokenBytes) {}

@@ -1,5 +1,6 @@
 package io.millrace.security;
 
+import java.util.Arrays;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
@@ -59,6 +60,7 @@ public final class SaslSession {
   private State state = State.STRANGER;
   private @Nullable SaslServer exchange;
   private boolean bare;
+  private LoginQueue.@Nullable Login queued;
 
   /// The first token of the exchange, as far as it may name a user.
   private byte @Nullable [] firstToken;
@@ -189,12 +191,24 @@ public final class SaslSession {
       then.accept(conclude(server, judge(server, token), clock));
       return;
     }
-    listener
-        .judges()
-        .execute(() -> {
+    Object client = Arrays.asList(identity.address(), triedUser());
+    queued =
+        new LoginQueue.Login(client, token, clock, () -> {
           Judgement judgement = judge(server, token);
-          loop.execute(() -> then.accept(conclude(server, judgement, clock)));
+          loop.execute(() -> {
+            queued = null;
+            then.accept(conclude(server, judgement, clock));
+          });
+          return judgement.failure == null;
         });
+    listener.logins().submit(queued);
+  }
+
+  /// The connection is closed: a token that still waits is not checked.
+  public void close() {
+    if (queued != null) {
+      listener.logins().cancel(queued);
+    }
   }
 
   private static Judgement judge(SaslServer server, byte[] token) {

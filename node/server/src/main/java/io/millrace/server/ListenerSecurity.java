@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.security.LoginQueue;
 import io.millrace.config.KafkaValues;
 import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
@@ -178,7 +179,7 @@ public final class ListenerSecurity {
       signIns.add(mechanisms);
       return new SaslListener(
           mechanisms,
-          mechanisms.blocks() ? blocking.get() : Runnable::run,
+          new LoginQueue(mechanisms.blocks() ? blocking.get() : Runnable::run),
           config.values().getInt(SocketServerConfigs.FAILED_AUTHENTICATION_DELAY_MS_CONFIG),
           config.values().getInt(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG));
     } catch (ConfigException e) {

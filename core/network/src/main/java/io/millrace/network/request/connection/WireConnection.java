@@ -234,6 +234,9 @@ public final class WireConnection implements ClientConnection {
       whenClosed.values().forEach(Runnable::run);
     }
     deadline.cancel();
+    if (sasl != null) {
+      sasl.close();
+    }
     if (drainTimeout != null) {
       drainTimeout.cancel();
     }

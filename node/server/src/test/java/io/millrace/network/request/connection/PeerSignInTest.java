@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.security.LoginQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.peer.PasswordCredentials;
@@ -100,7 +101,7 @@ class PeerSignInTest {
                     "connections.max.reauth.ms",
                     SESSION_MS),
                 users),
-            Runnable::run,
+            new LoginQueue(Runnable::run),
             100,
             1_024));
   }

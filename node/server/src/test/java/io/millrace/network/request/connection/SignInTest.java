@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.security.LoginQueue;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,7 +74,7 @@ class SignInTest {
                 new CredentialProvider(
                     ScramMechanism.mechanismNames(),
                     new DelegationTokenCache(ScramMechanism.mechanismNames()))),
-            Runnable::run,
+            new LoginQueue(Runnable::run),
             DELAY_MS,
             1_024));
   }

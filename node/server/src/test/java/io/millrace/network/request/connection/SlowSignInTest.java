@@ -1,5 +1,7 @@
 package io.millrace.network.request.connection;
 
+import java.util.ArrayList;
+import io.millrace.security.LoginQueue;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -92,7 +94,7 @@ class SlowSignInTest {
         new SaslListener(
             mechanisms(
                 Map.of("sasl.enabled.mechanisms", List.of("PLAIN"), "plain." + CLASS, Echo.class)),
-            judged::add,
+            new LoginQueue(judged::add),
             100,
             1_024));
     return stage.connect("client", PORT);
@@ -135,6 +137,40 @@ class SlowSignInTest {
     stage.until(() -> client.closed);
 
     assertThat(client.frames).hasSize(1);
+  }
+
+  private List<Client> retryStalePassword() {
+    List<Client> clients = new ArrayList<>(List.of(connect()));
+    while (clients.size() < 40) {
+      clients.add(stage.connect("client", PORT));
+    }
+    clients.forEach(client -> client.send(handshake(), bare("carol", "stale")));
+    stage.pass(100);
+    return clients;
+  }
+
+  @Test
+  void theRightPasswordDoesNotWaitForRetriesOfAStaleOne() {
+    retryStalePassword();
+    Client client = stage.connect("client", PORT);
+    client.send(handshake(), bare("carol", "carol"));
+    stage.pass(100);
+
+    judged.remove().run();
+    judged.remove().run();
+    stage.pass(100);
+
+    assertThat(client.frames).hasSize(2);
+  }
+
+  @Test
+  void tokensOfClosedConnectionsAreNotChecked() {
+    retryStalePassword().forEach(Client::close);
+    stage.pass(100);
+
+    judged.remove().run();
+
+    assertThat(judged).isEmpty();
   }
 
   @Test
