@@ -156,6 +156,9 @@ final class Dispatcher {
       handleMessage(row, FailedSignIn.unexpectedRequest(sasl), bytes, start, size);
       return;
     }
+    if (sasl != null && !sasl.hasSignedIn()) {
+      connection.deadline().onProgress();
+    }
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
     wireHeader.followerFetch = apiId == ApiKeys.FETCH.id && row.wire() == null;
     try {

@@ -1,16 +1,20 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import io.millrace.runtime.Timer;
 import io.millrace.security.SaslSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes a connection whose client does not sign in: a stranger must not keep it for as long as a
-/// client may be idle. Belongs to the connection's loop.
+/// Closes a connection whose SASL authentication has stalled. Each request restarts the time, within
+/// an overall limit, because in a storm every step is slow. Confined to the connection's loop.
 final class SignInDeadline {
 
   static final long SECONDS = 30;
+
+  private static final long STEP_NANOS = SECONDS * 1_000_000_000L;
+  private static final long MAX_NANOS = 3 * STEP_NANOS;
 
   private static final Logger LOG = LoggerFactory.getLogger(SignInDeadline.class);
 
@@ -24,13 +28,26 @@ final class SignInDeadline {
   /// The connection is open.
   void begin() {
     if (connection.listener().sasl() != null) {
-      timer = connection.loop().schedule(SECONDS * 1_000_000_000L, this::end);
+      timer = connection.loop().schedule(STEP_NANOS, this::end);
     }
+  }
+
+  /// A request has arrived before the authentication was complete.
+  void onProgress() {
+    if (mayExtend()) {
+      cancel();
+      begin();
+    }
+  }
+
+  private boolean mayExtend() {
+    return connection.context().nanos() - connection.admission().sinceNanos() < MAX_NANOS;
   }
 
   private void end() {
     SaslSession sasl = connection.sasl();
-    if (!connection.admission().isAdmitted()) {
+    boolean mayBeInTlsHandshake = sasl == null && connection.listener().protocol() == SecurityProtocol.SASL_SSL;
+    if (!connection.admission().isAdmitted() || (mayBeInTlsHandshake && mayExtend())) {
       begin();
     } else if (sasl == null) {
       LOG.debug("closing {}: no request within {} s", connection.id(), SECONDS);

@@ -265,6 +265,10 @@ public final class WireConnection implements ClientConnection {
     return throttle;
   }
 
+  SignInDeadline deadline() {
+    return deadline;
+  }
+
   Admission admission() {
     return admission;
   }

@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// [SslHandler] of the provider that suits the client.
 final class ProviderSelector extends ChannelDuplexHandler {
 
-  /// Counted from the accept. Netty's default.
-  private static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+  /// From the accept until the ClientHello has arrived.
+  private static final long HELLO_TIMEOUT_MS = 10_000;
+
+  /// For the rest. It exceeds the clients' own timeouts: in a storm every handshake is slow, and
+  /// ending them early would let none complete.
+  private static final long HANDSHAKE_TIMEOUT_MS = 60_000;
 
   private final TlsChannels providers;
-  private final long acceptedNanos = System.nanoTime();
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
   private @Nullable Future<?> timeout;
 
@@ -27,13 +30,21 @@ final class ProviderSelector extends ChannelDuplexHandler {
     this.providers = providers;
   }
 
-  /// On a time-out, the selected handler has no time left and fails the handshake as usual.
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    timeout =
-        context
-            .executor()
-            .schedule(() -> select(context), HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    awaitHello(context);
+  }
+
+  private void awaitHello(ChannelHandlerContext context) {
+    timeout = context.executor().schedule(() -> onTimeout(context), HELLO_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void onTimeout(ChannelHandlerContext context) {
+    if (!received.isReadable() && context.pipeline().get(HandshakeBytes.class) instanceof HandshakeBytes queued && queued.heldBytes() > 0) {
+      awaitHello(context); // It has arrived, and waits for its turn.
+    } else {
+      select(context, 1); // The handler fails the handshake as usual.
+    }
   }
 
   @Override
@@ -41,7 +52,7 @@ final class ProviderSelector extends ChannelDuplexHandler {
     received =
         ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), received, (ByteBuf) message);
     if (!ClientHello.isIncomplete(received)) {
-      select(context);
+      select(context, HANDSHAKE_TIMEOUT_MS);
     } else if (!context.channel().config().isAutoRead()) {
       context.read();
     }
@@ -50,15 +61,14 @@ final class ProviderSelector extends ChannelDuplexHandler {
   /// A server that writes first cannot wait for the client: nothing may leave unencrypted.
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    select(context);
+    select(context, HANDSHAKE_TIMEOUT_MS);
     context.write(message, promise);
   }
 
   /// After the replacement, `context` forwards reads and writes to the new handler.
-  private void select(ChannelHandlerContext context) {
+  private void select(ChannelHandlerContext context, long timeoutMs) {
     SslHandler handler = providers.serverHandler(context.alloc(), ClientHello.parse(received));
-    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - acceptedNanos);
-    handler.setHandshakeTimeoutMillis(Math.max(1, HANDSHAKE_TIMEOUT_MS - elapsedMs));
+    handler.setHandshakeTimeoutMillis(timeoutMs);
     ByteBuf first = received;
     received = Unpooled.EMPTY_BUFFER;
     context.pipeline().replace(this, null, handler);

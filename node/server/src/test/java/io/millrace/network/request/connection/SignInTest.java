@@ -209,6 +209,18 @@ class SignInTest {
     assertThat(known.closed).isFalse();
   }
 
+  @Test
+  void aSlowAuthenticationThatMakesProgressIsNotClosed() {
+    Client slow = connect();
+    stage.pass(20_000);
+    slow.send(handshake(1, "PLAIN"));
+    stage.pass(20_000);
+    assertThat(slow.closed).isFalse();
+
+    stage.pass(11_000);
+    assertThat(slow.closed).isTrue();
+  }
+
   /// Strangers that say nothing would keep everybody out where connections are counted.
   @Test
   void strangersGiveTheirPlacesToThoseWhoWait() {
