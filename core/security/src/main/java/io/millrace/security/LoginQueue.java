@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The SASL tokens of one listener that wait for a mechanism that may block. Thread-safe.
 ///
-/// One is checked at a time, because Kafka never calls a callback handler concurrently. Clients share
-/// that time equally. All tokens that were rejected before count as one client, so a stale password
-/// does not delay the right one of the same user. A connection has at most one entry, and cancels it
-/// when it closes.
+/// One is checked at a time, because Kafka never calls a callback handler concurrently. Clients
+/// share that time equally. All tokens that were rejected before count as one client, so a stale
+/// password does not delay the right one of the same user. A connection has at most one entry, and
+/// cancels it when it closes.
 public final class LoginQueue {
 
   private static final long QUANTUM_NANOS = 50_000_000;

@@ -1,7 +1,5 @@
 package io.millrace.security;
 
-import java.util.concurrent.Executor;
-
 /// How clients sign in at one listener. Immutable, any thread.
 ///
 /// @param mechanisms that a client may choose from

@@ -1,9 +1,9 @@
 package io.millrace.security;
 
-import java.util.Arrays;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -193,14 +193,18 @@ public final class SaslSession {
     }
     Object client = Arrays.asList(identity.address(), triedUser());
     queued =
-        new LoginQueue.Login(client, token, clock, () -> {
-          Judgement judgement = judge(server, token);
-          loop.execute(() -> {
-            queued = null;
-            then.accept(conclude(server, judgement, clock));
-          });
-          return judgement.failure == null;
-        });
+        new LoginQueue.Login(
+            client,
+            token,
+            clock,
+            () -> {
+              Judgement judgement = judge(server, token);
+              loop.execute(() -> {
+                queued = null;
+                then.accept(conclude(server, judgement, clock));
+              });
+              return judgement.failure == null;
+            });
     listener.logins().submit(queued);
   }
 

@@ -10,7 +10,6 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.gate.ConnectionLimits;
 import io.millrace.network.request.gate.ConnectionLimits.OfListener;
-import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.World;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.security.LoginQueue;
 import io.millrace.config.KafkaValues;
 import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
@@ -13,6 +12,7 @@ import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
 import io.millrace.security.Authentication;
 import io.millrace.security.LoginCredentials;
+import io.millrace.security.LoginQueue;
 import io.millrace.security.NodeCredentials;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.SaslListener;

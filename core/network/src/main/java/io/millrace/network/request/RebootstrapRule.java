@@ -1,11 +1,11 @@
 package io.millrace.network.request;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.security.Caller;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// Selects the clients that must return to their bootstrap servers, because their topics have moved
 /// to another cluster.

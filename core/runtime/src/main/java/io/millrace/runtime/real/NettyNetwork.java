@@ -1,6 +1,5 @@
 package io.millrace.runtime.real;
 
-import java.util.function.IntConsumer;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,8 @@ final class NettyNetwork implements Network {
       EventLoopGroup group,
       List<NettyLoop> loops,
       ThreadWorkers resolvers,
-      ColdReads coldReads, IntConsumer onOpenSockets) {
+      ColdReads coldReads,
+      IntConsumer onOpenSockets) {
     this.onOpenSockets = onOpenSockets;
     this.transport = transport;
     this.group = group;

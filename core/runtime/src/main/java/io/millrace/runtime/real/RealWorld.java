@@ -96,7 +96,9 @@ public final class RealWorld implements World, AutoCloseable {
     var resolvers = new ThreadWorkers("resolver", options.workers, TimeSlice::usual, faults);
     pools.add(resolvers);
     var files = new NioDisk();
-    network = new NettyNetwork(transport, group, loops, resolvers, new ColdReads(coldReaders), files::onOpenSockets);
+    network =
+        new NettyNetwork(
+            transport, group, loops, resolvers, new ColdReads(coldReaders), files::onOpenSockets);
     disk = new MonitoredDisk(files, watchdog, coldReaders, this::replaceStuckThreads);
   }
 

@@ -1,8 +1,8 @@
 package io.millrace.runtime.real;
 
-import io.millrace.runtime.DiskFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Peer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

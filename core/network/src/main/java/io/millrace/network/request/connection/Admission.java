@@ -64,7 +64,13 @@ final class Admission implements ConnectionGate.Arrival {
       case ConnectionGate.Verdict.Waiting _ -> {
         connection.pauses().begin(Pause.NOT_ADMITTED);
         if (gate.isPlaceWanted(listener())) {
-          connection.context().warn(LOG, "connection from {} waits: listener {} is at its limit of connections", peer(), listener().value());
+          connection
+              .context()
+              .warn(
+                  LOG,
+                  "connection from {} waits: listener {} is at its limit of connections",
+                  peer(),
+                  listener().value());
         }
         path.makeRoom(connection.listener().role());
       }

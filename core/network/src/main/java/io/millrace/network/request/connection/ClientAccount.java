@@ -62,7 +62,8 @@ final class ClientAccount {
   void identify(ClientIdentity identity, @Nullable String newClientId) {
     if (newClientId == clientId
         && identity.principal() == principal
-        && identity.software() == software && identified) {
+        && identity.software() == software
+        && identified) {
       return;
     }
     clientId = newClientId;

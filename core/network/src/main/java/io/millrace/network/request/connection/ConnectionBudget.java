@@ -14,12 +14,13 @@ import org.slf4j.LoggerFactory;
 
 /// Charges one loop's connections to the node's [Budget]. Confined to that loop.
 ///
-/// When the budget refuses a connection, an idle one is closed instead: of the largest application, or
-/// else of the same one. Only if none is idle is the new one closed. So a leak loses its own
+/// When the budget refuses a connection, an idle one is closed instead: of the largest application,
+/// or else of the same one. Only if none is idle is the new one closed. So a leak loses its own
 /// connections, even among clients that cannot be told apart.
 ///
 /// A connection's application is known only after authentication and one request. Until then all
-/// have one owner, whose oldest connection gives way, so a new client always gets to identify itself.
+/// have one owner, whose oldest connection gives way, so a new client always gets to identify
+/// itself.
 final class ConnectionBudget {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionBudget.class);
@@ -61,31 +62,41 @@ final class ConnectionBudget {
 
   /// The connections for which a node has file descriptors and heap.
   static int capacity(World world) {
-    return (int) Math.min(
-        new OpenFileShares(world.disk().openFileLimit()).connections(),
-        world.memory().heapBytes() / HEAP_BYTES_PER_CONNECTION);
+    return (int)
+        Math.min(
+            new OpenFileShares(world.disk().openFileLimit()).connections(),
+            world.memory().heapBytes() / HEAP_BYTES_PER_CONNECTION);
   }
 
   static Budget create(int capacity) {
-    long limit = capacity - Math.min(capacity / 8, Math.max(capacity / RESERVED_PART, MIN_RESERVED));
+    long limit =
+        capacity - Math.min(capacity / 8, Math.max(capacity / RESERVED_PART, MIN_RESERVED));
     return new Budget("connections", "connections", FREE_MULTIPLE, () -> limit);
   }
 
   /// Moves a connection to its present owner. That may close it, or another one of that owner.
   void charge(WireConnection connection) {
     ClientAccount account = connection.account();
-    Charge charge = account.isIdentified() ? budget.open(account.application()) : budget.open(UNIDENTIFIED);
-    if (charges.get(connection) instanceof Charge present && present.owner().equals(charge.owner())) {
+    Charge charge =
+        account.isIdentified() ? budget.open(account.application()) : budget.open(UNIDENTIFIED);
+    if (charges.get(connection) instanceof Charge present
+        && present.owner().equals(charge.owner())) {
       charge.close();
       return;
     }
     release(connection);
-    boolean admitted = charge.admitsNew(1) || account.isNode() || (charge.ownerAmount() < OPERATOR_CONNECTIONS && account.isOperator());
+    boolean admitted =
+        charge.admitsNew(1)
+            || account.isNode()
+            || (charge.ownerAmount() < OPERATOR_CONNECTIONS && account.isOperator());
     charge.add(1);
     charges.put(connection, charge);
-    SequencedSet<WireConnection> owned = byOwner.computeIfAbsent(charge.owner(), _ -> new LinkedHashSet<>(2));
+    SequencedSet<WireConnection> owned =
+        byOwner.computeIfAbsent(charge.owner(), _ -> new LinkedHashSet<>(2));
     owned.add(connection);
-    if (largest == null || charge.ownerAmount() >= largest.ownerAmount() || !byOwner.containsKey(largest.owner())) {
+    if (largest == null
+        || charge.ownerAmount() >= largest.ownerAmount()
+        || !byOwner.containsKey(largest.owner())) {
       largest = charge;
     }
     if (admitted || tryReclaim(largest, charge, connection)) {
@@ -110,13 +121,16 @@ final class ConnectionBudget {
   }
 
   /// The longest idle connection of a rotating sample.
-  private static @Nullable WireConnection findIdle(SequencedSet<WireConnection> owned, WireConnection added) {
+  private static @Nullable WireConnection findIdle(
+      SequencedSet<WireConnection> owned, WireConnection added) {
     WireConnection idlest = null;
     long activeBeforeNanos = added.activity().lastNanos() - IDLE_NANOS;
     for (int left = Math.min(SAMPLE_SIZE, owned.size()); left > 0; left--) {
       WireConnection next = owned.getFirst();
       owned.addLast(next);
-      if (next.activity().lastNanos() < activeBeforeNanos && next.isIdle() && !next.account().isNode()) {
+      if (next.activity().lastNanos() < activeBeforeNanos
+          && next.isIdle()
+          && !next.account().isNode()) {
         idlest = next;
         activeBeforeNanos = next.activity().lastNanos();
       }
@@ -133,7 +147,10 @@ final class ConnectionBudget {
       LOG.warn(
           "Too many connections: closing idle or new ones of {}, which has {} of at most {}, for example from {}."
               + " Fix the client if it leaks them, or raise ulimit -n and the heap",
-          ofOwner.owner(), ofOwner.ownerAmount(), budget.limit(), connection.peer().getHostAddress());
+          ofOwner.owner(),
+          ofOwner.ownerAmount(),
+          budget.limit(),
+          connection.peer().getHostAddress());
     }
     connection.close();
   }
@@ -141,7 +158,8 @@ final class ConnectionBudget {
   void release(WireConnection connection) {
     if (charges.remove(connection) instanceof Charge charge) {
       charge.close();
-      byOwner.computeIfPresent(charge.owner(), (_, owned) -> owned.remove(connection) && owned.isEmpty() ? null : owned);
+      byOwner.computeIfPresent(
+          charge.owner(), (_, owned) -> owned.remove(connection) && owned.isEmpty() ? null : owned);
     }
   }
 }

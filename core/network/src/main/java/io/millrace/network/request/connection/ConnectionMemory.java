@@ -64,7 +64,10 @@ final class ConnectionMemory {
       return Math.min(frameBytes, FIRST_BYTES);
     }
     if (ofRequests.held() == 0 && !ofRequests.waits()) {
-      requests = connection.isAuthenticated() ? path.requestMemory(connection.listener().role()) : path.unauthenticatedMemory();
+      requests =
+          connection.isAuthenticated()
+              ? path.requestMemory(connection.listener().role())
+              : path.unauthenticatedMemory();
     }
     int room = frameBytes;
     while (room / 4 > have && room / 4 >= FIRST_BYTES) {

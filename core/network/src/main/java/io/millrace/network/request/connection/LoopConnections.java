@@ -1,11 +1,11 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.runtime.budget.Budget;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.budget.Budget;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.PriorityQueue;

@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.runtime.budget.Budget;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -14,6 +13,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budget;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.Repeats;
 import java.util.ArrayList;
@@ -246,7 +246,11 @@ public final class RequestPath {
   }
 
   boolean isMemoryShort() {
-    return requestMemory.isShort() || unauthenticatedMemory.isShort() || heapMemory.isShort() || controllerRequestMemory.isShort() || controllerHeapMemory.isShort();
+    return requestMemory.isShort()
+        || unauthenticatedMemory.isShort()
+        || heapMemory.isShort()
+        || controllerRequestMemory.isShort()
+        || controllerHeapMemory.isShort();
   }
 
   /// Somebody waits for memory: those that have it are to go on. Any thread.

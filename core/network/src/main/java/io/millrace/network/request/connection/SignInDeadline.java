@@ -1,14 +1,15 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import io.millrace.runtime.Timer;
 import io.millrace.security.SaslSession;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes a connection whose SASL authentication has stalled. Each request restarts the time, within
-/// an overall limit, because in a storm every step is slow. Confined to the connection's loop.
+/// Closes a connection whose SASL authentication has stalled. Each request restarts the time,
+/// within an overall limit, because in a storm every step is slow. Confined to the connection's
+/// loop.
 final class SignInDeadline {
 
   static final long SECONDS = 30;
@@ -46,7 +47,8 @@ final class SignInDeadline {
 
   private void end() {
     SaslSession sasl = connection.sasl();
-    boolean mayBeInTlsHandshake = sasl == null && connection.listener().protocol() == SecurityProtocol.SASL_SSL;
+    boolean mayBeInTlsHandshake =
+        sasl == null && connection.listener().protocol() == SecurityProtocol.SASL_SSL;
     if (!connection.admission().isAdmitted() || (mayBeInTlsHandshake && mayExtend())) {
       begin();
     } else if (sasl == null) {

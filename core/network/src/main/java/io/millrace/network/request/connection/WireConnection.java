@@ -306,7 +306,10 @@ public final class WireConnection implements ClientConnection {
 
   /// Whether no request or response is in progress.
   boolean isIdle() {
-    return responses.isEmpty() && pauses.isEmpty() && connection.queuedBytes() == 0 && connection.heldBytes() == 0;
+    return responses.isEmpty()
+        && pauses.isEmpty()
+        && connection.queuedBytes() == 0
+        && connection.heldBytes() == 0;
   }
 
   /// Whether the client has disconnected, and its remaining writes are being handled.

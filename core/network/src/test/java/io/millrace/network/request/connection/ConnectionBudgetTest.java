@@ -28,7 +28,10 @@ class ConnectionBudgetTest {
                   ApiKeys.API_VERSIONS,
                   (request, _, out) -> {
                     if (request.clientId().equals("replica")) {
-                      request.connection().identity().software(new ClientInformation("millrace", "1"));
+                      request
+                          .connection()
+                          .identity()
+                          .software(new ClientInformation("millrace", "1"));
                     }
                     out.respond(new ApiVersionsResponseData());
                   })
@@ -50,7 +53,9 @@ class ConnectionBudgetTest {
 
   @AfterEach
   void eachOpenConnectionIsChargedOnce() {
-    assertThat(stage.path.connectionBudget().used()).isEqualTo(stage.gate.open()).isLessThan(stage.path.connectionCapacity());
+    assertThat(stage.path.connectionBudget().used())
+        .isEqualTo(stage.gate.open())
+        .isLessThan(stage.path.connectionCapacity());
   }
 
   @Test
@@ -101,6 +106,7 @@ class ConnectionBudgetTest {
     }
 
     assertThat(connect("another").closed).isTrue();
-    assertThat(List.of(connect("replica"), connect("millrace-cli"))).noneMatch(client -> client.closed);
+    assertThat(List.of(connect("replica"), connect("millrace-cli")))
+        .noneMatch(client -> client.closed);
   }
 }

@@ -36,11 +36,16 @@ final class ProviderSelector extends ChannelDuplexHandler {
   }
 
   private void awaitHello(ChannelHandlerContext context) {
-    timeout = context.executor().schedule(() -> onTimeout(context), HELLO_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    timeout =
+        context
+            .executor()
+            .schedule(() -> onTimeout(context), HELLO_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
   private void onTimeout(ChannelHandlerContext context) {
-    if (!received.isReadable() && context.pipeline().get(HandshakeBytes.class) instanceof HandshakeBytes queued && queued.heldBytes() > 0) {
+    if (!received.isReadable()
+        && context.pipeline().get(HandshakeBytes.class) instanceof HandshakeBytes queued
+        && queued.heldBytes() > 0) {
       awaitHello(context); // It has arrived, and waits for its turn.
     } else {
       select(context, 1); // The handler fails the handshake as usual.

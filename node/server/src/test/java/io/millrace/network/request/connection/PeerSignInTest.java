@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.security.LoginQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.peer.PasswordCredentials;
@@ -12,6 +11,7 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
+import io.millrace.security.LoginQueue;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
 import io.millrace.server.api.security.SaslHandlers;

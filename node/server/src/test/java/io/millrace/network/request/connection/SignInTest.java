@@ -1,12 +1,12 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.security.LoginQueue;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.gate.ConnectionLimits;
+import io.millrace.security.LoginQueue;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
 import io.millrace.server.api.security.SaslHandlers;

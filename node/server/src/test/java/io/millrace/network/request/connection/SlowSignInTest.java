@@ -1,18 +1,18 @@
 package io.millrace.network.request.connection;
 
-import java.util.ArrayList;
-import io.millrace.security.LoginQueue;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.network.request.connection.WireStage.Client;
+import io.millrace.security.LoginQueue;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
 import io.millrace.server.api.security.SaslHandlers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
