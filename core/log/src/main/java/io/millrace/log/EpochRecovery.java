@@ -6,13 +6,7 @@ import java.io.IOException;
 
 /// Makes the leader epochs agree with the log: those behind its end and before its start go, and
 /// where the file was lost they are read again from the headers of all batches.
-final class EpochRecovery {
-
-  private final StoredLog log;
-
-  EpochRecovery(StoredLog log) {
-    this.log = log;
-  }
+record EpochRecovery(StoredLog log) {
 
   void run(boolean lost) throws IOException {
     if (lost && log.offsets.end() > log.segments.first().baseOffset()) {

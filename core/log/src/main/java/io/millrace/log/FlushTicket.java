@@ -1,23 +1,251 @@
 package io.millrace.log;
 
+import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.format.SegmentManifest;
+import io.millrace.log.journal.Claim;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// What has to be synced so that a log is durable up to an offset. Made under the log's guard by
-/// [LogFlusher#prepareFlush], run by anybody without it, then handed back under the guard to
-/// [LogFlusher#completeFlush].
-public interface FlushTicket {
+/// A flush of one log. Holds references to the files that it syncs, so that segments may be rolled,
+/// cut or deleted while it runs.
+///
+/// [LogFlusher] prepares and completes it under the log's guard. It runs without the guard.
+public final class FlushTicket {
+
+  private final Disk disk;
+  private final Path dir;
+
+  /// Null unless it is a full flush.
+  private final @Nullable FlushWrites writes;
+
+  /// Neither an acknowledgement nor a stop waits for it, so it gives way to the journal's syncs.
+  private final boolean inBackground;
+
+  private final long upToOffset;
+  private final long firstUndecided;
+  private final int truncations;
+  private boolean syncFolder;
+  private boolean syncParent;
+  private final List<DiskFile> files = new ArrayList<>();
+  private final List<Path> closedFiles = new ArrayList<>();
+  private final List<Path> smallFiles = new ArrayList<>();
+  private boolean skipsSyncs;
+  private byte @Nullable [] epochs;
+  private boolean lacksEpochs;
+
+  private final int activeSize;
+
+  // The journal's claim before this flush and after it. One that ends is deleted when its segment
+  // is synced.
+  private final @Nullable Claim formerClaim;
+  private @Nullable Claim claim;
+
+  private FlushTicket(
+      StoredLog log, FlushProgress progress, @Nullable FlushWrites writes, @Nullable Claim claim) {
+    this.disk = log.disk;
+    this.dir = log.dir();
+    this.writes = writes;
+    this.inBackground = writes != null && !log.isClosed();
+    this.upToOffset = log.offsets.end();
+    this.firstUndecided = log.firstUndecided();
+    this.truncations = log.offsets.truncations();
+    this.activeSize = log.segments.active().size();
+    this.formerClaim = progress.journaled().claim();
+    this.claim = claim;
+    this.syncFolder = log.folder.needsSync() || changesClaim();
+    this.syncParent = log.folder.needsParentSync();
+  }
+
+  /// Takes down what has to be written and synced. Makes no disk call.
+  ///
+  /// @param claimIds null where there is no journal
+  static FlushTicket prepare(
+      StoredLog log, FlushProgress progress, boolean full, @Nullable LongSupplier claimIds) {
+    FlushWrites writes = full ? new FlushWrites(log, progress) : null;
+    FlushTicket flush =
+        new FlushTicket(log, progress, writes, decideClaim(log, progress, claimIds));
+    int first =
+        full
+            ? progress.firstUnindexed(log.segments)
+            : log.segments.floorOrFirst(progress.recoveryPoint());
+    for (int i = first; i < log.segments.count(); i++) {
+      Segment segment = log.segments.get(i);
+      if (segment.retainOpenFile() instanceof DiskFile open) {
+        flush.files.add(open);
+      } else {
+        flush.closedFiles.add(segment.path(LogFiles.LOG));
+      }
+    }
+    log.folder.beginFlush(flush.smallFiles);
+    if (full) {
+      progress.beginFullFlush();
+      if (log.inventory.takeUnsynced()) {
+        flush.smallFiles.add(log.dir().resolve(SegmentManifest.NAME));
+      }
+      flush.smallFiles.addAll(log.snapshots.takeUnsynced());
+      if (log.epochs().isDirty(log.offsets.end())) {
+        flush.epochs = EpochFile.content(log.epochs(), log.offsets.end());
+        log.epochs().markClean(log.offsets.end());
+      }
+    }
+    return flush;
+  }
+
+  /// A claim on the active segment stays: the journal may add entries while this flush runs.
+  private static @Nullable Claim decideClaim(
+      StoredLog log, FlushProgress progress, @Nullable LongSupplier claimIds) {
+    long active = log.segments.active().baseOffset();
+    if (log.isClosed()) {
+      return null;
+    }
+    if (progress.journaled().claims(active)) {
+      return progress.journaled().claim();
+    }
+    // A segment that a power failure leaves empty could be removed by a cleanup before the replay.
+    boolean hasRecords = log.segments.active().size() > 0;
+    return claimIds != null && hasRecords && log.config().syncsBeforeAck() && log.damage.isEmpty()
+        ? new Claim(log.dir(), active, claimIds.getAsLong())
+        : null;
+  }
+
+  private boolean changesClaim() {
+    return !Claim.same(claim, formerClaim);
+  }
+
+  @Nullable Claim claim() {
+    return claim;
+  }
+
+  int activeSize() {
+    return activeSize;
+  }
+
+  /// Under the guard, after [#run].
+  void completeWrites() {
+    if (writes != null) {
+      writes.complete();
+    }
+  }
 
   /// Everything below is durable once [#run] has returned.
-  long upToOffset();
+  public long upToOffset() {
+    return upToOffset;
+  }
+
+  /// Every transaction that began below is decided by a marker that this makes durable.
+  long firstUndecided() {
+    return firstUndecided;
+  }
+
+  /// Whether it has made the indexes durable too.
+  boolean isFull() {
+    return writes != null && writes.hasIndexes();
+  }
+
+  /// Whether the full disk did not take the epochs: all else is durable.
+  boolean lacksEpochs() {
+    return lacksEpochs;
+  }
+
+  int truncations() {
+    return truncations;
+  }
 
   /// Writes indexes and snapshots ahead of [#run], so that a sync of the volume covers them.
   /// Blocks.
-  void write() throws IOException;
+  public void write() throws IOException {
+    if (writes != null) {
+      writes.writeAndRelease();
+    }
+  }
 
   /// Lets go of what was written so far: its volume was synced since, or the log is deleted. [#run]
   /// then syncs only what it writes itself.
-  void skipSyncs();
+  public void skipSyncs() {
+    skipsSyncs = true;
+    releaseFiles();
+    closedFiles.clear();
+    smallFiles.clear();
+    syncFolder = changesClaim();
+    syncParent = false;
+  }
+
+  private void releaseFiles() {
+    files.forEach(DiskFile::release);
+    files.clear();
+    if (writes != null) {
+      writes.releaseFiles();
+    }
+  }
 
   /// Waits for the device. Runs at most once; a failure takes the log directory offline.
-  void run() throws IOException;
+  public void run() throws IOException {
+    FlushWrites unsynced = skipsSyncs ? null : writes;
+    try {
+      if (unsynced != null) {
+        unsynced.write();
+      }
+      for (DiskFile file : files) {
+        if (inBackground) {
+          file.writeBack();
+        }
+        file.sync();
+      }
+      for (Path file : closedFiles) {
+        SegmentFiles.syncIfPresent(disk, file);
+      }
+      if (unsynced != null && unsynced.hasIndexes()) {
+        unsynced.syncIndexes();
+      }
+    } finally {
+      releaseFiles();
+    }
+    for (Path file : smallFiles) {
+      SegmentFiles.syncIfPresent(disk, file);
+    }
+    if (epochs != null) {
+      try {
+        disk.replace(dir.resolve(LogFiles.LEADER_EPOCHS), epochs);
+      } catch (ShortageException e) {
+        lacksEpochs = true;
+      }
+    }
+    // Replacing the epochs has synced the folder.
+    boolean folderSynced = epochs != null && !lacksEpochs && !changesClaim();
+    if (changesClaim() && formerClaim != null) {
+      formerClaim.delete(disk);
+    }
+    if (changesClaim() && claim != null) {
+      createClaim(claim);
+    }
+    if ((syncFolder || !smallFiles.isEmpty()) && !folderSynced) {
+      disk.syncDirectory(dir);
+    }
+    if (writes != null) {
+      writes.deleteSuperseded();
+    }
+    Path parent = dir.getParent();
+    if (syncParent && parent != null) {
+      disk.syncDirectory(parent);
+    }
+  }
+
+  /// On a full disk the log goes on without the journal (J8).
+  private void createClaim(Claim fresh) throws IOException {
+    try {
+      fresh.create(disk);
+    } catch (ShortageException e) {
+      claim = null;
+    }
+  }
 }

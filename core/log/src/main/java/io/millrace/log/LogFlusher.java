@@ -84,7 +84,7 @@ public final class LogFlusher {
 
   /// The same in a directory that has a journal, which may take what is appended afterwards.
   public FlushTicket prepareFlush(boolean full, @Nullable LongSupplier claimIds) {
-    return LogFlush.prepare(log, progress, full, claimIds);
+    return FlushTicket.prepare(log, progress, full, claimIds);
   }
 
   /// The same where the caller syncs the whole volume.
@@ -97,9 +97,8 @@ public final class LogFlusher {
     return new WriteBack(log.isClosed() ? null : log.segments.active().retainOpenFile());
   }
 
-  /// Moves the recovery point after `ticket` has run. Tickets may be completed in any order.
-  public void completeFlush(FlushTicket ticket) {
-    LogFlush flush = (LogFlush) ticket;
+  /// Moves the recovery point after the flush has run. Tickets may be completed in any order.
+  public void completeFlush(FlushTicket flush) {
     log.folder.onFlush();
     flush.completeWrites();
     if (flush.lacksEpochs()) {

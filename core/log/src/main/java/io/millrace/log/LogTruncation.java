@@ -26,19 +26,8 @@ import java.nio.file.Path;
 /// waits for the device, appends go on in a segment of their own: should the old batches come back
 /// with the power, the next segment's name tells that they count no more
 /// ([io.millrace.log.segment.SegmentRecovery]). The next flush makes both durable.
-final class LogTruncation {
-
-  private final StoredLog log;
-  private final FlushProgress progress;
-  private final CleanupBounds bounds;
-  private final PartitionLog owner;
-
-  LogTruncation(StoredLog log, FlushProgress progress, CleanupBounds bounds, PartitionLog owner) {
-    this.log = log;
-    this.progress = progress;
-    this.bounds = bounds;
-    this.owner = owner;
-  }
+record LogTruncation(
+    StoredLog log, FlushProgress progress, CleanupBounds bounds, PartitionLog owner) {
 
   void to(long offset) throws IOException {
     log.withSoundIndexes(() -> {

@@ -58,24 +58,8 @@ public final class ProducerState {
     run = 0;
   }
 
-  public long producerId() {
-    return producerId;
-  }
-
   public short epoch() {
     return epoch;
-  }
-
-  public int coordinatorEpoch() {
-    return coordinatorEpoch;
-  }
-
-  public long lastTimestampMs() {
-    return lastTimestampMs;
-  }
-
-  public long currentTxnFirstOffset() {
-    return currentTxnFirstOffset;
   }
 
   boolean isEmpty() {

@@ -65,10 +65,6 @@ public final class ProducerTable {
     endOffset = offset;
   }
 
-  public boolean isEmpty() {
-    return producers.size() == 0;
-  }
-
   public int size() {
     return producers.size();
   }

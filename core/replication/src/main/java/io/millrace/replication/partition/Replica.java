@@ -171,8 +171,6 @@ final class Replica {
     return offsets;
   }
 
-  // Readers.
-
   /// Counts the changes that a parked fetch may wait for.
   long progress() {
     return progress.get();

@@ -89,14 +89,14 @@ final class LogMutants {
         Mutant.of(
                 "a flush does not sync the folder",
                 ONE_SYNCED + "power,blackout",
-                in("log.LogFlush", "run").doesNotCall("syncDirectory"))
+                in("log.FlushTicket", "run").doesNotCall("syncDirectory"))
             .caught(1, Mutant.LOST),
         Mutant.of("gives an offset twice", QUIET, in("log.LogAppender", "write").confuses(6, 4))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "a flush does not sync the segment",
                 ONE_SYNCED + "power",
-                in("log.LogFlush", "run").doesNotCall("DiskFile.sync"))
+                in("log.FlushTicket", "run").doesNotCall("DiskFile.sync"))
             .caught(1, Set.of("SyncedSurvives")),
         Mutant.of(
                 "a scrub does not compare checksums",
