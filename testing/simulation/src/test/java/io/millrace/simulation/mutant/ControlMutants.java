@@ -13,8 +13,6 @@ final class ControlMutants {
   private static final String STRANGERS =
       "nodes=3 seconds=10 workloads=idempotent,reader,stranger faults=kill";
 
-  private static final String ACKS_ONE = "nodes=3 seconds=12 workloads=idempotent,unsafe faults=";
-
   private ControlMutants() {}
 
   static List<Mutant> all() {
@@ -54,7 +52,7 @@ final class ControlMutants {
             .caught(2, Mutant.UNCLEAN),
         Mutant.of(
                 "a paused leader keeps its lease",
-                ACKS_ONE + "pause",
+                "nodes=3 seconds=12 workloads=idempotent,unsafe faults=pause",
                 in("replication.lease.LeaderLease", "isHeld").returns(true))
             .caught(1, Set.of("ReplacedLeadersLoseNothing")),
         SceneMutants.of(

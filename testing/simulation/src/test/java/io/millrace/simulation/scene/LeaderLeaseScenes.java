@@ -19,10 +19,14 @@ public final class LeaderLeaseScenes {
   private final SteadyCluster stage;
   private final SteadyClient producer;
   private final SimulatedNode leader;
-  private final List<SimulatedNode> followers;
+  private final List<SimulatedNode> others;
 
   private LeaderLeaseScenes(Map<String, String> settings) {
-    stage = new SteadyCluster(2, 3, settings).start();
+    this(3, settings);
+  }
+
+  private LeaderLeaseScenes(int nodes, Map<String, String> settings) {
+    stage = new SteadyCluster(2, nodes, settings).start();
     producer = new SteadyClient(stage.makeTopic(1), stage.cluster.bootstrap(), TOPIC, 0, 30_000);
     producer.acksOne();
     producer.timeoutMs(30_000);
@@ -30,7 +34,7 @@ public final class LeaderLeaseScenes {
     run(5);
     producer.forgetGaps();
     leader = stage.cluster.nodes().get(partition().leader - 1);
-    followers = stage.cluster.nodes().stream().filter(it -> it != leader).toList();
+    others = stage.cluster.nodes().stream().filter(it -> it != leader).toList();
   }
 
   public static void aPausedLeaderLosesOnlyRecordsInFlight() {
@@ -43,14 +47,14 @@ public final class LeaderLeaseScenes {
   /// Until its lease ends, it cannot tell the cut from slow followers.
   public static void anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients() {
     var scene = new LeaderLeaseScenes(Map.of());
-    scene.followers.forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
+    scene.others.forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
     scene.run(9);
     scene.expect(true, 100, 5_000);
   }
 
   public static void theLastBrokerAcceptsWritesWhenTheOthersCrash() {
     var scene = new LeaderLeaseScenes(Map.of());
-    scene.followers.forEach(SimulatedNode::kill);
+    scene.others.forEach(SimulatedNode::kill);
     scene.run(5);
     scene.expect(false, 0, 600);
   }
@@ -59,6 +63,17 @@ public final class LeaderLeaseScenes {
     var scene = new LeaderLeaseScenes(Map.of());
     scene.stage.cluster.nodes().forEach(it -> it.machine().disk().faults().syncNanos(20 * SECOND));
     scene.run(4);
+    scene.expect(false, 0, 50);
+  }
+
+  public static void aSilentFollowerDelaysWritesOnceWhileTheQuorumIsDown() {
+    var scene = new LeaderLeaseScenes(5, Map.of());
+    int survivor = scene.partition().replicas[1];
+    scene.others.stream().filter(it -> it.id() != survivor).forEach(SimulatedNode::powerOff);
+    scene.run(12);
+    scene.expect(false, 0, 10_500);
+    scene.producer.forgetGaps();
+    scene.run(12);
     scene.expect(false, 0, 50);
   }
 
@@ -75,7 +90,7 @@ public final class LeaderLeaseScenes {
 
   private void pauseTheOnlyInSyncReplica() {
     // Their controllers keep running.
-    followers.forEach(it ->
+    others.forEach(it ->
         Objects.requireNonNull(it.assembly())
             .hosted()
             .partitions()
