@@ -18,14 +18,14 @@ class RemovalArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.millrace");
 
-  /// `MetadataLog` belongs to Raft. `DirectoryMove` and `Staging` change copies that are not
+  /// The metadata log belongs to Raft. `DirectoryMove` and `Staging` change copies that are not
   /// replicas yet.
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       textBlock =
           """
-          PartitionLog;   incrementLogStartOffset;        RecordRemoval MetadataLog
+          PartitionLog;   incrementLogStartOffset;        RecordRemoval MetadataRetention
           PartitionLog;   truncateTo;                     RecordRemoval MetadataLog Staging
           PartitionLog;   truncateFullyAndStartAt;        RecordRemoval MetadataLog DirectoryMove
           Tierable;       beginBehind;                    RecordRemoval DirectoryMove
