@@ -98,7 +98,7 @@ final class QueueMutants {
         scene(
             "unloads unfinished records",
             "healthNamesTheRecordThatHoldsAnIdleWindow",
-            in("sharing.partition.SharePartition", "checkIdle").misreads("countedRanges", 0)),
+            in("sharing.partition.SharePartition", "checkIdle").takes("amount", 0L)),
         scene(
             "keeps an outdated back-off",
             "aShorterBackoffAppliesToWaitingRecords",
@@ -122,7 +122,7 @@ final class QueueMutants {
         scene(
             "leaks sessions",
             "aSessionBeyondTheLimitWaitsForAFreeOne",
-            in("sharing.session.SessionTable", "close").doesNotCall("add")),
+            in("sharing.session.SessionTable", "close").takes("decrementAndGet", 0)),
         scene(
             "bypasses quotas",
             "aQuotaDelaysFetchesAndWithholdsNoLockedRecords",
