@@ -14,13 +14,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A Produce request from its first append until its response is encoded. Each append queues its
+/// A Produce request from its parsing until its response is encoded. Each append queues its
 /// [ProducePartition] for the acknowledgement, and the last acknowledgement posts one message to
 /// the connection's loop.
 ///
 /// ```
 ///  reading  --no append waits, or all are acknowledged already-->   ready
-///  reading  --the request is read to its end-->                     waiting
+///  reading  --all partitions have a result-->                       waiting
 ///  waiting  --the countdown reaches zero-->                         ready
 ///  waiting  --timeout.ms passes-->                                  ready, with errors
 ///  ready    --encoded without errors-->                             back in the ProducePool
@@ -53,11 +53,9 @@ final class PendingProduce extends Answer {
   private int correlationId;
   private short version;
   private short acks;
+  private int timeoutMs;
   private int topicCount;
   private int partitionCount;
-
-  /// The partitions that got their results before the request was held.
-  private int decided;
 
   private int queued;
   private boolean waiting;
@@ -68,30 +66,21 @@ final class PendingProduce extends Answer {
     this.mailbox = mailbox;
   }
 
-  /// Starts reading a request, or reading it again after [#hold].
-  void begin(ConnectionProduces of, int requestCorrelationId, short apiVersion, short required) {
+  void begin(
+      ConnectionProduces of,
+      int requestCorrelationId,
+      short apiVersion,
+      short required,
+      int timeout) {
     reset();
     owner = of;
     correlationId = requestCorrelationId;
     version = apiVersion;
     acks = required;
+    timeoutMs = timeout;
     topicCount = 0;
     partitionCount = 0;
     reusable = true;
-  }
-
-  /// The request waits for a worker. The results so far stay.
-  void hold() {
-    decided = partitionCount;
-  }
-
-  /// Passes over the next partition if it got its result before the request was held.
-  boolean skipDecided() {
-    if (partitionCount >= decided) {
-      return false;
-    }
-    currentTopic().end = ++partitionCount;
-    return true;
   }
 
   int correlationId() {
@@ -147,44 +136,51 @@ final class PendingProduce extends Answer {
     reusable &= hosted != null;
   }
 
-  /// The result for the next partition. An append that fills it queues the acknowledgement, so
-  /// [#addPartition] must follow.
-  AppendResult nextResult() {
-    result.acknowledgeTo(nextPartition());
-    return result;
-  }
-
-  private ProducePartition nextPartition() {
+  ProducePartition addPartition(int index, @Nullable Partition target, int position, int length) {
     if (partitionCount == partitions.size()) {
       partitions.add(new ProducePartition(this));
     }
-    return partitions.get(partitionCount);
+    ProducePartition entry = partitions.get(partitionCount);
+    Topic topic = currentTopic();
+    entry.onParsed(topic, index, target, position, length);
+    topic.end = ++partitionCount;
+    return entry;
   }
 
-  /// @param appended from [#nextResult], or from a [SlowAppend]
-  void addPartition(int index, @Nullable Partition partition, AppendResult appended) {
-    ProducePartition next = nextPartition();
-    next.set(index, appended);
-    if (partition != null && appended.awaitOffset() != AppendResult.ACKED) {
-      // A worker does not queue the acknowledgement, because the request may have given up on it.
-      Errors now =
-          appended == result
-              ? null
-              : partition
-                  .appends()
-                  .awaitAck(appended.leaderEpoch(), appended.awaitOffset(), acks == -1, next);
-      if (now == null) {
-        next.queuedAt(partition);
-        queued++;
-      } else {
-        next.complete(now);
-      }
+  void refuse(ProducePartition entry, Errors error) {
+    result.refuse(error, null);
+    entry.set(result);
+  }
+
+  /// An append that fills this result queues the entry's acknowledgement, so [#onResult] must
+  /// follow.
+  AppendResult resultFor(ProducePartition entry) {
+    result.acknowledgeTo(entry);
+    return result;
+  }
+
+  /// @param appended from [#resultFor], or from a [SlowAppend]
+  void onResult(ProducePartition entry, Partition partition, AppendResult appended) {
+    entry.set(appended);
+    long awaited = appended.awaitOffset();
+    if (awaited == AppendResult.ACKED) {
+      return;
     }
-    currentTopic().end = ++partitionCount;
+    // A worker does not queue the acknowledgement, because the request may have given up on it.
+    Errors now =
+        appended == result
+            ? null
+            : partition.appends().awaitAck(appended.leaderEpoch(), awaited, acks == -1, entry);
+    if (now == null) {
+      entry.queuedAt(partition);
+      queued++;
+    } else {
+      entry.complete(now);
+    }
   }
 
-  /// All partitions are added. Responds now, or after the acknowledgements.
-  void finish(int timeoutMs) {
+  /// All partitions have their results. Responds now, or after the acknowledgements.
+  void finish() {
     WireConnection connection = owner().connection();
     if (acks == 0) {
       // Without a response, only a disconnect can report an error.
@@ -195,7 +191,7 @@ final class PendingProduce extends Answer {
       return;
     }
     connection.responses().add(this);
-    if (queued == 0 || countdown.addAndGet(queued) == 0) {
+    if (!startCountdown()) {
       respond();
     } else if (connection.isClosed()) {
       cancelAcks();
@@ -205,6 +201,11 @@ final class PendingProduce extends Answer {
       deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
       owner().await(this, nowNanos);
     }
+  }
+
+  /// @return whether acknowledgements are outstanding; the last of them then posts to the loop
+  boolean startCountdown() {
+    return queued > 0 && countdown.addAndGet(queued) != 0;
   }
 
   /// One acknowledgement has completed. Any thread.
@@ -273,12 +274,10 @@ final class PendingProduce extends Answer {
     release();
   }
 
-  /// The request is finished, or will be read again from its beginning. An object that holds error
-  /// messages is not kept.
-  void release() {
+  /// An object that holds error messages is not kept.
+  private void release() {
     ProducePool pool = owner().pool();
     owner = null;
-    decided = 0;
     queued = 0;
     if (reusable && !hasErrors()) {
       pool.put(this);

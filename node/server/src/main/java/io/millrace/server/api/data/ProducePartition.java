@@ -8,12 +8,16 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// One partition of a [PendingProduce]: the fields of its response, and its pending
-/// acknowledgement. Belongs to the connection's loop, except for [#onAck].
+/// One partition of a [PendingProduce]: the place of its batch, the fields of its response, and its
+/// pending acknowledgement. Belongs to the connection's loop, except for [#onAck].
 final class ProducePartition extends PendingAck {
 
   private final PendingProduce request;
   private int index;
+  private int position;
+  private int length;
+  private @Nullable Partition target;
+  private PendingProduce.@Nullable Topic undecidedTopic;
   private Errors error = Errors.NONE;
   private long baseOffset;
   private long logAppendTimeMs;
@@ -28,8 +32,45 @@ final class ProducePartition extends PendingAck {
     this.request = request;
   }
 
-  void set(int partitionIndex, AppendResult result) {
+  void onParsed(
+      PendingProduce.Topic topic,
+      int partitionIndex,
+      @Nullable Partition partition,
+      int at,
+      int bytes) {
     index = partitionIndex;
+    target = partition;
+    undecidedTopic = topic;
+    position = at;
+    length = bytes;
+  }
+
+  /// Null once the entry has its result.
+  PendingProduce.@Nullable Topic undecidedTopic() {
+    return undecidedTopic;
+  }
+
+  /// Null also if the partition was absent when it was parsed.
+  @Nullable Partition target() {
+    return target;
+  }
+
+  /// Of the batch, relative to the request's body.
+  int position() {
+    return position;
+  }
+
+  int length() {
+    return length;
+  }
+
+  void onResolved(Partition partition) {
+    target = partition;
+  }
+
+  void set(AppendResult result) {
+    target = null;
+    undecidedTopic = null;
     error = result.error();
     baseOffset = result.baseOffset();
     logAppendTimeMs = result.logAppendTimeMs();

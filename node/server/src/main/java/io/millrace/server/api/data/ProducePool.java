@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 /// returned is taken first, so they stay in the processor's cache.
 final class ProducePool {
 
-  /// In topics and partitions, which take up to 80 bytes each.
+  /// In topics and partitions, which take up to 96 bytes each.
   private static final int MAX_CAPACITY = 16_384;
 
   /// The fixed size of a request in the same unit.

@@ -1,32 +1,31 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.hosted.Impairment;
-import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Appends one batch on a worker of its directory, because the disk is too slow for a loop. The
-/// request waits as in [ProduceOpenings]. Owned by the connection's loop.
+/// Appends one batch on a worker of its directory, because the disk is too slow for a loop. Owned
+/// by the connection's loop.
 final class SlowAppend {
   private static final long CHECK_NANOS = 100_000_000L;
 
   private final WireConnection connection;
   private final ClusterTopics topics;
-  private final PendingProduce response;
+  private final Consumer<AppendResult> then;
   private final Partition partition;
   private volatile boolean finished;
 
   SlowAppend(
       WireConnection connection,
       ClusterTopics topics,
-      PendingProduce response,
-      Partition partition) {
+      Partition partition,
+      Consumer<AppendResult> then) {
     this.connection = connection;
     this.topics = topics;
-    this.response = response;
+    this.then = then;
     this.partition = partition;
   }
 
@@ -43,9 +42,6 @@ final class SlowAppend {
 
   /// @param append must not use the connection's buffer
   void begin(Consumer<AppendResult> append) {
-    response.hold();
-    progress().awaitOpening(response);
-    connection.pauses().hold(Pause.SLOW_DISK);
     partition
         .slowAppends(topics.directories())
         .execute(() -> {
@@ -79,12 +75,7 @@ final class SlowAppend {
   private void finish(AppendResult result) {
     if (!finished) {
       finished = true;
-      progress().appended(result);
-      connection.pauses().release(Pause.SLOW_DISK);
+      then.accept(result);
     }
-  }
-
-  private ProduceProgress progress() {
-    return ConnectionData.of(connection).progress();
   }
 }

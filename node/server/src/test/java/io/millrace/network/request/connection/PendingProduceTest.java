@@ -11,7 +11,10 @@ import io.millrace.server.api.data.ProduceHandler;
 import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -49,6 +52,7 @@ class PendingProduceTest {
 
   private final WireStage stage = new WireStage(1, ApiTable.builder().build());
   private final Partitions partitions = EmptyBroker.partitions(stage.server);
+  private final List<Integer> appendsPerTurn = new ArrayList<>();
   private final Client client;
   private MetadataImage image = MetadataImage.EMPTY;
 
@@ -62,7 +66,15 @@ class PendingProduceTest {
     stage.listen(
         new ListenerName("RECORDS"),
         PORT,
-        ApiTable.builder().serveWire(ApiKeys.PRODUCE, handler).build());
+        ApiTable.builder()
+            .serveWire(
+                ApiKeys.PRODUCE,
+                (connection, header, in) -> {
+                  int before = pendingAcks();
+                  handler.handle(connection, header, in);
+                  appendsPerTurn.add(pendingAcks() - before);
+                })
+            .build());
     client = stage.connect("client", PORT);
     publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
     publish(new TopicRecord().setName(TOPIC).setTopicId(TOPIC_ID), led(0), led(1), led(2));
@@ -90,6 +102,37 @@ class PendingProduceTest {
     publish(commit(2));
 
     assertThat(response()).containsExactly("0 NONE 0", "1 NONE 0", "2 NONE 0");
+  }
+
+  @Test
+  void manyBatchesAreAppendedInSeveralTurnsAndInOrder() {
+    var batches = new PartitionProduceData[1_200];
+    Arrays.setAll(batches, i -> batch(i % PARTITIONS));
+    batches[700] = batch(700 % PARTITIONS, Compression.gzip().build(), 4 << 20);
+
+    send(DEFAULT_TIMEOUT_MS, batches);
+    send(DEFAULT_TIMEOUT_MS, batch(0));
+    stage.until(() -> pendingAcks() == 1_201);
+    publish(commit(0), commit(1), commit(2));
+
+    assertThat(response())
+        .isEqualTo(
+            IntStream.range(0, 1_200)
+                .mapToObj(i -> i % PARTITIONS + " NONE " + i / PARTITIONS)
+                .toList());
+    assertThat(response()).containsExactly("0 NONE 400");
+    assertThat(appendsPerTurn).allMatch(appends -> appends <= 128);
+  }
+
+  @Test
+  void aRequestWithTooManyEmptyEntriesStoresNothing() {
+    var batches = new PartitionProduceData[20_000];
+    Arrays.setAll(batches, i -> i == 0 ? batch(0) : new PartitionProduceData().setIndex(1));
+
+    send(DEFAULT_TIMEOUT_MS, batches);
+    stage.until(() -> stage.accepted.getLast().isClosed());
+
+    assertThat(partitions.table().partitions()).allMatch(it -> it.logEndOffset() == 0);
   }
 
   @Test

@@ -1,0 +1,156 @@
+package io.millrace.server.api.data;
+
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.wire.WireReader;
+import io.millrace.replication.partition.AppendResult;
+import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Invariant;
+import io.millrace.security.Caller;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The position of a connection in its current Produce request. It only moves forward:
+///
+/// ```
+///  PARSE    decodes and authorizes all entries; a malformed request stores nothing
+///  VERIFY   finds the partitions that are new to the transaction, and asks its coordinator
+///  APPEND   validates and appends each batch, which queues its acknowledgement
+/// ```
+///
+/// [PendingProduce] then awaits the acknowledgements. A request that waits, or has used up its
+/// turn, stays in the receive buffer, where it may move. So all positions are relative to its body.
+/// Belongs to the connection's loop.
+final class ProduceCursor {
+
+  /// Of one stage in one turn.
+  private static final int MAX_BATCHES = 128;
+
+  private static final int MAX_BYTES = 4 << 20;
+
+  private enum Stage {
+    PARSE,
+    VERIFY,
+    APPEND
+  }
+
+  private final WireConnection connection;
+  private final ProduceParser parser;
+  private final ProduceVerification verification;
+  private final BatchAppender appender;
+  private final PendingRetries retries = new PendingRetries();
+
+  /// Null between requests.
+  private @Nullable PendingProduce current;
+
+  private @Nullable ProduceTransaction transaction;
+  private Stage stage = Stage.PARSE;
+
+  /// The index of the stage's next entry.
+  private int next;
+
+  ProduceCursor(
+      WireConnection connection,
+      ProduceParser parser,
+      ProduceVerification verification,
+      BatchAppender appender) {
+    this.connection = connection;
+    this.parser = parser;
+    this.verification = verification;
+    this.appender = appender;
+  }
+
+  /// Starts or resumes a request, and either finishes or suspends it.
+  void advance(WireHeader header, WireReader in) {
+    int body = in.position();
+    PendingProduce request = current != null ? current : parser.begin(header, in);
+    current = request;
+    if (stage == Stage.PARSE) {
+      if (!parser.parse(request, header.caller(), in, body)) {
+        connection.pauses().yieldTurn();
+        return;
+      }
+      transaction =
+          parser.transactionalId() instanceof String id
+              ? new ProduceTransaction(id, request.version())
+              : null;
+      stage = transaction == null ? Stage.APPEND : Stage.VERIFY;
+    }
+    if (stage == Stage.APPEND || verify(request, in.bytes(), body)) {
+      append(request, header.caller(), in.bytes(), body);
+    }
+  }
+
+  /// @return false if the request is suspended
+  private boolean verify(PendingProduce request, ByteBuffer bytes, int body) {
+    ProduceTransaction of = Invariant.present(transaction, "transaction");
+    for (int end = Math.min(request.partitionCount(), next + MAX_BATCHES); next < end; next++) {
+      ProducePartition entry = request.partition(next);
+      if (entry.target() instanceof Partition partition) {
+        of.add(partition, bytes, body + entry.position(), entry.length());
+      }
+    }
+    if (next < request.partitionCount()) {
+      connection.pauses().yieldTurn();
+      return false;
+    }
+    stage = Stage.APPEND;
+    next = 0;
+    if (verification.isNeeded(of)) {
+      verification.begin(connection, of);
+      return false;
+    }
+    return true;
+  }
+
+  private void append(PendingProduce request, Caller caller, ByteBuffer bytes, int body) {
+    appender.beginTurn(request.version(), request.acks());
+    int turnEnd = next + MAX_BATCHES;
+    int turnBytes = 0;
+    for (int count = request.partitionCount(); next < count; next++) {
+      if (next == turnEnd || turnBytes >= MAX_BYTES) {
+        connection.pauses().yieldTurn();
+        return;
+      }
+      ProducePartition entry = request.partition(next);
+      Partition partition =
+          entry.target() instanceof Partition found
+              ? found
+              : parser.resolve(request, entry, caller);
+      if (partition == null) {
+        continue;
+      }
+      int length = entry.length();
+      AppendResult result =
+          appender.append(
+              partition,
+              bytes,
+              body + entry.position(),
+              length,
+              transaction,
+              request.resultFor(entry));
+      if (result == null
+          || (next == 0 && isEarly(partition, result) && connection.pauses().awaitMetadata())) {
+        return;
+      }
+      if (transaction != null) {
+        retries.onResult(partition.topicPartition(), result);
+      }
+      request.onResult(entry, partition, result);
+      connection.throttle().demand(result.waitNanos());
+      turnBytes += length;
+    }
+    current = null;
+    transaction = null;
+    stage = Stage.PARSE;
+    next = 0;
+    request.finish();
+  }
+
+  /// Whether the former leader seems to have sent the client here before this broker knows that it
+  /// leads. After an error, the client's backoff would take much longer than the metadata.
+  private static boolean isEarly(Partition partition, AppendResult result) {
+    return result.error() == Errors.NOT_LEADER_OR_FOLLOWER && partition.maySoonLead();
+  }
+}
