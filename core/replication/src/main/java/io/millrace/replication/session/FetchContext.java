@@ -34,19 +34,23 @@ public final class FetchContext {
   private int sessionId;
   private boolean incremental;
   private boolean sent;
+  private boolean opening;
+  private boolean reserved;
 
   public FetchContext(FetchSessions sessions, Supplier<Application> reader) {
     this.reader = reader;
     this.sessions = sessions;
   }
 
-  /// Finds, creates or closes the request's session, and applies the request to it.
+  /// Finds, creates or closes the request's session, and applies the request to it. A large request
+  /// needs [#continueOpening].
   public void open(FetchParams request, long nowNanos) {
     Invariant.check(held == null, "a connection has two Fetch requests");
     error = Errors.NONE;
     sessionId = FetchMetadata.INVALID_SESSION_ID;
     incremental = false;
     sent = false;
+    reserved = true;
     FetchSession named =
         request.sessionId() == FetchMetadata.INVALID_SESSION_ID
             ? null
@@ -74,15 +78,62 @@ public final class FetchContext {
     if (charge == null) {
       charge = sessions.openCharge(reader.get());
     }
-    long growth = session.heapBytes() - charge.amount();
+    afterSlice(session, request, nowNanos);
+  }
+
+  /// Whether the budget covers the request's session. If not, the request must not yield its loop:
+  /// many such requests at a time would exhaust the heap.
+  public boolean isReserved() {
+    return reserved;
+  }
+
+  public boolean isOpening() {
+    return opening;
+  }
+
+  /// Applies the request's next slice.
+  public void continueOpening(FetchParams request, long nowNanos) {
+    FetchSession session = Invariant.present(held, "session");
+    session.applySlice(request);
+    afterSlice(session, request, nowNanos);
+  }
+
+  private void afterSlice(FetchSession session, FetchParams request, long nowNanos) {
+    opening =
+        request.hasMoreSlices()
+            && (session == privateSession
+                ? reservePrivate(session)
+                : sessions.resize(session, nowNanos));
+    if (opening) {
+      return;
+    }
+    while (request.hasMoreSlices()) {
+      session.applySlice(request);
+    }
+    if (session == privateSession) {
+      admitFull(session, request, nowNanos);
+    } else {
+      admitIncremental(session, nowNanos);
+    }
+  }
+
+  private void admitFull(FetchSession session, FetchParams request, long nowNanos) {
     if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
-        && sessions.add(session, charge, request.fromFollower(), nowNanos)) {
+        && sessions.add(
+            session, Invariant.present(charge, "charge"), request.fromFollower(), nowNanos)) {
       forgetPrivateSession();
       attach(session);
-    } else if (growth != 0 && !charge.tryAdd(growth)) {
+    } else if (!reservePrivate(session)) {
       // It serves only this request.
+      reserved = false;
       closePrivateSession();
     }
+  }
+
+  private boolean reservePrivate(FetchSession session) {
+    Charge own = Invariant.present(charge, "charge");
+    long growth = session.heapBytes() - own.amount();
+    return growth == 0 || own.tryAdd(growth);
   }
 
   private void openIncremental(FetchSession named, FetchParams request, long nowNanos) {
@@ -94,6 +145,10 @@ public final class FetchContext {
     if (session != named) {
       sessions.replace(named, session);
     }
+    afterSlice(session, request, nowNanos);
+  }
+
+  private void admitIncremental(FetchSession session, long nowNanos) {
     boolean empty = session.partitions().size() == 0;
     if (!empty && sessions.resize(session, nowNanos)) {
       incremental = true;
@@ -194,6 +249,10 @@ public final class FetchContext {
 
   /// The connection has closed. Cancels its subscriptions.
   public void close() {
+    if (opening && held != null && held != privateSession) {
+      // It has only a part of the last request.
+      sessions.remove(held);
+    }
     release();
     closePrivateSession();
     if (charge != null) {

@@ -42,6 +42,12 @@ public interface FetchParams {
 
   boolean hasPartitions();
 
-  /// Visits the requested partitions in their order, and then the forgotten ones.
+  /// Visits the requested partitions in their order, and then the forgotten ones. A call may visit
+  /// only the next slice of them.
   void visitPartitions(Visitor visitor);
+
+  /// Whether [#visitPartitions] must be called again.
+  default boolean hasMoreSlices() {
+    return false;
+  }
 }

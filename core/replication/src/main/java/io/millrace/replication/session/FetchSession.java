@@ -111,11 +111,15 @@ public final class FetchSession {
     return this;
   }
 
+  synchronized void applySlice(FetchParams request) {
+    partitions.applySlice(request);
+  }
+
   private Errors validate(FetchParams request) {
     if (closed) {
       return Errors.FETCH_SESSION_ID_NOT_FOUND;
     }
-    if (request.sessionEpoch() != epoch) {
+    if (request.sessionEpoch() != epoch || partitions.isApplying()) {
       return Errors.INVALID_FETCH_SESSION_EPOCH;
     }
     return request.usesTopicIds() == usesTopicIds

@@ -44,6 +44,7 @@ final class PartitionSet implements FetchParams.Visitor {
   // Of the request that is being applied.
   private boolean full;
   private boolean mustRead;
+  private boolean applying;
 
   int size() {
     return all.size();
@@ -75,7 +76,20 @@ final class PartitionSet implements FetchParams.Visitor {
       pending.forEach(partition -> partition.pending = false);
       pending.clear();
     }
+    applySlice(request);
+  }
+
+  /// Whether the request is applied only in part, so that [#applySlice] must follow.
+  boolean isApplying() {
+    return applying;
+  }
+
+  void applySlice(FetchParams request) {
     request.visitPartitions(this);
+    applying = request.hasMoreSlices();
+    if (applying) {
+      return;
+    }
     for (int i = all.size() - 1; full && all.size() > pending.size(); i--) {
       if (!all.get(i).pending) {
         remove(all.get(i));

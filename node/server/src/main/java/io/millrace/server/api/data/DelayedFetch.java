@@ -28,10 +28,19 @@ import org.jspecify.annotations.Nullable;
 ///  DELAYED --enough, the deadline, or a follower's next request-->            IDLE
 /// ```
 ///
+/// A pass over many partitions takes several turns; changes and the deadline wait for its end.
+///
 /// A connection handles one Fetch at a time, so it reuses one instance. Belongs to its loop.
 final class DelayedFetch extends Answer {
 
   private static final long NANOS_PER_MS = 1_000_000;
+
+  private enum Pass {
+    NONE,
+    FIRST,
+    CHANGED,
+    LAST
+  }
 
   private final WireConnection connection;
   private final Clock clock;
@@ -46,6 +55,8 @@ final class DelayedFetch extends Answer {
   private int correlationId;
   private long receivedNanos;
   private boolean delayed;
+  private boolean expired;
+  private Pass pass = Pass.NONE;
 
   DelayedFetch(
       WireConnection connection,
@@ -79,11 +90,63 @@ final class DelayedFetch extends Answer {
   void start(WireHeader header) {
     correlationId = header.correlationId();
     receivedNanos = clock.nanos();
-    reset();
-    connection.responses().add(this);
     caller = header.caller();
     context.open(request, receivedNanos);
-    reader.begin(caller);
+    readIfOpen(header);
+  }
+
+  void continueStart(WireHeader header) {
+    context.continueOpening(request, receivedNanos);
+    readIfOpen(header);
+  }
+
+  private void readIfOpen(WireHeader header) {
+    if (context.isOpening()) {
+      connection.pauses().yieldTurn();
+      return;
+    }
+    reset();
+    expired = false;
+    connection.responses().add(this);
+    reader.begin(header.caller());
+    read(Pass.FIRST);
+  }
+
+  private void read(Pass current) {
+    while (!reader.readSlice()) {
+      if (context.isReserved()) {
+        pass = current;
+        Runnable nextSlice = connection.scheduled(this::continuePass);
+        connection.loop().executeAfterPoll(() -> connection.context().step(nextSlice));
+        return;
+      }
+    }
+    pass = Pass.NONE;
+    if (current == Pass.FIRST) {
+      completeOrDelay();
+    } else if (current == Pass.CHANGED && !reader.isSatisfied()) {
+      reader.releaseRecords();
+    } else if (current == Pass.CHANGED && reader.hasReleasedRecords()) {
+      reader.beginAll();
+      read(Pass.LAST);
+    } else {
+      complete();
+    }
+  }
+
+  private void continuePass() {
+    if (pass != Pass.NONE) {
+      read(pass);
+    }
+    if (expired) {
+      onExpiration();
+    } else if (delayed && pass == Pass.NONE) {
+      // Repeats a signal that came during the pass.
+      context.await(watcher);
+    }
+  }
+
+  private void completeOrDelay() {
     int waitMs = Math.max(request.maxWaitMs, reader.remoteWaitMs());
     if (!context.hasPartitions() || reader.isSatisfied() || waitMs <= 0) {
       complete();
@@ -96,18 +159,10 @@ final class DelayedFetch extends Answer {
   }
 
   private void tryComplete() {
-    if (!delayed) {
-      return;
+    if (delayed && pass == Pass.NONE) {
+      reader.beginChanged();
+      read(Pass.CHANGED);
     }
-    reader.readChanged();
-    if (!reader.isSatisfied()) {
-      reader.releaseRecords();
-      return;
-    }
-    if (reader.hasReleasedRecords()) {
-      reader.readAll();
-    }
-    complete();
   }
 
   /// A follower sends its next request early when it has something to acknowledge. Consumers wait
@@ -120,10 +175,11 @@ final class DelayedFetch extends Answer {
   }
 
   private void onExpiration() {
-    if (delayed) {
+    expired = true;
+    if (delayed && pass == Pass.NONE) {
       context.pollChanged();
-      reader.readExpired();
-      complete();
+      reader.beginExpired();
+      read(Pass.LAST);
     }
   }
 
@@ -137,6 +193,7 @@ final class DelayedFetch extends Answer {
   @Override
   protected void discard() {
     delayed = false;
+    pass = Pass.NONE;
     deadline.close();
     context.close();
   }

@@ -39,11 +39,24 @@ public final class FetchHandler implements WireHandler {
   public void handle(WireConnection connection, WireHeader header, WireReader in) {
     DelayedFetch fetch = fetchOf(connection);
     FetchRequest request = fetch.request();
-    request.read(in, header.version());
+    if (request.hasMoreSlices()) {
+      boolean opening = request.isValidated();
+      request.resume(in);
+      if (opening) {
+        fetch.continueStart(header);
+        return;
+      }
+    } else {
+      request.read(in, header.version());
+    }
     if (request.partitionCount() > maxPartitions) {
       throw new MalformedRequestException(
           "FETCH is refused: it names %d partitions, and the heap allows %d per request"
               .formatted(request.partitionCount(), maxPartitions));
+    }
+    if (!request.isValidated()) {
+      connection.pauses().yieldTurn();
+      return;
     }
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {

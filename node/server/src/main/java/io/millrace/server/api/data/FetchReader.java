@@ -22,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Authorizes and reads the partitions of a Fetch request within its byte limits (KIP-74), and
 /// keeps the totals that decide whether it may respond. Reused for each request of a connection.
+///
+/// A pass begins with one of the `begin` methods, and lasts until [#readSlice] returns true.
 final class FetchReader {
+
+  /// Partitions in one turn.
+  private static final int SLICE = 256;
 
   private final FetchRequest request;
   private final FetchContext context;
@@ -39,6 +44,9 @@ final class FetchReader {
 
   /// The partitions of the last pass. Only they can hold records.
   private List<FetchPartition> lastRead = List.of();
+
+  /// The index of the next of them to read.
+  private int next;
 
   // Totals over the request's partitions.
   private long bytes;
@@ -62,7 +70,7 @@ final class FetchReader {
     read.countsTraffic = false;
   }
 
-  /// Makes the first pass of a request. Only this pass acknowledges a follower's fetch offsets.
+  /// Begins the first pass of a request. Only this pass acknowledges a follower's fetch offsets.
   void begin(Caller client) {
     caller = client;
     pipelined =
@@ -74,28 +82,27 @@ final class FetchReader {
     read.isolation = request.isolation();
     read.expired = false;
     firstPass = true;
-    readAll();
-    firstPass = false;
+    beginAll();
   }
 
   /// Brings all results up to date, and starts the totals again.
-  void readAll() {
+  void beginAll() {
     bytes = 0;
     loadingPartitions = 0;
     remoteWaitMs = 0;
     urgent = false;
     releasedRecords = false;
-    readEach(context.partitions());
+    lastRead = context.partitions();
   }
 
-  /// Makes the last pass of a request whose wait has ended.
-  void readExpired() {
+  /// Begins the last pass of a request whose wait has ended.
+  void beginExpired() {
     read.expired = true;
-    readAll();
+    beginAll();
   }
 
   /// Reads only the partitions that have changed, and corrects the totals.
-  void readChanged() {
+  void beginChanged() {
     List<FetchPartition> changed = context.pollChanged();
     for (int i = 0; i < changed.size(); i++) {
       bytes -= changed.get(i).availableBytes();
@@ -104,7 +111,7 @@ final class FetchReader {
     Invariant.check(bytes >= 0 && loadingPartitions >= 0, "a delayed fetch has negative totals");
     // If these were all the released records, the new results are complete.
     releasedRecords = bytes > 0;
-    readEach(changed);
+    lastRead = changed;
   }
 
   /// The request goes on waiting.
@@ -119,7 +126,7 @@ final class FetchReader {
     lastRead = List.of();
   }
 
-  /// Whether [#readChanged] has counted records that a response has to read again.
+  /// Whether [#beginChanged] has counted records that a response has to read again.
   boolean hasReleasedRecords() {
     return releasedRecords;
   }
@@ -142,19 +149,24 @@ final class FetchReader {
     return pipelined;
   }
 
-  private void readEach(List<FetchPartition> partitions) {
-    lastRead = partitions;
-    if (partitions.isEmpty()) {
-      return;
+  /// @return whether the pass has ended
+  boolean readSlice() {
+    if (!lastRead.isEmpty()) {
+      Caller client = Invariant.present(caller, "caller");
+      mayFollow = follower && authorization.allowsOnCluster(client, AclOperation.CLUSTER_ACTION);
+      TopicTable hosted = topics.hosted();
+      for (int end = Math.min(lastRead.size(), next + SLICE); next < end; next++) {
+        FetchPartition fetched = lastRead.get(next);
+        read(fetched, fetched.topic(hosted), client);
+        addToTotals(fetched);
+      }
     }
-    Caller client = Invariant.present(caller, "caller");
-    mayFollow = follower && authorization.allowsOnCluster(client, AclOperation.CLUSTER_ACTION);
-    TopicTable hosted = topics.hosted();
-    for (int i = 0; i < partitions.size(); i++) {
-      FetchPartition fetched = partitions.get(i);
-      read(fetched, fetched.topic(hosted), client);
-      addToTotals(fetched);
+    if (next < lastRead.size()) {
+      return false;
     }
+    next = 0;
+    firstPass = false;
+    return true;
   }
 
   private void addToTotals(FetchPartition fetched) {

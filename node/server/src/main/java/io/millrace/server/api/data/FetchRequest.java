@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A Fetch request, versions 4 to 18, decoded by hand. Reused for each request of a connection.
 ///
 /// The partitions stay in the receive buffer. [#read] validates them, so that a malformed request
-/// changes no session, and [#visitPartitions] decodes them before the handler returns.
+/// changes no session, and [#visitPartitions] decodes them. Both work in slices.
 final class FetchRequest implements FetchParams {
 
   private static final int CONSUMER = -1;
@@ -23,6 +23,9 @@ final class FetchRequest implements FetchParams {
 
   /// KIP-392.
   private static final short FIRST_SERVED_BY_FOLLOWERS = 11;
+
+  /// Topics and partitions in one turn.
+  private static final int SLICE = 1_024;
 
   short version;
   long replicaEpoch;
@@ -53,15 +56,24 @@ final class FetchRequest implements FetchParams {
   private int partitionCount;
 
   private @Nullable WireReader source;
-  private int topicsPosition;
-  private int topicsLength;
+  private boolean flexible;
+  private boolean validated = true;
+
+  // The request may move between slices, so places count back from its end.
+  private int end;
+  private int topicsFromEnd;
+  private int nextFromEnd;
+
+  private int arraysBegun;
+  private int topicsLeft;
+  private int partitionsLeft;
 
   private final PartitionKey key = new PartitionKey();
   private final PartitionData data = new PartitionData();
   private String lastTopic = "";
 
   boolean flexible() {
-    return version >= 12;
+    return flexible;
   }
 
   @Override
@@ -124,6 +136,7 @@ final class FetchRequest implements FetchParams {
 
   void read(WireReader in, short requestVersion) {
     version = requestVersion;
+    flexible = version >= 12;
     replicaEpoch = -1;
     pipelining = false;
     framesPosition = -1;
@@ -135,45 +148,85 @@ final class FetchRequest implements FetchParams {
     readCommitted = in.int8() == 1;
     sessionId = version >= 7 ? in.int32() : FetchMetadata.INVALID_SESSION_ID;
     sessionEpoch = version >= 7 ? in.int32() : FetchMetadata.FINAL_EPOCH;
+    topicsFromEnd = in.remaining();
+    nextFromEnd = topicsFromEnd;
+    validated = false;
+    resume(in);
+  }
+
+  /// False while [#resume] must follow.
+  boolean isValidated() {
+    return validated;
+  }
+
+  /// Notes where the request lies now, and validates its next slice, if any.
+  void resume(WireReader in) {
     source = in;
-    topicsPosition = in.position();
-    readTopics(in, null);
-    topicsLength = in.position() - topicsPosition;
+    end = in.position() + in.remaining();
+    if (validated || !readSlice(in, null)) {
+      return;
+    }
+    validated = true;
     rackId = version >= 11 ? readString(in, rackId) : "";
-    if (flexible()) {
+    if (flexible) {
       readTags(in);
     }
   }
 
   @Override
   public void visitPartitions(Visitor visitor) {
-    WireReader in = Invariant.present(source, "request");
-    readTopics(in.reset(in.bytes(), topicsPosition, topicsLength), visitor);
+    readSlice(Invariant.present(source, "request"), visitor);
   }
 
+  @Override
+  public boolean hasMoreSlices() {
+    return arraysBegun > 0;
+  }
+
+  /// Continues in the requested topics, and then in the forgotten ones.
+  ///
   /// @param visitor null to validate only
-  private void readTopics(WireReader in, @Nullable Visitor visitor) {
-    for (int topics = in.arrayLength(flexible(), 5); topics > 0; topics--) {
-      readTopic(in, visitor != null);
-      for (int n = in.arrayLength(flexible(), 16); n > 0; n--) {
-        readPartition(in);
-        if (visitor == null) {
-          partitionCount++;
-        } else {
-          visitor.onPartition(key, data);
-        }
+  /// @return whether both arrays are read; the next call then starts again
+  private boolean readSlice(WireReader in, @Nullable Visitor visitor) {
+    in.reset(in.bytes(), end - nextFromEnd, nextFromEnd);
+    int arrays = version >= 7 ? 2 : 1;
+    for (int read = 0; partitionsLeft > 0 || topicsLeft > 0 || arraysBegun < arrays; read++) {
+      if (read == SLICE) {
+        nextFromEnd = in.remaining();
+        return false;
       }
-      skipTags(in);
+      if (partitionsLeft > 0) {
+        partitionsLeft--;
+        readEntry(in, visitor);
+      } else if (topicsLeft > 0) {
+        topicsLeft--;
+        readTopic(in, visitor != null);
+        partitionsLeft = in.arrayLength(flexible, arraysBegun == 1 ? 16 : 4);
+      } else {
+        arraysBegun++;
+        topicsLeft = in.arrayLength(flexible, 5);
+        continue;
+      }
+      if (partitionsLeft <= 0 && flexible) {
+        in.skipTaggedFields();
+      }
     }
-    for (int topics = version >= 7 ? in.arrayLength(flexible(), 5) : 0; topics > 0; topics--) {
-      readTopic(in, visitor != null);
-      for (int n = in.arrayLength(flexible(), 4); n > 0; n--) {
-        key.setIndex(in.int32());
-        if (visitor != null) {
-          visitor.onForgotten(key);
-        }
+    arraysBegun = 0;
+    nextFromEnd = topicsFromEnd;
+    return true;
+  }
+
+  private void readEntry(WireReader in, @Nullable Visitor visitor) {
+    key.setIndex(in.int32());
+    if (arraysBegun == 1) {
+      readPartition(in);
+      if (visitor == null) {
+        partitionCount++;
+      } else {
+        visitor.onPartition(key, data);
       }
-      skipTags(in);
+    } else if (visitor != null) {
+      visitor.onForgotten(key);
     }
   }
 
@@ -184,19 +237,18 @@ final class FetchRequest implements FetchParams {
       lastTopic = readString(in, lastTopic);
       key.setTopic(lastTopic);
     } else {
-      in.skipNullableString(flexible());
+      in.skipNullableString(flexible);
     }
   }
 
   private void readPartition(WireReader in) {
-    key.setIndex(in.int32());
     data.currentLeaderEpoch = version >= 9 ? in.int32() : -1;
     data.fetchOffset = in.int64();
     data.lastFetchedEpoch = version >= 12 ? in.int32() : -1;
     data.logStartOffset = version >= 5 ? in.int64() : -1;
     data.maxBytes = in.int32();
     data.continues = false;
-    for (int n = flexible() ? in.taggedFields() : 0; n > 0; n--) {
+    for (int n = flexible ? in.taggedFields() : 0; n > 0; n--) {
       data.continues |= in.unsignedVarint() == Pipelining.TAG;
       in.skip(in.unsignedVarint());
     }
@@ -204,7 +256,7 @@ final class FetchRequest implements FetchParams {
 
   /// Returns `expected` itself if the field equals it, and an empty string for null.
   private String readString(WireReader in, String expected) {
-    int length = Math.max(0, in.length(flexible(), 2));
+    int length = Math.max(0, in.length(flexible, 2));
     boolean same = length == expected.length() && length <= in.remaining();
     for (int i = 0; same && i < length; i++) {
       same = in.bytes().get(in.position() + i) == expected.charAt(i);
@@ -214,12 +266,6 @@ final class FetchRequest implements FetchParams {
     }
     in.skip(length);
     return expected;
-  }
-
-  private void skipTags(WireReader in) {
-    if (flexible()) {
-      in.skipTaggedFields();
-    }
   }
 
   private void readTags(WireReader in) {

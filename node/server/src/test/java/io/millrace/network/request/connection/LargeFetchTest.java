@@ -1,0 +1,219 @@
+package io.millrace.network.request.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.append.AppendOrigin;
+import io.millrace.network.request.connection.WireStage.Client;
+import io.millrace.replication.Partitions;
+import io.millrace.replication.partition.AppendResult;
+import io.millrace.replication.session.FetchSessions;
+import io.millrace.runtime.budget.Budget;
+import io.millrace.security.Authorization;
+import io.millrace.server.api.data.ClusterTopics;
+import io.millrace.server.api.data.FetchHandler;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.image.loader.SnapshotManifest;
+import org.junit.jupiter.api.Test;
+
+/// Fetch requests that are parsed, applied to their session and read in several slices.
+class LargeFetchTest {
+
+  private static final Uuid TOPIC_ID = new Uuid(5, 6);
+  private static final int PORT = 9093;
+  private static final short VERSION = 13;
+  private static final int PARTITIONS = 1_100;
+
+  private final WireStage stage = new WireStage(1, ApiTable.builder().build());
+  private final Partitions partitions = EmptyBroker.partitions(stage.server);
+  private final Client client;
+  private MetadataImage image = MetadataImage.EMPTY;
+  private Runnable afterHandler = () -> {};
+
+  LargeFetchTest() throws IOException {
+    var sessions =
+        new FetchSessions(
+            stage.server.clock(),
+            stage.server.loops().getFirst(),
+            new FetchSessions.Limits(10, new Budget("sessions", Budget.BYTES, 4 << 20), 1),
+            stage.server.entropy().stream("fetch-sessions"));
+    var handler =
+        new FetchHandler(
+            new ClusterTopics(partitions, () -> image),
+            Authorization.ALLOW_ALL,
+            sessions,
+            () -> 1 << 20);
+    WireHandler observed =
+        (connection, header, in) -> {
+          handler.handle(connection, header, in);
+          afterHandler.run();
+        };
+    stage.listen(
+        new ListenerName("RECORDS"),
+        PORT,
+        ApiTable.builder().serveWire(ApiKeys.FETCH, observed).build());
+    client = stage.connect("client", PORT);
+    publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
+    publish(new TopicRecord().setName("orders").setTopicId(TOPIC_ID));
+    publish(
+        IntStream.range(0, PARTITIONS).mapToObj(LargeFetchTest::led).toArray(ApiMessage[]::new));
+    stage.until(() -> partitions.table().partitions().size() == PARTITIONS);
+  }
+
+  @Test
+  void anAppendBetweenTwoSlicesEndsTheWait() {
+    List<Long> reads = new ArrayList<>();
+    afterHandler =
+        () -> {
+          reads.add(
+              partitions.table().partitions().stream()
+                  .mapToLong(it -> it.traffic().fetchRequests())
+                  .sum());
+          if (reads.getLast() > 0) {
+            append(0);
+          }
+        };
+
+    FetchResponseData response = fetch(all().setMaxWaitMs(60_000));
+
+    assertThat(reads).containsExactly(0L, 0L, 256L);
+    assertThat(entries(response)).hasSize(PARTITIONS);
+    assertThat(withRecords(response)).containsExactly(0);
+  }
+
+  @Test
+  void aSessionGetsAllAddedAndForgottenPartitions() {
+    FetchResponseData expired = fetch(all().setSessionEpoch(0).setMaxWaitMs(50));
+    assertThat(entries(expired)).hasSize(PARTITIONS).allMatch(it -> it.errorCode() == 0);
+    IntStream.of(0, 1_089, 1_090, 1_099).forEach(this::append);
+
+    FetchRequestData next = all().setSessionId(expired.sessionId()).setSessionEpoch(1);
+    next.forgottenTopicsData()
+        .add(
+            new ForgottenTopic()
+                .setTopicId(TOPIC_ID)
+                .setPartitions(IntStream.range(0, 1_090).boxed().toList()));
+
+    assertThat(withRecords(fetch(next))).containsExactly(1_090, 1_099);
+  }
+
+  @Test
+  void aFollowersNextRequestEndsTheWaitOfOneThatIsStillRead() {
+    FetchRequestData waiting = all().setReplicaId(2).setMaxWaitMs(60_000);
+    client.send(WireStage.frame(ApiKeys.FETCH, VERSION, 0, waiting));
+
+    assertThat(entries(fetch(new FetchRequestData().setReplicaId(2))))
+        .hasSize(PARTITIONS)
+        .allMatch(it -> it.errorCode() == 0);
+    assertThat(client.frames).hasSize(1);
+  }
+
+  @Test
+  void aRequestBeyondTheBudgetIsServedWithoutYielding() {
+    var turns = new AtomicInteger();
+    afterHandler = turns::incrementAndGet;
+
+    assertThat(entries(fetch(first(30_000)))).hasSize(30_000);
+    assertThat(turns).as("30 to parse, and at most 11 within the budget").hasValueBetween(31, 41);
+  }
+
+  private static FetchRequestData all() {
+    return first(PARTITIONS);
+  }
+
+  private static FetchRequestData first(int count) {
+    var topic = new FetchTopic().setTopicId(TOPIC_ID);
+    for (int i = 0; i < count; i++) {
+      topic
+          .partitions()
+          .add(new FetchRequestData.FetchPartition().setPartition(i).setPartitionMaxBytes(1_000));
+    }
+    return new FetchRequestData().setMinBytes(1).setTopics(List.of(topic));
+  }
+
+  private FetchResponseData fetch(FetchRequestData request) {
+    client.send(WireStage.frame(ApiKeys.FETCH, VERSION, 0, request));
+    stage.pass(1_000);
+    ByteBuffer frame = client.frames.removeFirst();
+    ResponseHeader.parse(frame, ApiKeys.FETCH.responseHeaderVersion(VERSION));
+    return new FetchResponseData(new ByteBufferAccessor(frame), VERSION);
+  }
+
+  private static Stream<FetchResponseData.PartitionData> entries(FetchResponseData response) {
+    return response.responses().stream().flatMap(topic -> topic.partitions().stream());
+  }
+
+  private static Stream<Integer> withRecords(FetchResponseData response) {
+    return entries(response)
+        .filter(it -> it.records().sizeInBytes() > 0)
+        .map(it -> it.partitionIndex());
+  }
+
+  private void append(int index) {
+    ByteBuffer batch =
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer();
+    partitions
+        .table()
+        .topic(TOPIC_ID)
+        .partition(index)
+        .appends()
+        .append(
+            batch,
+            0,
+            batch.limit(),
+            (short) 1,
+            AppendOrigin.CLIENT,
+            (short) 9,
+            -1,
+            new AppendResult());
+  }
+
+  private static PartitionRecord led(int index) {
+    return new PartitionRecord()
+        .setTopicId(TOPIC_ID)
+        .setPartitionId(index)
+        .setReplicas(List.of(1, 2))
+        .setIsr(List.of(1))
+        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, new Uuid(8, 9)))
+        .setLeader(1)
+        .setLeaderEpoch(0)
+        .setPartitionEpoch(0);
+  }
+
+  private void publish(ApiMessage... records) {
+    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+    List.of(records).forEach(delta::replay);
+    var provenance = new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);
+    image = delta.apply(provenance);
+    stage
+        .server
+        .loops()
+        .getFirst()
+        .execute(() -> partitions.onImage(delta, image, new SnapshotManifest(provenance, 0)));
+    stage.pass(100);
+  }
+}
