@@ -28,8 +28,8 @@ final class RaceLoader extends ClassLoader {
   private final Set<String> targets;
   private final boolean planted;
 
-  /// @param planted whether to plant races, by removing the targets' monitors and locks, and their
-  ///   notice that a guard is released
+  /// @param planted whether to plant races, by removing the targets' monitors and locks, their
+  ///   notice that a guard is released, the atomicity of additions, and a sequence lock's check
   RaceLoader(Set<String> targets, boolean planted) {
     this.targets = targets;
     this.planted = planted;
@@ -69,6 +69,10 @@ final class RaceLoader extends ClassLoader {
             flags.andThen(MethodTransform.transformingCode(this::rewrite))));
   }
 
+  private static boolean isCall(InvokeInstruction call, String owner, String method) {
+    return call.owner().asInternalName().endsWith("/" + owner) && call.name().equalsString(method);
+  }
+
   private static boolean needsMonitor(InvokeInstruction call) {
     return call.typeSymbol().equals(ConstantDescs.MTD_void)
         && Set.of("wait", "notifyAll").contains(call.name().stringValue());
@@ -91,6 +95,15 @@ final class RaceLoader extends ClassLoader {
       code.pop().invokestatic(THREADS, "ownLock", MethodTypeDesc.of(LOCK));
     } else if (planted && element instanceof InvokeInstruction call && needsMonitor(call)) {
       code.dup().dup().monitorenter().with(call).monitorexit();
+    } else if (planted
+        && element instanceof InvokeInstruction call
+        && isCall(call, "AtomicInteger", "addAndGet")) {
+      code.invokestatic(
+          THREADS, "addAndGet", call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
+    } else if (planted
+        && element instanceof InvokeInstruction call
+        && isCall(call, "WriteRing", "has")) {
+      code.with(call).pop().iconst_1();
     } else {
       code.with(element);
     }

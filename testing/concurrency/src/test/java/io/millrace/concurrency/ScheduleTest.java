@@ -8,10 +8,13 @@ import io.millrace.directories.DirectoryScenarios;
 import io.millrace.directories.FlushScenarios;
 import io.millrace.log.compact.CompactionScenarios;
 import io.millrace.log.writeback.WriteBackScenarios;
+import io.millrace.replication.frame.FrameScenarios;
 import io.millrace.replication.limits.AccountingScenarios;
 import io.millrace.replication.partition.PartitionScenarios;
+import io.millrace.runtime.cache.CacheScenarios;
 import io.millrace.runtime.real.stall.DiskCallScenarios;
 import io.millrace.runtime.real.stall.StallScenarios;
+import io.millrace.server.api.data.ProduceScenarios;
 import io.millrace.trash.TrashScenarios;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -33,10 +36,12 @@ class ScheduleTest {
   private static final List<Method> INDEPENDENT =
       scenariosOf(
               AccountingScenarios.class,
+              CacheScenarios.class,
               CompactionScenarios.class,
               DirectoryScenarios.class,
               DiskCallScenarios.class,
               FlushScenarios.class,
+              FrameScenarios.class,
               ShardScenarios.class,
               TrashScenarios.class,
               WatermarkScenarios.class,
@@ -52,6 +57,7 @@ class ScheduleTest {
             RuntimeScenarios.class,
             RequestScenarios.class,
             PartitionScenarios.class,
+            ProduceScenarios.class,
             StallScenarios.class));
   }
 
@@ -90,6 +96,7 @@ class ScheduleTest {
           batch.stream()
               .flatMap(it -> Stream.of(it.getAnnotation(Explores.class).value()))
               .map(Class::getName)
+              .distinct()
               .collect(Collectors.joining(",")),
           batch.stream().map(ScheduleTest::name).collect(Collectors.joining(",")));
       batch.forEach(it -> EXPLORED.add(ScheduleExplorer.outcome(it, planted)));

@@ -101,4 +101,12 @@ public final class Threads implements Workers, Clock {
   public static ReentrantLock ownLock() {
     return OWN_LOCK.get();
   }
+
+  /// Loses a concurrent update.
+  public static int addAndGet(AtomicInteger counter, int delta) {
+    int sum = counter.get() + delta;
+    maySwitch();
+    counter.set(sum);
+    return sum;
+  }
 }

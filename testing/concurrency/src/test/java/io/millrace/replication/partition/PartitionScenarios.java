@@ -68,6 +68,13 @@ public final class PartitionScenarios {
     assertThat(partition.isLeader()).isFalse();
   }
 
+  /// A leader whose follower never fetches.
+  public static Partition newLeader() throws IOException {
+    Partition partition = open(VirtualWorld.builder(1).build().node("broker"));
+    elect(partition, 1, 0);
+    return partition;
+  }
+
   private static void suspend(DiskMonitor.Guard guard, Threads threads) {
     var returned = new AtomicBoolean();
     guard.onSuspend();
@@ -99,7 +106,7 @@ public final class PartitionScenarios {
     }
   }
 
-  private static ByteBuffer batch() {
+  public static ByteBuffer batch() {
     return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer();
   }
 
