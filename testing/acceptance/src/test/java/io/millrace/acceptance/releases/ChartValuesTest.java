@@ -43,7 +43,7 @@ class ChartValuesTest {
             .path("appVersion")
             .asText();
     missing.replaceAll(
-        line -> line.replaceFirst("^(StatefulSet/plain-.*/image=millrace:).*", "$1" + version));
+        line -> line.replaceFirst("^(StatefulSet/plain-.*/image=millrace:)[\\d.]+$", "$1" + version));
     missing.removeAll(render(release));
     assertThat(missing).isEmpty();
   }
