@@ -81,6 +81,12 @@ console:
   enabled: false
   hostNames: []
 
+probe:
+  # Runs `millrace probe`, with its metrics on port 9405.
+  enabled: false
+  # With auth: a secret whose key client.properties has the sasl.* settings of the probe's user.
+  secretName: ""
+
 disruptionBudget:
   enabled: true
 

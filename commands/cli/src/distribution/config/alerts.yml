@@ -4,6 +4,111 @@
 # their series to one.
 
 groups:
+  - name: millrace-service
+    rules:
+
+      # The two targets. All rules below, and grafana/service.json, read them from here.
+      - record: millrace:target
+        labels: {slo: availability}
+        expr: vector(0.9999)
+      - record: millrace:target
+        labels: {slo: latency, le: '0.01'} # seconds: 0.001, 0.002, 0.005, 0.01, ... 0.5, 1.0
+        expr: vector(0.99)
+
+      - record: millrace:slow_records_total
+        expr: >
+          millrace_probe_latency_seconds_count
+            - ignoring (le) (millrace_probe_latency_seconds_bucket and on (le) millrace:target)
+
+      # The failures per second that a target allows. With the current rate of checks, a probe that is younger than a
+      # window does not inflate that window's burn rate.
+      - record: millrace:budget_per_second
+        labels: {slo: availability}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (irate(millrace_probe_checks_total[5m]))
+            * (1 - scalar(millrace:target{slo="availability"}))
+      - record: millrace:budget_per_second
+        labels: {slo: latency}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (irate(millrace_probe_checks_total{operation="consume"}[5m]))
+            * (1 - scalar(millrace:target{slo="latency"}))
+
+      # 1 uses up the error budget exactly.
+      - record: millrace:burn_rate
+        labels: {slo: availability, window: 5m}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace_probe_failures_total[5m]))
+            / ignoring (slo) millrace:budget_per_second{slo="availability"}
+      - record: millrace:burn_rate
+        labels: {slo: latency, window: 5m}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace:slow_records_total[5m]))
+            / ignoring (slo) millrace:budget_per_second{slo="latency"}
+      - record: millrace:burn_rate
+        labels: {slo: availability, window: 30m}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace_probe_failures_total[30m]))
+            / ignoring (slo) millrace:budget_per_second{slo="availability"}
+      - record: millrace:burn_rate
+        labels: {slo: latency, window: 30m}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace:slow_records_total[30m]))
+            / ignoring (slo) millrace:budget_per_second{slo="latency"}
+      - record: millrace:burn_rate
+        labels: {slo: availability, window: 1h}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace_probe_failures_total[1h]))
+            / ignoring (slo) millrace:budget_per_second{slo="availability"}
+      - record: millrace:burn_rate
+        labels: {slo: latency, window: 1h}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace:slow_records_total[1h]))
+            / ignoring (slo) millrace:budget_per_second{slo="latency"}
+      - record: millrace:burn_rate
+        labels: {slo: availability, window: 6h}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace_probe_failures_total[6h]))
+            / ignoring (slo) millrace:budget_per_second{slo="availability"}
+      - record: millrace:burn_rate
+        labels: {slo: latency, window: 6h}
+        expr: >
+          sum by (strimzi_io_cluster, instance) (rate(millrace:slow_records_total[6h]))
+            / ignoring (slo) millrace:budget_per_second{slo="latency"}
+
+      - alert: KafkaErrorBudgetBurnsFast
+        expr: millrace:burn_rate{window="1h"} > 14.4 and ignoring (window) millrace:burn_rate{window="5m"} > 14.4
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Seen from {{ $labels.instance }}, the {{ $labels.slo }} budget of 30 days lasts less than 2.1 days.'
+
+      - alert: KafkaErrorBudgetBurns
+        expr: millrace:burn_rate{window="6h"} > 6 and ignoring (window) millrace:burn_rate{window="30m"} > 6
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Seen from {{ $labels.instance }}, the {{ $labels.slo }} budget of 30 days lasts less than 5 days.'
+
+      - alert: KafkaProbeRecordsMissing
+        expr: increase(millrace_probe_missing_records_total[30m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'The probe {{ $labels.instance }} did not receive records that the cluster had acknowledged.'
+
+      # Also a probe that checks nothing, a latency target that is no bucket, and a cluster whose probes have all
+      # left service discovery.
+      - alert: KafkaProbeDown
+        expr: >
+          up{job="millrace-probe"}
+            unless on (strimzi_io_cluster, instance) (millrace:slow_records_total
+              and on (strimzi_io_cluster, instance) millrace:budget_per_second > 0)
+          or on (strimzi_io_cluster) max by (strimzi_io_cluster) (last_over_time(up{job="millrace-probe"}[1d]))
+            unless on (strimzi_io_cluster) up{job="millrace-probe"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The probe {{ $labels.instance }} reports nothing, so availability and latency are unknown.'
+
   - name: millrace
     rules:
 
@@ -81,7 +186,7 @@ groups:
       - alert: KafkaGroupStandsStill
         expr: >
           sum by (strimzi_io_cluster, consumergroup, topic) (max by (strimzi_io_cluster, consumergroup, topic, partition) (
-            kafka_consumergroup_lag > 1 and kafka_consumer_lag_millis > 60000 and delta(kafka_consumergroup_current_offset[5m]) == 0))
+            kafka_consumergroup_lag{topic!="__millrace_probe"} > 1 and kafka_consumer_lag_millis > 60000 and delta(kafka_consumergroup_current_offset[5m]) == 0))
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -90,7 +195,7 @@ groups:
       - alert: KafkaGroupFallsBehind
         expr: >
           max by (strimzi_io_cluster, consumergroup, topic) (
-            kafka_consumer_lag_millis > 600000 and kafka_consumergroup_lag > 1 and kafka_consumergroup_current_offset)
+            kafka_consumer_lag_millis{topic!="__millrace_probe"} > 600000 and kafka_consumergroup_lag > 1 and kafka_consumergroup_current_offset)
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -52,3 +52,10 @@ scrape_configs:
       - source_labels: [__name__]
         regex: 'kafka_controller_.+|kafka_server_raft_metrics_.+|millrace_log_directory_.+|process_.+|jvm_.+'
         action: keep
+
+  # `millrace probe --listener :9405`, wherever your clients run. Remove this job if you run none.
+  - job_name: millrace-probe
+    static_configs:
+      - targets: ['127.0.0.1:9405']
+        labels:
+          strimzi_io_cluster: my-cluster

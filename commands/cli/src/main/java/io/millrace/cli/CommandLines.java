@@ -15,6 +15,7 @@ import io.millrace.cli.demo.DemoCommerce;
 import io.millrace.cli.demo.DemoRegions;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.feature.FeatureCommands;
+import io.millrace.cli.health.ProbeCommand;
 import io.millrace.cli.link.LinkCommands;
 import io.millrace.cli.load.LoadCommand;
 import io.millrace.cli.log.LogCommands;
@@ -59,6 +60,7 @@ final class CommandLines {
           "cluster",
           "health",
           "top",
+          "probe",
           "topic",
           "produce",
           "consume",
@@ -160,6 +162,7 @@ final class CommandLines {
       case "cluster" -> ClusterCommands.commandLine(console);
       case "health" -> OperateCommands.health(console);
       case "top" -> OperateCommands.top(console);
+      case "probe" -> new ProbeCommand(console);
       case "size" -> new SizeCommand(console);
       case "load" -> new CommandLine(new LoadCommand(console));
       case "bench" -> new Bench();

@@ -53,7 +53,7 @@ public final class DemoCommerce implements Callable<Integer> {
       description = "For data and logs; kept afterwards (default: a temporary directory).")
   @Nullable Path directory;
 
-  @Option(names = "--keep", description = "Leave everything running.")
+  @Option(names = "--keep", description = "Leave everything running, and start `millrace probe`.")
   boolean keep;
 
   @Option(names = "--stop", description = "Stop the processes that --keep has left in --dir.")

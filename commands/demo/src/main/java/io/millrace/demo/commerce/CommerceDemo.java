@@ -47,6 +47,7 @@ public record CommerceDemo(
     if (keep) {
       deployment.startCheckout();
       deployment.endpoints().forEach(console::note);
+      console.note("Probe       " + deployment.startProbe());
       console.note(
           "Stop it with: millrace demo commerce --stop --dir " + ShellWords.word(root.toString()));
     } else {

@@ -162,6 +162,14 @@ final class Deployment {
     processes.start(CHECKOUT, example.command(CHECKOUT));
   }
 
+  /// Returns the URL of its metrics.
+  String startProbe() throws IOException {
+    String listener = "127.0.0.1:" + FreePorts.choose(1).getFirst();
+    processes.start(
+        "probe", Launcher.millrace(List.of("probe", "-b", bootstrap(), "--listener", listener)));
+    return "http://" + listener + "/metrics";
+  }
+
   /// Stops the checkout, and compares the stores once they have caught up.
   Result.Audit audit() throws IOException, InterruptedException {
     processes.kill(CHECKOUT);

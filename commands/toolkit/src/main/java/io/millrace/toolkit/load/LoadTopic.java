@@ -1,6 +1,7 @@
 package io.millrace.toolkit.load;
 
 import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.client.DisposableTopics;
 import io.millrace.toolkit.client.Failures;
 import java.security.SecureRandom;
 import java.util.EnumSet;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -26,7 +26,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /// The topic of one load. Its name ends in 64 random bits, and it is deleted only if this object
 /// has asked for its creation. Thread-safe: a shutdown hook may delete it at any time.
 final class LoadTopic {
-  private static final String TRASH_ENABLE = "trash.enable";
   private static final String ACL_REMEDY =
       "ask for Create, Write, Read and Delete on a prefix, and name it with --topic-prefix";
   private static final Set<AclOperation> NEEDED =
@@ -52,28 +51,13 @@ final class LoadTopic {
     settings.put("min.insync.replicas", Integer.toString(Math.min(2, replicas)));
     // Frees the disks even if this process is killed.
     settings.put("retention.ms", Long.toString(TimeUnit.HOURS.toMillis(1)));
-    // Millrace would keep the deleted records for a day.
-    settings.put(TRASH_ENABLE, "false");
-    var topic = new NewTopic(name, partitions, (short) replicas);
-    try {
-      request(topic.configs(settings));
-    } catch (CommandFailure e) {
-      // Its subclasses include the refusals of authentication and authorization.
-      if (e.getCause() == null || e.getCause().getClass() != InvalidConfigurationException.class) {
-        throw e;
-      }
-      settings.remove(TRASH_ENABLE); // A broker without a trash rejects the setting.
-      request(topic.configs(settings));
-    }
-  }
-
-  private void request(NewTopic topic) {
     if (isClosed) {
       throw CommandFailure.failed("the load was stopped", "");
     }
     mayExist = true;
     try {
-      Failures.await("creating topic " + name, admin.createTopics(List.of(topic)).all());
+      DisposableTopics.create(
+          admin, new NewTopic(name, partitions, (short) replicas).configs(settings));
     } catch (CommandFailure e) {
       // After a time-out, the request may still take effect.
       mayExist = e.getCause() instanceof RetriableException;

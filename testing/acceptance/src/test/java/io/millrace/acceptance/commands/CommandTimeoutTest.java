@@ -59,6 +59,8 @@ class CommandTimeoutTest {
           consume d --share-group s -n 1
           txn list; txn describe t; txn abort --hanging; tier status
           trash list; trash restore d --execute; trash purge d --execute; scrub status; scrub start
+          feature list; feature upgrade --release-version 4.4; probe --duration 1
+          feature downgrade --feature share.version=0
           load --producers 1 --partitions 1 --rate 10 --duration 1s
           """
               .strip()

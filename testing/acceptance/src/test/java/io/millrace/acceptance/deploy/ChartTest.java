@@ -40,6 +40,7 @@ class ChartTest {
           config: {log.dirs: /tmp} | manages log.dirs
           config: {log.retention.ms: 9223372036854775807} | quote the value of log.retention.ms
           podLabels: {app.kubernetes.io/name: other} | manages app.kubernetes.io/name
+          {probe: {enabled: true}, auth: {secretName: s}} | probe.secretName
           image: {digest: latest} | digest
           """)
   void unsafeValuesAreRejected(String values, String reason) throws IOException {
@@ -54,6 +55,21 @@ class ChartTest {
             template("{image: {tag: 20261230}, auth: {secretName: s, superUsers: [a, 'User:b']}}")
                 .out())
         .contains("millrace:20261230", "super.users=User:millrace;User:a;User:b\n");
+  }
+
+  @Test
+  void theProbeGetsTheClientListenerAndNoKeyOfTheNodes() throws IOException {
+    assertThat(render("{}")).doesNotContainKey("Deployment/kafka-probe");
+    assertThat(render("probe: {enabled: true}")).containsKey("Deployment/kafka-probe");
+
+    var secured =
+        render(
+            "{probe: {enabled: true, secretName: own}, tls: {secretName: t}, auth: {secretName: users}}");
+
+    assertThat(secured.get("Deployment/kafka-probe").toString())
+        .contains(
+            ":9092,kafka-broker-2.", "security.protocol=SASL_SSL", "\"own\"", "\"key\":\"ca.crt\"")
+        .doesNotContain("users");
   }
 
   @Test

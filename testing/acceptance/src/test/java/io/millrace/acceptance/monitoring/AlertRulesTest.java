@@ -46,7 +46,9 @@ class AlertRulesTest {
     for (Scenario scenario : scenarios) {
       Alerts.SETUPS.forEach((setup, jobs) -> {
         String prefix = scenario.title.replaceAll("\\W+", "-") + "/" + setup + "/";
-        jobs.forEach(job -> scenario.series.forEach(line -> input.add(series(line, job, prefix))));
+        boolean probed = scenario.title.contains("probe");
+        (probed ? List.of("millrace-probe") : jobs)
+            .forEach(job -> scenario.series.forEach(line -> input.add(series(line, job, prefix))));
         checks.add(check(scenario.alert, "strimzi_io_cluster=~'" + prefix + ".'"));
       });
     }
@@ -96,8 +98,12 @@ class AlertRulesTest {
     String[] node = columns[1].split("/");
     return Map.of(
         "series",
-        "%s{job='%s',strimzi_io_cluster='%s',instance='%s'}"
-            .formatted(name, job, clusterPrefix + node[0], node[1]),
+        "%sjob='%s',strimzi_io_cluster='%s',instance='%s'}"
+            .formatted(
+                name.endsWith("}") ? name.replace("}", ",") : name + "{",
+                job,
+                clusterPrefix + node[0],
+                node[1]),
         "values",
         columns[2]);
   }

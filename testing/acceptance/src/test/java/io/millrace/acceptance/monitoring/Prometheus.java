@@ -69,6 +69,7 @@ final class Prometheus implements AutoCloseable {
     String targets =
         metricsPorts.stream().map(at -> "'127.0.0.1:" + at + "'").collect(Collectors.joining(", "));
     return shipped("prometheus.yml")
+        .replaceFirst("(?s)  - job_name: millrace-probe.*", "")
         .replace("'127.0.0.1:9404'", targets)
         .replace("scrape_interval: 15s", "scrape_interval: 1s");
   }

@@ -42,8 +42,8 @@ class ChartValuesTest {
             .readTree(chart().resolve("Chart.yaml").toFile())
             .path("appVersion")
             .asText();
-    missing.replaceAll(
-        line -> line.replaceFirst("^(StatefulSet/plain-.*/image=millrace:)[\\d.]+$", "$1" + version));
+    missing.replaceAll(line ->
+        line.replaceFirst("^(StatefulSet/plain-.*/image=millrace:)[\\d.]+$", "$1" + version));
     missing.removeAll(render(release));
     assertThat(missing).isEmpty();
   }
