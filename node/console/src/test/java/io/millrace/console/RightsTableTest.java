@@ -216,6 +216,13 @@ class RightsTableTest {
             """
                 .formatted(row[1], row[2], row[3], row[4]));
       }
+
+      request.put("topic", "open").put("name", "open");
+      request.put("key", "change.consent.required").put("value", "true");
+      for (String kind : List.of("set", "empty-topic")) {
+        routes.planner(kind).plan(visitor(node, "all"), request).work().run((_, _) -> {});
+      }
+      awaitText(audit, "console accept=loses-records\",\"request\":\"DeleteRecords");
     }
   }
 

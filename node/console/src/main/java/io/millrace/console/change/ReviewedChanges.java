@@ -11,6 +11,7 @@ import io.millrace.console.access.UserRequests;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.report.Reports;
 import io.millrace.management.audit.AuditedChange;
+import io.millrace.management.review.ChangeSender;
 import io.millrace.security.Caller;
 import io.millrace.server.NodeView;
 import io.millrace.spi.management.OperationContext;
@@ -58,12 +59,13 @@ record ReviewedChanges(NodeView node) {
     OperationContext context = context(visitor, api);
     CompletableFuture<?> result = node.changes().applyReviewed(context, change, accept);
     if (node.changes().sender().sendsAsNode(change)) {
+      Caller user = ChangeSender.accepting(context.caller(), accept);
       ConfigResource resource = change.resource();
       result =
           result.whenComplete((_, failure) -> {
             Errors error = failure == null ? Errors.NONE : Errors.forException(failure);
             var event = new AuditedChange(resource.type().name(), resource.name(), detail, error);
-            node.audit().ifPresent(log -> log.changed(context.caller(), event));
+            node.audit().ifPresent(log -> log.changed(user, event));
           });
     }
     UserRequests.await(result);

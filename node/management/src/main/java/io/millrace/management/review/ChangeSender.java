@@ -83,7 +83,8 @@ public record ChangeSender(
             && !brokers.isSelf(Integer.parseInt(resource.name())));
   }
 
-  private static Caller accepting(Caller user, List<String> risks) {
+  /// The caller with its consent in the client id, which the audit log records.
+  public static Caller accepting(Caller user, List<String> risks) {
     return user.withClientId(
         ClientConsent.accepting(Objects.requireNonNullElse(user.clientId(), ""), risks));
   }
