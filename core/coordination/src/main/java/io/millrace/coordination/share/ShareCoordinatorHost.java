@@ -1,6 +1,7 @@
 package io.millrace.coordination.share;
 
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,5 +90,10 @@ public final class ShareCoordinatorHost {
     if (running != null) {
       running.close();
     }
+  }
+
+  /// The loops of the shards, and of the share sessions that write to them.
+  public static List<EventLoop> loops(World world) {
+    return world.serviceLoops("shares");
   }
 }

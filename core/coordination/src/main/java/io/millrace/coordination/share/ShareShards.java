@@ -60,7 +60,7 @@ final class ShareShards {
       CoordinatorLogs logs,
       int partitions) {
     ShareCoordinatorConfig config = new ShareCoordinatorConfig(current.get());
-    ShardHosting hosting = new ShardHosting(world, world.serviceLoops("share-state"), logs);
+    ShardHosting hosting = new ShardHosting(world, ShareCoordinatorHost.loops(world), logs);
     ShareCoordinatorMetrics metrics = new ShareCoordinatorMetrics(new Metrics(hosting.time()));
     ShareCoordinatorRecordSerde records = new ShareCoordinatorRecordSerde();
     RuntimeSettings settings =

@@ -1,6 +1,7 @@
 package io.millrace.sharing.session;
 
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.sharing.ShareContext;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.partition.ShareLoop;
@@ -15,7 +16,7 @@ public final class ShareService {
 
   public ShareService(ShareContext context) {
     this.tables =
-        context.world().loops().stream()
+        ShareCoordinatorHost.loops(context.world()).stream()
             .map(loop -> new SessionTable(ShareLoop.of(context, loop)))
             .toList();
     this.limits = context.limits();

@@ -40,7 +40,7 @@ final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /// Bytes that a loop decodes in a fraction of a millisecond.
-  private static final int DECODED_ON_LOOP = 16 * 1024;
+  private static final int DECODED_ON_LOOP = 4 * 1024;
 
   private static final int FIRST_METADATA_WITH_ERROR = 13;
 

@@ -22,16 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Where a request is handled.
 enum Placement {
-  /// On its connection's loop. The work is bounded by the size of the request, whatever the size of
-  /// the node. Passing a request to a coordinator counts as bounded.
+  /// On its connection's loop, unless the request is large. The work is bounded by the size of the
+  /// request, whatever the size of the node. Passing a request to a coordinator counts as bounded.
   INLINE,
+  /// Like [#INLINE], but the handler uses the connection's state. So a large request returns to the
+  /// connection's loop after it has been decoded.
+  CONNECTION,
   /// On a request loop, in its application's turn. This is the default.
   QUEUED,
   /// Like [#QUEUED], but the work happens in a coordinator and grows with its state.
   COORDINATOR_SCAN,
   /// On a worker, because it may wait for a disk.
   BLOCKING,
-  /// On one transaction loop per connection. Brokers pipeline these requests, and order matters.
+  /// On one service loop per connection. Brokers pipeline these requests, and order matters.
   PIPELINED;
 
   private static final int MAX_INLINE_NAMES = 20;
@@ -40,37 +43,9 @@ enum Placement {
   /// The placement of an API that never waits in a queue, at any size. Null for other APIs.
   static @Nullable Placement fixed(ApiKeys api) {
     return switch (api) {
-      // These use the state of their connection.
-      case API_VERSIONS,
-          SASL_HANDSHAKE,
-          SASL_AUTHENTICATE,
-          GET_TELEMETRY_SUBSCRIPTIONS,
-          PUSH_TELEMETRY,
-          SHARE_FETCH,
-          SHARE_ACKNOWLEDGE ->
-          INLINE;
-      // These are passed to Raft or the controller. A delay could cause or prolong a failover.
-      case FETCH,
-          FETCH_SNAPSHOT,
-          VOTE,
-          BEGIN_QUORUM_EPOCH,
-          END_QUORUM_EPOCH,
-          UPDATE_RAFT_VOTER,
-          BROKER_REGISTRATION,
-          CONTROLLER_REGISTRATION,
-          BROKER_HEARTBEAT,
-          ALTER_PARTITION,
-          ASSIGN_REPLICAS_TO_DIRS,
-          ALLOCATE_PRODUCER_IDS ->
-          INLINE;
-      // Brokers pipeline these, with one partition each.
-      case INITIALIZE_SHARE_GROUP_STATE,
-          READ_SHARE_GROUP_STATE,
-          WRITE_SHARE_GROUP_STATE,
-          DELETE_SHARE_GROUP_STATE,
-          READ_SHARE_GROUP_STATE_SUMMARY ->
-          INLINE;
-      case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS -> PIPELINED;
+      // Their size is small or limited, and a delay could end a session.
+ case SASL_HANDSHAKE, SASL_AUTHENTICATE, BROKER_HEARTBEAT, ALLOCATE_PRODUCER_IDS -> INLINE;
+ case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, INITIALIZE_SHARE_GROUP_STATE, READ_SHARE_GROUP_STATE, WRITE_SHARE_GROUP_STATE, DELETE_SHARE_GROUP_STATE, READ_SHARE_GROUP_STATE_SUMMARY -> PIPELINED;
       default -> null;
     };
   }
@@ -78,7 +53,10 @@ enum Placement {
   static Placement of(ApiMessage body, TopicsImage topics) {
     ApiKeys api = ApiKeys.forId(body.apiKey());
     return switch (api) {
-      case JOIN_GROUP,
+      case API_VERSIONS, GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY, SHARE_FETCH, SHARE_ACKNOWLEDGE -> CONNECTION;
+ // These are passed to Raft or the controller.
+ case FETCH, FETCH_SNAPSHOT, VOTE, BEGIN_QUORUM_EPOCH, END_QUORUM_EPOCH, UPDATE_RAFT_VOTER, BROKER_REGISTRATION, CONTROLLER_REGISTRATION -> INLINE;
+ case JOIN_GROUP,
           SYNC_GROUP,
           HEARTBEAT,
           LEAVE_GROUP,

@@ -1,5 +1,6 @@
 package io.millrace.server.api.offload;
 
+import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
@@ -32,7 +33,9 @@ public final class RequestOffload {
   private final Supplier<MetadataImage> image;
   private final List<EventLoop> loops;
   private final List<EventLoop> transactionLoops;
-  private final RequestQueue queued;
+  private final List<EventLoop> shareLoops;
+ private final List<EventLoop> controllerLoops;
+ private final RequestQueue queued;
   private final RequestQueue scans;
   private final RequestQueue blocking;
 
@@ -43,6 +46,8 @@ public final class RequestOffload {
       List<EventLoop> transactionLoops) {
     this.image = image;
     this.transactionLoops = transactionLoops;
+ shareLoops = ShareCoordinatorHost.loops(world);
+ controllerLoops = List.of(world.serviceLoop("isr-changes"));
     loops =
         IntStream.range(0, Math.max(MIN_SLOTS, world.loops().size() / 2))
             .mapToObj(i -> world.serviceLoop("requests-" + i))
@@ -88,27 +93,33 @@ public final class RequestOffload {
   /// On the connection's loop.
   private void submit(Placement placement, Request request, Runnable work) {
     switch (placement) {
-      case INLINE -> work.run();
+      case INLINE, CONNECTION -> work.run();
       case QUEUED -> enqueue(queued, request, work);
       case COORDINATOR_SCAN -> enqueue(scans, request, work);
       case BLOCKING -> enqueue(blocking, request, work);
-      case PIPELINED ->
-          transactionLoops
-              .get(Math.floorMod(request.connection().id().hashCode(), transactionLoops.size()))
-              .execute(work);
+      case PIPELINED -> pipelineOf(request).execute(work);
     }
   }
 
-  private void enqueue(RequestQueue queue, Request request, Runnable work) {
+  private EventLoop pipelineOf(Request request) {
+ List<EventLoop> candidates = switch (request.api()) {
+  case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS -> transactionLoops;
+  case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS -> controllerLoops;
+  default -> shareLoops;
+ };
+ return candidates.get(Math.floorMod(request.connection().id().hashCode(), candidates.size()));
+}
+
+private void enqueue(RequestQueue queue, Request request, Runnable work) {
     RequestQueue.Ticket ticket = queue.add(request.application(), work);
     boolean isWrite = !ReadOnlyApis.contains(request.api());
     request.connection().whenClosed(this, () -> queue.abandon(ticket, isWrite));
   }
 
-  /// The first request loop for a caller on another thread.
-  private EventLoop currentLoop() {
-    return loops.stream().filter(EventLoop::inLoop).findFirst().orElse(loops.getFirst());
-  }
+/// Binds the request to the calling request loop, or to the first one from another thread.
+private Request moved(Request request) {
+ return OffloadedConnection.move(request, loops.stream().filter(EventLoop::inLoop).findFirst().orElse(loops.getFirst()));
+}
 
   private final class Offloading implements ApiHandler<ApiMessage> {
     private final ApiHandler<ApiMessage> handler;
@@ -134,30 +145,26 @@ public final class RequestOffload {
       Placement placement = Placement.of(body, image.get().topics());
       EventLoop origin = request.connection().loop();
       if (origin.inLoop()) {
-        if (placement == Placement.INLINE) {
-          handler.handle(request, body, out);
-        } else {
-          offload(placement, request, body, out);
-        }
-      } else if (placement == Placement.BLOCKING || placement == Placement.COORDINATOR_SCAN) {
-        // A large request has been decoded on a request loop, and belongs in another queue.
-        origin.execute(() -> offload(placement, request, body, out));
-      } else {
-        handleHere(request, body, out);
-      }
-    }
+ dispatch(placement, request, body, out);
+ return;
+}
+// A large request has been decoded on a service loop.
+switch (placement) {
+ case INLINE, QUEUED, PIPELINED -> call(moved(request), body, out);
+ case CONNECTION, COORDINATOR_SCAN, BLOCKING -> origin.execute(() -> dispatch(placement, request, body, out));
+}
+}
 
-    private void offload(Placement placement, Request request, ApiMessage body, Responder out) {
-      submit(
-          placement, request, request.connection().counted(() -> handleHere(request, body, out)));
-    }
+private void dispatch(Placement placement, Request request, ApiMessage body, Responder out) {
+ if (placement == Placement.INLINE || placement == Placement.CONNECTION) {
+  call(request, body, out);
+ } else {
+  submit(placement, request, request.connection().counted(() -> call(moved(request), body, out)));
+ }
+}
 
-    private void handleHere(Request request, ApiMessage body, Responder out) {
-      try {
-        handler.handle(OffloadedConnection.move(request, currentLoop()), body, out);
-      } catch (RuntimeException | Error e) {
-        out.fail(e);
-      }
-    }
+private void call(Request request, ApiMessage body, Responder out) {
+ try { handler.handle(request, body, out); } catch (RuntimeException | Error e) { out.fail(e); }
+}
   }
 }
