@@ -505,7 +505,7 @@ public final class NodeAssembly {
   }
 
   /// What there is to tell a monitoring system; complete after [#start].
-  List<MetricSource> metrics() {
+  public List<MetricSource> metrics() {
     return metrics;
   }
 

@@ -39,12 +39,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// with one frozen, with one dead, and without a quorum.
 @ExtendWith(InRunLoader.class)
 @Tag("slow")
-class ManagementTest {
+public class ManagementTest {
 
   private static final int NODES = 3;
 
   /// For the operations that have required parameters.
-  private static final Map<String, String> PARAMETERS =
+  public static final Map<String, String> PARAMETERS =
       Map.of(
           "change",
           "action=delete-topic&name=orders",

@@ -5,7 +5,6 @@ import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.World;
-import io.millrace.simulation.cluster.SimulatedCluster;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -16,7 +15,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a broker, without retries or timers. Any error fails the run.
+/// One connection to a broker, without retries or timers. By default, any error fails the run.
 final class Client implements ConnectionHandler {
 
   private static final int CONNECT_TIMEOUT_MS = 30_000;
@@ -28,11 +27,18 @@ final class Client implements ConnectionHandler {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private @Nullable Connection connection;
   private int correlationId;
+ private boolean lenient;
 
-  Client(World machine, EventLoop loop, String id, String host) {
+  Client(World machine, EventLoop loop, String id, String host, int port) {
     this.id = id;
     this.loop = loop;
-    machine.network().connect(loop, host, SimulatedCluster.BROKER_PORT, CONNECT_TIMEOUT_MS, this);
+    machine.network().connect(loop, host, port, CONNECT_TIMEOUT_MS, this);
+  }
+
+  /// Accepts errors, and being disconnected while idle.
+  Client lenient() {
+    lenient = true;
+    return this;
   }
 
   <T extends ApiMessage> void send(ApiMessage request, Class<T> type, Consumer<T> onResponse) {
@@ -77,7 +83,7 @@ final class Client implements ConnectionHandler {
       Pending request = pending.remove();
       AbstractResponse response =
           AbstractResponse.parseResponse(ByteBuffer.wrap(frame), request.header());
-      if (response.errorCounts().keySet().stream().anyMatch(error -> error.code() != 0)) {
+      if (!lenient && response.errorCounts().keySet().stream().anyMatch(error -> error.code() != 0)) {
         throw new AssertionError(
             id + " got " + response.errorCounts() + " for " + request.header());
       }
@@ -94,6 +100,6 @@ final class Client implements ConnectionHandler {
 
   @Override
   public void onClose(@Nullable Throwable cause) {
-    throw new AssertionError(id + " was disconnected", cause);
+    if (!lenient || !pending.isEmpty()) { throw new AssertionError(id + " was disconnected", cause); }
   }
 }

@@ -185,6 +185,11 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
             call(code, "fileCall");
           }
         }
+        case VIRTUAL + "Scheduler" -> {
+          if (name.equals("run")) {
+            call(code.aload(2), "beginTask", ClassDesc.of(EventLoop.class.getName()));
+          }
+        }
         case VIRTUAL + "VirtualLoop" -> {
           if (name.equals("execute")) {
             call(code.aload(0), "posted", ClassDesc.of(EventLoop.class.getName()));

@@ -40,16 +40,18 @@ final class LargeNode {
   private static final int CONNECTIONS = 4_000;
   private static final String HOUR_MS = "3600000";
 
-  final MeteredCluster cluster = new MeteredCluster(3, 1, 50_000, Map.of(
+  private static final Map<String, String> SETTINGS = Map.of(
       "offsets.topic.num.partitions", "1",
       "transaction.state.log.num.partitions", "1",
       "share.coordinator.state.topic.num.partitions", "1",
       "authorizer.class.name", StandardAuthorizer.class.getName(),
       "principal.builder.class", Principals.class.getName(), "super.users", KafkaPrincipal.ANONYMOUS.toString(), "allow.everyone.if.no.acl.found", "true",
       "group.consumer.session.timeout.ms", HOUR_MS,
-      "group.consumer.max.session.timeout.ms", HOUR_MS));
-  final List<TopicIdPartition> orders = cluster.createOnFirstBroker("orders", PARTITIONS);
-  private final Client client = cluster.connect(1, SimulatedCluster.BROKER_PORT, "consumer-1").lenient();
+      "group.consumer.max.session.timeout.ms", HOUR_MS);
+
+ final MeteredCluster cluster;
+ final List<TopicIdPartition> orders;
+ private final Client client;
 
   /// Clients are no super users, so that their requests search the ACLs.
   public static final class Principals extends DefaultKafkaPrincipalBuilder {
@@ -61,7 +63,10 @@ final class LargeNode {
     }
   }
 
-  LargeNode() {
+  LargeNode(int nodes) {
+ cluster = new MeteredCluster(nodes, 1, 50_000, SETTINGS);
+ orders = cluster.createOnFirstBroker("orders", PARTITIONS);
+ client = cluster.connect(1, SimulatedCluster.BROKER_PORT, "consumer-1").lenient();
     cluster.createOnFirstBroker(Topic.GROUP_METADATA_TOPIC_NAME, 1);
     cluster.createOnFirstBroker(Topic.TRANSACTION_STATE_TOPIC_NAME, 1);
     var topics = new CreateTopicsRequestData().setTimeoutMs(60_000);

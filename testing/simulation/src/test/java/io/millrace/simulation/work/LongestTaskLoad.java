@@ -32,15 +32,18 @@ final class LongestTaskLoad {
 
   private static final Set<ApiKeys> CHANGE_ALL_PARTITIONS = Set.of(ApiKeys.PRODUCE, ApiKeys.WRITE_TXN_MARKERS, ApiKeys.DELETE_RECORDS, ApiKeys.DELETE_TOPICS);
 
- private final LargeNode node = new LargeNode();
-  private final MeteredCluster cluster = node.cluster;
+ private final LargeNode node;
+ private final MeteredCluster cluster;
+ private final int nodes;
 
-  /// @param arguments how long the timers run
+ private LongestTaskLoad(int nodes) { this.nodes = nodes; this.node = new LargeNode(nodes); this.cluster = node.cluster; }
+
+  /// @param arguments the number of nodes, and how long the timers run
  static void run(List<String> arguments) {
-    var load = new LongestTaskLoad();
-    measure("setup", () -> {}); load.measureScrape();
+    var load = new LongestTaskLoad(Integer.parseInt(arguments.getFirst()));
+     load.measureScrape();
     load.measureOperations();
-    measure("timers", () -> load.cluster.runFor(Duration.parse(arguments.getFirst()).toNanos()));
+    measure("timers", () -> load.cluster.runFor(Duration.parse(arguments.getLast()).toNanos()));
     load.measureApis("broker", SimulatedCluster.BROKER_PORT);
  load.measureApis("controller", SimulatedCluster.CONTROLLER_PORT);
   }
@@ -64,10 +67,10 @@ final class LongestTaskLoad {
     }
   }
 
-  /// Through another broker, so that the large reports cross the network. Changes are planned.
+  /// Through the last broker, so that the large reports cross the network. Changes are planned.
   private void measureOperations() {
-    Client client = cluster.connect(2).lenient();
-    for (Operation<?, ?> operation : cluster.node(2).operations().registry().operations()) {
+    Client client = cluster.connect(nodes).lenient();
+    for (Operation<?, ?> operation : cluster.node(nodes).operations().registry().operations()) {
       var resource = new DescribeConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id()).setResourceName(operation.path() + "?" + ManagementTest.PARAMETERS.getOrDefault(operation.name(), ""));
       var request = new DescribeConfigsRequestData().setResources(List.of(resource));
       measure("operation." + operation.name().replace('/', '.'), () -> cluster.call(client, request, ApiMessage.class));
@@ -101,8 +104,8 @@ final class LongestTaskLoad {
   }
 
   private static void measure(String name, Runnable work) {
-    Map<String, long[]> task = Meter.longestTask(work);System.out.println("T " + name + " " + ProcessHandle.current().info().totalCpuDuration().get().toMillis());
-    System.out.println(name + "=" + Meter.total(task));
+    Map<String, long[]> task = Meter.longestTask(work);
+ System.out.println(name + "=" + Meter.total(task));
     if (CountingJvm.BY_SITE) {
       task.entrySet().stream().sorted(Comparator.comparingLong(it -> -it.getValue()[0])).limit(5).forEach(it -> System.out.println("# " + it.getValue()[0] + " " + it.getKey()));
     }

@@ -34,7 +34,38 @@ public final class Meter {
   /// A thread holds one guard at a time, and the simulator has one thread.
   private static int guardDepth;
 
+  /// The steps of the running task by site, and of the longest one so far on a connection loop.
+  private static Map<String, long[]> task = new HashMap<>();
+
+  private static Map<String, long[]> longest = Map.of();
+  private static boolean onConnectionLoop;
+  private static boolean countingTasks;
+
   private Meter() {}
+
+  /// Returns the steps, by site, of the longest task that a connection loop runs during `run`.
+  static Map<String, long[]> longestTask(Runnable run) {
+    longest = Map.of();
+    countingTasks = true;
+    run.run();
+    countingTasks = false;
+    beginTask(null);
+    return longest;
+  }
+
+  static long total(Map<String, long[]> stepsBySite) {
+    return stepsBySite.values().stream().mapToLong(it -> it[0]).sum();
+  }
+
+  /// Also ends the previous task.
+  public static void beginTask(@Nullable EventLoop loop) {
+    at(null);
+    if (!task.isEmpty()) {
+      longest = total(task) > total(longest) ? task : longest;
+      task = new HashMap<>();
+    }
+    onConnectionLoop = countingTasks && loop != null && loop.name().startsWith("loop-");
+  }
 
   /// Returns the work that product code does during `run`, by site and [Count#ordinal].
   static Map<String, long[]> measure(Runnable run) {
@@ -50,7 +81,9 @@ public final class Meter {
     CLIENTS.add(address);
   }
 
-  /// @param next an interned string
+  static boolean isClient(InetAddress address) { return CLIENTS.contains(address); }
+
+ /// @param next an interned string
   @SuppressWarnings("ReferenceEquality")
   public static void at(@Nullable String next) {
     if (next != site) {
@@ -69,6 +102,9 @@ public final class Meter {
         SITES.computeIfAbsent(next, _ -> new long[Count.values().length]);
         allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
       }
+    }
+    if (onConnectionLoop && site != null) {
+      task.computeIfAbsent(site, _ -> new long[1])[0] += steps;
     }
     steps = 0;
     site = next;

@@ -1,5 +1,7 @@
 package io.millrace.simulation.work;
 
+import io.millrace.runtime.World;
+import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Scenario;
@@ -10,6 +12,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -58,16 +62,33 @@ final class MeteredCluster {
     return "zone-" + broker % 3;
   }
 
+  NodeAssembly node(int id) {
+    return Objects.requireNonNull(cluster.nodes().get(id - 1).assembly());
+  }
+
+  World machine(int id) {
+    return cluster.nodes().get(id - 1).machine();
+  }
+
+  <T> T await(CompletableFuture<T> result) {
+    world.runUntil(result::isDone, TIMEOUT_NANOS);
+    return result.join();
+  }
+
   Client connect(int broker) {
+    return connect(broker, SimulatedCluster.BROKER_PORT, "client-" + clients);
+  }
+
+  Client connect(int broker, int port, String id) {
     int number = clients++;
     VirtualNode machine = world.node("clients-" + number % CLIENT_MACHINES);
     var loop = machine.loops().get(number / CLIENT_MACHINES % machine.loops().size());
-    return new Client(machine, loop, "client-" + number, cluster.host(broker));
+    return new Client(machine, loop, id, cluster.host(broker), port);
   }
 
   /// Creates a topic whose partitions are all led by broker 1, and followed by brokers 2 and 3.
   List<TopicIdPartition> createOnFirstBroker(String name, int partitions) {
-    return create(name, Collections.nCopies(partitions, List.of(1, 2, 3)));
+    return create(name, Collections.nCopies(partitions, List.of(1, 2, 3).subList(0, Math.min(3, cluster.size()))));
   }
 
   List<TopicIdPartition> create(String name, List<List<Integer>> replicas) {
