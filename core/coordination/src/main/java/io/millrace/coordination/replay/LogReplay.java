@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Reading blocks and a scan takes long, so both happen on a worker, one window ahead of the
 /// replay. The replay changes the shard, so it happens on the shard's loop, in steps short enough
-/// that the connections of that loop go on; the shard answers COORDINATOR_LOAD_IN_PROGRESS
+/// that the other shards of that loop go on; the shard answers COORDINATOR_LOAD_IN_PROGRESS
 /// meanwhile. Fields belong to the shard's loop, but where said.
 ///
 /// Rules, as Kafka's loader has them:

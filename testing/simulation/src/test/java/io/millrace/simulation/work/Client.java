@@ -27,7 +27,7 @@ final class Client implements ConnectionHandler {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private @Nullable Connection connection;
   private int correlationId;
- private boolean lenient;
+  private boolean lenient;
 
   Client(World machine, EventLoop loop, String id, String host, int port) {
     this.id = id;
@@ -83,7 +83,8 @@ final class Client implements ConnectionHandler {
       Pending request = pending.remove();
       AbstractResponse response =
           AbstractResponse.parseResponse(ByteBuffer.wrap(frame), request.header());
-      if (!lenient && response.errorCounts().keySet().stream().anyMatch(error -> error.code() != 0)) {
+      if (!lenient
+          && response.errorCounts().keySet().stream().anyMatch(error -> error.code() != 0)) {
         throw new AssertionError(
             id + " got " + response.errorCounts() + " for " + request.header());
       }
@@ -100,6 +101,8 @@ final class Client implements ConnectionHandler {
 
   @Override
   public void onClose(@Nullable Throwable cause) {
-    if (!lenient || !pending.isEmpty()) { throw new AssertionError(id + " was disconnected", cause); }
+    if (!lenient || !pending.isEmpty()) {
+      throw new AssertionError(id + " was disconnected", cause);
+    }
   }
 }

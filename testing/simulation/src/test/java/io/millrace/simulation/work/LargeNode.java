@@ -40,52 +40,86 @@ final class LargeNode {
   private static final int CONNECTIONS = 4_000;
   private static final String HOUR_MS = "3600000";
 
-  private static final Map<String, String> SETTINGS = Map.of(
-      "offsets.topic.num.partitions", "1",
-      "transaction.state.log.num.partitions", "1",
-      "share.coordinator.state.topic.num.partitions", "1",
-      "authorizer.class.name", StandardAuthorizer.class.getName(),
-      "principal.builder.class", Principals.class.getName(), "super.users", KafkaPrincipal.ANONYMOUS.toString(), "allow.everyone.if.no.acl.found", "true",
-      "group.consumer.session.timeout.ms", HOUR_MS,
-      "group.consumer.max.session.timeout.ms", HOUR_MS);
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "offsets.topic.num.partitions",
+          "1",
+          "transaction.state.log.num.partitions",
+          "1",
+          "share.coordinator.state.topic.num.partitions",
+          "1",
+          "authorizer.class.name",
+          StandardAuthorizer.class.getName(),
+          "principal.builder.class",
+          Principals.class.getName(),
+          "super.users",
+          KafkaPrincipal.ANONYMOUS.toString(),
+          "allow.everyone.if.no.acl.found",
+          "true",
+          "group.consumer.session.timeout.ms",
+          HOUR_MS,
+          "group.consumer.max.session.timeout.ms",
+          HOUR_MS);
 
- final MeteredCluster cluster;
- final List<TopicIdPartition> orders;
- private final Client client;
+  final MeteredCluster cluster;
+  final List<TopicIdPartition> orders;
+  private final Client client;
 
   /// Clients are no super users, so that their requests search the ACLs.
   public static final class Principals extends DefaultKafkaPrincipalBuilder {
-    public Principals() { super(null, null); }
+    public Principals() {
+      super(null, null);
+    }
 
     @Override
     public KafkaPrincipal build(AuthenticationContext context) {
-      return Meter.isClient(context.clientAddress()) ? new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "client") : KafkaPrincipal.ANONYMOUS;
+      return Meter.isClient(context.clientAddress())
+          ? new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "client")
+          : KafkaPrincipal.ANONYMOUS;
     }
   }
 
   LargeNode(int nodes) {
- cluster = new MeteredCluster(nodes, 1, 50_000, SETTINGS);
- orders = cluster.createOnFirstBroker("orders", PARTITIONS);
- client = cluster.connect(1, SimulatedCluster.BROKER_PORT, "consumer-1").lenient();
+    cluster = new MeteredCluster(nodes, 1, 50_000, SETTINGS);
+    orders = cluster.createOnFirstBroker("orders", PARTITIONS);
+    client = cluster.connect(1, SimulatedCluster.BROKER_PORT, "consumer-1").lenient();
     cluster.createOnFirstBroker(Topic.GROUP_METADATA_TOPIC_NAME, 1);
     cluster.createOnFirstBroker(Topic.TRANSACTION_STATE_TOPIC_NAME, 1);
     var topics = new CreateTopicsRequestData().setTimeoutMs(60_000);
     for (int i = 0; i < TOPICS; i++) {
-      topics.topics().add(new CreatableTopic().setName("topic-" + i).setNumPartitions(1).setReplicationFactor((short) 1));
+      topics
+          .topics()
+          .add(
+              new CreatableTopic()
+                  .setName("topic-" + i)
+                  .setNumPartitions(1)
+                  .setReplicationFactor((short) 1));
     }
     send(topics);
-    send(new CreateAclsRequestData().setCreations(IntStream.range(0, ACLS).mapToObj(LargeNode::acl).toList()));
+    send(
+        new CreateAclsRequestData()
+            .setCreations(IntStream.range(0, ACLS).mapToObj(LargeNode::acl).toList()));
     commit(GROUP, PARTITIONS);
     for (int i = 0; i < MEMBERS; i++) {
-      send(new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP).setMemberId("member-" + i).setRebalanceTimeoutMs(60_000).setSubscribedTopicNames(List.of("orders")).setTopicPartitions(List.of()));
-      send(new InitProducerIdRequestData().setTransactionalId("id-" + i).setTransactionTimeoutMs(60_000));
+      send(
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId(GROUP)
+              .setMemberId("member-" + i)
+              .setRebalanceTimeoutMs(60_000)
+              .setSubscribedTopicNames(List.of("orders"))
+              .setTopicPartitions(List.of()));
+      send(
+          new InitProducerIdRequestData()
+              .setTransactionalId("id-" + i)
+              .setTransactionTimeoutMs(60_000));
     }
     for (int i = 0; i < GROUPS; i++) {
       commit("abandoned-" + i, OFFSETS_PER_GROUP);
     }
     cluster.drain();
     for (int i = 0; i < CONNECTIONS; i++) {
-      cluster.send(cluster.connect(1).lenient(), openSession(orders.get(i)), ApiMessage.class, _ -> {});
+      cluster.send(
+          cluster.connect(1).lenient(), openSession(orders.get(i)), ApiMessage.class, _ -> {});
       if (i % 100 == 0) {
         cluster.drain();
       }
@@ -94,7 +128,9 @@ final class LargeNode {
   }
 
   void commit(String group, int partitions) {
-    var commit = (OffsetCommitRequestData) new WideRequest(ApiKeys.OFFSET_COMMIT, orders.getFirst(), partitions).build();
+    var commit =
+        (OffsetCommitRequestData)
+            new WideRequest(ApiKeys.OFFSET_COMMIT, orders.getFirst(), partitions).build();
     send(commit.setGroupId(group).setMemberId(""));
   }
 
@@ -103,12 +139,21 @@ final class LargeNode {
   }
 
   private static FetchRequestData openSession(TopicIdPartition partition) {
-    var topic = new FetchTopic().setTopicId(partition.topicId()).setPartitions(List.of(new FetchPartition().setPartition(partition.partition())));
+    var topic =
+        new FetchTopic()
+            .setTopicId(partition.topicId())
+            .setPartitions(List.of(new FetchPartition().setPartition(partition.partition())));
     return new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
   }
 
   private static AclCreation acl(int number) {
-    return new AclCreation().setResourceType(ResourceType.TOPIC.code()).setResourceName("secured-" + number).setResourcePatternType(PatternType.LITERAL.code())
-        .setPrincipal("User:" + number).setHost("*").setOperation(AclOperation.WRITE.code()).setPermissionType(AclPermissionType.ALLOW.code());
+    return new AclCreation()
+        .setResourceType(ResourceType.TOPIC.code())
+        .setResourceName("secured-" + number)
+        .setResourcePatternType(PatternType.LITERAL.code())
+        .setPrincipal("User:" + number)
+        .setHost("*")
+        .setOperation(AclOperation.WRITE.code())
+        .setPermissionType(AclPermissionType.ALLOW.code());
   }
 }

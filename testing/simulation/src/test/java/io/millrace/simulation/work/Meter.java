@@ -64,7 +64,10 @@ public final class Meter {
       longest = total(task) > total(longest) ? task : longest;
       task = new HashMap<>();
     }
-    onConnectionLoop = countingTasks && loop != null && loop.name().startsWith("loop-");
+    onConnectionLoop =
+        countingTasks
+            && loop != null
+            && (loop.name().startsWith("loop-") || loop.name().equals("control"));
   }
 
   /// Returns the work that product code does during `run`, by site and [Count#ordinal].
@@ -81,9 +84,11 @@ public final class Meter {
     CLIENTS.add(address);
   }
 
-  static boolean isClient(InetAddress address) { return CLIENTS.contains(address); }
+  static boolean isClient(InetAddress address) {
+    return CLIENTS.contains(address);
+  }
 
- /// @param next an interned string
+  /// @param next an interned string
   @SuppressWarnings("ReferenceEquality")
   public static void at(@Nullable String next) {
     if (next != site) {

@@ -88,7 +88,9 @@ final class MeteredCluster {
 
   /// Creates a topic whose partitions are all led by broker 1, and followed by brokers 2 and 3.
   List<TopicIdPartition> createOnFirstBroker(String name, int partitions) {
-    return create(name, Collections.nCopies(partitions, List.of(1, 2, 3).subList(0, Math.min(3, cluster.size()))));
+    return create(
+        name,
+        Collections.nCopies(partitions, List.of(1, 2, 3).subList(0, Math.min(3, cluster.size()))));
   }
 
   List<TopicIdPartition> create(String name, List<List<Integer>> replicas) {

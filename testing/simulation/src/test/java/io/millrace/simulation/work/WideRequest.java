@@ -57,10 +57,14 @@ record WideRequest(ApiKeys api, TopicIdPartition topic, int partitions) {
     boolean plain = field.getType() == List.class;
     Type generic = plain ? field.getGenericType() : field.getType().getGenericSuperclass();
     var element = (Class<?>) ((ParameterizedType) generic).getActualTypeArguments()[0];
-    var list = plain ? new ArrayList<>() : (Collection<Object>) field.getType().getConstructor().newInstance();
+    var list =
+        plain
+            ? new ArrayList<>()
+            : (Collection<Object>) field.getType().getConstructor().newInstance();
     int size = name.startsWith("partition") ? Math.max(1, partitions) : 1;
     for (int i = 0; i < size && !name.contains("filter"); i++) {
-      Object value = Message.class.isAssignableFrom(element) ? struct(element, i) : value(element, name, i);
+      Object value =
+          Message.class.isAssignableFrom(element) ? struct(element, i) : value(element, name, i);
       if (value != null) {
         list.add(value);
       }
@@ -80,10 +84,11 @@ record WideRequest(ApiKeys api, TopicIdPartition topic, int partitions) {
       case "topic_id" -> topic.topicId();
       case "partition", "partitions", "partition_index", "partition_indexes" -> index;
       case "resource_type" -> ConfigResource.Type.TOPIC.id();
-      case "resource_type_filter", "pattern_type_filter", "operation", "permission_type" -> AclOperation.ANY.code();
+      case "resource_type_filter", "pattern_type_filter", "operation", "permission_type" ->
+          AclOperation.ANY.code();
       case "partition_max_bytes" -> 1 << 20;
- case "replica_id" -> -1;
- case "timestamp" -> ListOffsetsRequest.LATEST_TIMESTAMP;
+      case "replica_id" -> -1;
+      case "timestamp" -> ListOffsetsRequest.LATEST_TIMESTAMP;
       case "timeout_ms", "session_timeout_ms", "transaction_timeout_ms" -> 10_000;
       default -> null;
     };

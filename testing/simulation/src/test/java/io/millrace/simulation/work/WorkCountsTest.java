@@ -24,8 +24,8 @@ class WorkCountsTest {
   /// Trees get deeper, and larger numbers take more bytes. A scan adds thousands of steps.
   private static final double MAX_GROWTH = 1.25;
 
-private static final int MAX_TASK_STEPS = 110_000;
- private static final int MAX_STEPS_PER_PARTITION = 800;
+  private static final int MAX_TASK_STEPS = 110_000;
+  private static final int MAX_STEPS_PER_PARTITION = 800;
 
   @Test
   void workPerBatchStaysWithinItsBounds() throws Exception {
@@ -51,14 +51,17 @@ private static final int MAX_TASK_STEPS = 110_000;
 
   @Test
   void noTaskOnAConnectionLoopIsLongOnALargeNode() throws Exception {
-    assertShortTasks(CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"), Set.of("Produce", "Fetch"));
+    assertShortTasks(
+        CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"), Set.of("Produce", "Fetch"));
   }
 
   /// Longer than the intervals of retention, offset expiry and idle connections.
   @Test
   @Tag("long")
   void replicationAndRareTimersAddNoOtherLongTask() throws Exception {
-    assertShortTasks(CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"), Set.of("Produce", "Fetch", "WriteTxnMarkers", "DeleteRecords", "DeleteTopics"));
+    assertShortTasks(
+        CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"),
+        Set.of("Produce", "Fetch", "WriteTxnMarkers", "DeleteRecords", "DeleteTopics"));
   }
 
   /// @param dataPlane APIs whose own task, or that of their replication, grows with the partitions
@@ -66,8 +69,15 @@ private static final int MAX_TASK_STEPS = 110_000;
   private static void assertShortTasks(Map<String, Double> counts, Set<String> dataPlane) {
     assertThat(counts).containsKeys("scrape", "timers", "operation.lag", "controller.Vote");
     assertThat(counts.get("broker.Metadata")).isPositive();
-    assertSoftly(softly -> counts.forEach((name, steps) -> softly.assertThat(steps).as("%s; -Dcounts.sites=true shows the methods", name)
-      .isLessThanOrEqualTo(dataPlane.contains(name.replace("broker.", "")) ? MAX_STEPS_PER_PARTITION * LargeNode.PARTITIONS : MAX_TASK_STEPS)));
+    assertSoftly(softly ->
+        counts.forEach((name, steps) ->
+            softly
+                .assertThat(steps)
+                .as("%s; -Dcounts.sites=true shows the methods", name)
+                .isLessThanOrEqualTo(
+                    dataPlane.contains(name.replace("broker.", ""))
+                        ? MAX_STEPS_PER_PARTITION * LargeNode.PARTITIONS
+                        : MAX_TASK_STEPS)));
   }
 
   @Test

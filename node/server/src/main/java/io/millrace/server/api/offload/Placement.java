@@ -44,8 +44,17 @@ enum Placement {
   static @Nullable Placement fixed(ApiKeys api) {
     return switch (api) {
       // Their size is small or limited, and a delay could end a session.
- case SASL_HANDSHAKE, SASL_AUTHENTICATE, BROKER_HEARTBEAT, ALLOCATE_PRODUCER_IDS -> INLINE;
- case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS, ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, INITIALIZE_SHARE_GROUP_STATE, READ_SHARE_GROUP_STATE, WRITE_SHARE_GROUP_STATE, DELETE_SHARE_GROUP_STATE, READ_SHARE_GROUP_STATE_SUMMARY -> PIPELINED;
+      case SASL_HANDSHAKE, SASL_AUTHENTICATE, BROKER_HEARTBEAT, ALLOCATE_PRODUCER_IDS -> INLINE;
+      case ADD_PARTITIONS_TO_TXN,
+          WRITE_TXN_MARKERS,
+          ALTER_PARTITION,
+          ASSIGN_REPLICAS_TO_DIRS,
+          INITIALIZE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE,
+          WRITE_SHARE_GROUP_STATE,
+          DELETE_SHARE_GROUP_STATE,
+          READ_SHARE_GROUP_STATE_SUMMARY ->
+          PIPELINED;
       default -> null;
     };
   }
@@ -53,10 +62,23 @@ enum Placement {
   static Placement of(ApiMessage body, TopicsImage topics) {
     ApiKeys api = ApiKeys.forId(body.apiKey());
     return switch (api) {
-      case API_VERSIONS, GET_TELEMETRY_SUBSCRIPTIONS, PUSH_TELEMETRY, SHARE_FETCH, SHARE_ACKNOWLEDGE -> CONNECTION;
- // These are passed to Raft or the controller.
- case FETCH, FETCH_SNAPSHOT, VOTE, BEGIN_QUORUM_EPOCH, END_QUORUM_EPOCH, UPDATE_RAFT_VOTER, BROKER_REGISTRATION, CONTROLLER_REGISTRATION -> INLINE;
- case JOIN_GROUP,
+      case API_VERSIONS,
+          GET_TELEMETRY_SUBSCRIPTIONS,
+          PUSH_TELEMETRY,
+          SHARE_FETCH,
+          SHARE_ACKNOWLEDGE ->
+          CONNECTION;
+      // These are passed to Raft or the controller.
+      case FETCH,
+          FETCH_SNAPSHOT,
+          VOTE,
+          BEGIN_QUORUM_EPOCH,
+          END_QUORUM_EPOCH,
+          UPDATE_RAFT_VOTER,
+          BROKER_REGISTRATION,
+          CONTROLLER_REGISTRATION ->
+          INLINE;
+      case JOIN_GROUP,
           SYNC_GROUP,
           HEARTBEAT,
           LEAVE_GROUP,

@@ -34,8 +34,8 @@ public final class RequestOffload {
   private final List<EventLoop> loops;
   private final List<EventLoop> transactionLoops;
   private final List<EventLoop> shareLoops;
- private final List<EventLoop> controllerLoops;
- private final RequestQueue queued;
+  private final List<EventLoop> controllerLoops;
+  private final RequestQueue queued;
   private final RequestQueue scans;
   private final RequestQueue blocking;
 
@@ -46,8 +46,8 @@ public final class RequestOffload {
       List<EventLoop> transactionLoops) {
     this.image = image;
     this.transactionLoops = transactionLoops;
- shareLoops = ShareCoordinatorHost.loops(world);
- controllerLoops = List.of(world.serviceLoop("isr-changes"));
+    shareLoops = ShareCoordinatorHost.loops(world);
+    controllerLoops = List.of(world.serviceLoop("isr-changes"));
     loops =
         IntStream.range(0, Math.max(MIN_SLOTS, world.loops().size() / 2))
             .mapToObj(i -> world.serviceLoop("requests-" + i))
@@ -102,24 +102,26 @@ public final class RequestOffload {
   }
 
   private EventLoop pipelineOf(Request request) {
- List<EventLoop> candidates = switch (request.api()) {
-  case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS -> transactionLoops;
-  case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS -> controllerLoops;
-  default -> shareLoops;
- };
- return candidates.get(Math.floorMod(request.connection().id().hashCode(), candidates.size()));
-}
+    List<EventLoop> candidates =
+        switch (request.api()) {
+          case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS -> transactionLoops;
+          case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS -> controllerLoops;
+          default -> shareLoops;
+        };
+    return candidates.get(Math.floorMod(request.connection().id().hashCode(), candidates.size()));
+  }
 
-private void enqueue(RequestQueue queue, Request request, Runnable work) {
+  private void enqueue(RequestQueue queue, Request request, Runnable work) {
     RequestQueue.Ticket ticket = queue.add(request.application(), work);
     boolean isWrite = !ReadOnlyApis.contains(request.api());
     request.connection().whenClosed(this, () -> queue.abandon(ticket, isWrite));
   }
 
-/// Binds the request to the calling request loop, or to the first one from another thread.
-private Request moved(Request request) {
- return OffloadedConnection.move(request, loops.stream().filter(EventLoop::inLoop).findFirst().orElse(loops.getFirst()));
-}
+  /// Binds the request to the calling request loop, or to the first one from another thread.
+  private Request moved(Request request) {
+    return OffloadedConnection.move(
+        request, loops.stream().filter(EventLoop::inLoop).findFirst().orElse(loops.getFirst()));
+  }
 
   private final class Offloading implements ApiHandler<ApiMessage> {
     private final ApiHandler<ApiMessage> handler;
@@ -145,26 +147,34 @@ private Request moved(Request request) {
       Placement placement = Placement.of(body, image.get().topics());
       EventLoop origin = request.connection().loop();
       if (origin.inLoop()) {
- dispatch(placement, request, body, out);
- return;
-}
-// A large request has been decoded on a service loop.
-switch (placement) {
- case INLINE, QUEUED, PIPELINED -> call(moved(request), body, out);
- case CONNECTION, COORDINATOR_SCAN, BLOCKING -> origin.execute(() -> dispatch(placement, request, body, out));
-}
-}
+        dispatch(placement, request, body, out);
+        return;
+      }
+      // A large request has been decoded on a service loop.
+      switch (placement) {
+        case INLINE, QUEUED, PIPELINED -> call(moved(request), body, out);
+        case CONNECTION, COORDINATOR_SCAN, BLOCKING ->
+            origin.execute(() -> dispatch(placement, request, body, out));
+      }
+    }
 
-private void dispatch(Placement placement, Request request, ApiMessage body, Responder out) {
- if (placement == Placement.INLINE || placement == Placement.CONNECTION) {
-  call(request, body, out);
- } else {
-  submit(placement, request, request.connection().counted(() -> call(moved(request), body, out)));
- }
-}
+    private void dispatch(Placement placement, Request request, ApiMessage body, Responder out) {
+      if (placement == Placement.INLINE || placement == Placement.CONNECTION) {
+        call(request, body, out);
+      } else {
+        submit(
+            placement,
+            request,
+            request.connection().counted(() -> call(moved(request), body, out)));
+      }
+    }
 
-private void call(Request request, ApiMessage body, Responder out) {
- try { handler.handle(request, body, out); } catch (RuntimeException | Error e) { out.fail(e); }
-}
+    private void call(Request request, ApiMessage body, Responder out) {
+      try {
+        handler.handle(request, body, out);
+      } catch (RuntimeException | Error e) {
+        out.fail(e);
+      }
+    }
   }
 }

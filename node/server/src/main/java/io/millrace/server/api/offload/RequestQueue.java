@@ -27,7 +27,6 @@ final class RequestQueue {
     void run(Runnable work, Runnable release);
   }
 
-
   /// A request's place in the queue.
   static final class Ticket {
     private final Application application;

@@ -45,7 +45,12 @@ class RequestOffloadTest {
   private final VirtualNode node = world.node("node");
   private final EventLoop loop = node.loops().getFirst();
   private final EventLoop coordinator = node.serviceLoop("coordinator");
-  private final RequestOffload offload = new RequestOffload(node, () -> MetadataImage.EMPTY, List.of(coordinator), List.of(node.serviceLoop("a"), node.serviceLoop("b")));
+  private final RequestOffload offload =
+      new RequestOffload(
+          node,
+          () -> MetadataImage.EMPTY,
+          List.of(coordinator),
+          List.of(node.serviceLoop("a"), node.serviceLoop("b")));
   private final List<String> handled = new ArrayList<>();
   private Consumer<Request> handler = request -> handled.add(request.clientId());
 
@@ -90,10 +95,11 @@ class RequestOffloadTest {
   void scansDoNotPileUpInACoordinator() {
     var backlog = new AtomicInteger();
     List<Integer> backlogs = new ArrayList<>();
-    handler = _ -> {
-      backlogs.add(backlog.incrementAndGet());
-      coordinator.execute(backlog::decrementAndGet);
-    };
+    handler =
+        _ -> {
+          backlogs.add(backlog.incrementAndGet());
+          coordinator.execute(backlog::decrementAndGet);
+        };
     run(() -> sendMany(1_000, new ListGroupsRequestData()));
 
     assertThat(backlogs).hasSize(1_000).allMatch(it -> it <= 2);
@@ -111,19 +117,27 @@ class RequestOffloadTest {
   /// The queues rely on having one request per connection.
   @Test
   void noApiThatOverlapsOthersIsQueued() {
-    assertThat(ApiKeys.values()).filteredOn(api -> Overlap.mayStart(api.id, ApiKeys.METADATA.id)).isNotEmpty().allMatch(api -> Placement.fixed(api) != null);
+    assertThat(ApiKeys.values())
+        .filteredOn(api -> Overlap.mayStart(api.id, ApiKeys.METADATA.id))
+        .isNotEmpty()
+        .allMatch(api -> Placement.fixed(api) != null);
   }
 
   @Test
   void onlyASearchByTimeMayWaitForADisk() {
     assertThat(listOffsets(ListOffsetsRequest.EARLIEST_TIMESTAMP, 50)).isEqualTo(Placement.INLINE);
-    assertThat(listOffsets(ListOffsetsRequest.LATEST_TIMESTAMP, 10_000)).isEqualTo(Placement.QUEUED);
+    assertThat(listOffsets(ListOffsetsRequest.LATEST_TIMESTAMP, 10_000))
+        .isEqualTo(Placement.QUEUED);
     assertThat(listOffsets(ListOffsetsRequest.MAX_TIMESTAMP, 1)).isEqualTo(Placement.BLOCKING);
     assertThat(listOffsets(0, 1)).isEqualTo(Placement.BLOCKING);
   }
 
   private static Placement listOffsets(long timestamp, int partitions) {
-    var topic = new ListOffsetsTopic().setPartitions(Collections.nCopies(partitions, new ListOffsetsPartition().setTimestamp(timestamp)));
+    var topic =
+        new ListOffsetsTopic()
+            .setPartitions(
+                Collections.nCopies(
+                    partitions, new ListOffsetsPartition().setTimestamp(timestamp)));
     return Placement.of(new ListOffsetsRequestData().setTopics(List.of(topic)), TopicsImage.EMPTY);
   }
 
@@ -148,23 +162,54 @@ class RequestOffloadTest {
     void send(String clientId, ApiMessage body) {
       ApiKeys api = ApiKeys.forId(body.apiKey());
       var header = new RequestHeader(api, api.latestVersion(), clientId, 0);
-      offload.around((request, _, _) -> handler.accept(request)).handle(Request.of(identity().caller(api, clientId, null), header, this, Request.ListenerRole.BROKER, 0), body, this);
+      offload
+          .around((request, _, _) -> handler.accept(request))
+          .handle(
+              Request.of(
+                  identity().caller(api, clientId, null),
+                  header,
+                  this,
+                  Request.ListenerRole.BROKER,
+                  0),
+              body,
+              this);
     }
 
-    @Override public EventLoop loop() { return loop; }
-
-    @Override public String id() { return "connection"; }
-
-    @Override public ClientIdentity identity() {
-      return new ClientIdentity(KafkaPrincipal.ANONYMOUS, new ListenerName("PLAINTEXT"), SecurityProtocol.PLAINTEXT, InetAddress.getLoopbackAddress());
+    @Override
+    public EventLoop loop() {
+      return loop;
     }
 
-    @Override public void whenClosed(Object owner, Runnable step) { onClose = step; }
+    @Override
+    public String id() {
+      return "connection";
+    }
 
-    @Override public void close() { onClose.run(); }
+    @Override
+    public ClientIdentity identity() {
+      return new ClientIdentity(
+          KafkaPrincipal.ANONYMOUS,
+          new ListenerName("PLAINTEXT"),
+          SecurityProtocol.PLAINTEXT,
+          InetAddress.getLoopbackAddress());
+    }
 
-    @Override public void respond(ApiMessage response) {}
+    @Override
+    public void whenClosed(Object owner, Runnable step) {
+      onClose = step;
+    }
 
-    @Override public void fail(Throwable cause) { throw new AssertionError(cause); }
+    @Override
+    public void close() {
+      onClose.run();
+    }
+
+    @Override
+    public void respond(ApiMessage response) {}
+
+    @Override
+    public void fail(Throwable cause) {
+      throw new AssertionError(cause);
+    }
   }
 }
