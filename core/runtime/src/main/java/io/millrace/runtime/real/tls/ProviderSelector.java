@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// [SslHandler] of the provider that suits the client.
 final class ProviderSelector extends ChannelDuplexHandler {
 
-  /// From the accept until the ClientHello has arrived.
+  /// For an incomplete ClientHello.
   private static final long HELLO_TIMEOUT_MS = 10_000;
 
-  /// For the rest. It exceeds the clients' own timeouts: in a storm every handshake is slow, and
+  /// For the first byte at a Kafka listener, and again for the rest. It exceeds the clients' own timeouts: in a storm every handshake is slow, and
   /// ending them early would let none complete.
   private static final long HANDSHAKE_TIMEOUT_MS = 60_000;
 
   private final TlsChannels providers;
+  private long waitedMs;
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
   private @Nullable Future<?> timeout;
 
@@ -43,10 +44,11 @@ final class ProviderSelector extends ChannelDuplexHandler {
   }
 
   private void onTimeout(ChannelHandlerContext context) {
+    waitedMs += HELLO_TIMEOUT_MS;
     if (!received.isReadable()
         && context.pipeline().get(HandshakeBytes.class) instanceof HandshakeBytes queued
-        && queued.heldBytes() > 0) {
-      awaitHello(context); // It has arrived, and waits for its turn.
+        && (queued.heldBytes() > 0 || waitedMs < HANDSHAKE_TIMEOUT_MS)) {
+      awaitHello(context); // The hello waits for its turn, or the client is busy.
     } else {
       select(context, 1); // The handler fails the handshake as usual.
     }
