@@ -21,6 +21,7 @@ final class ConnectionTurns {
   private final ClientAccount account;
   private final LoopScheduler scheduler;
   private final Clock clock;
+  private final Runnable flush;
   private final LoopScheduler.Task turn = new LoopScheduler.Task(this::onTurn);
 
   private WorkClass workClass = WorkClass.METADATA;
@@ -36,6 +37,7 @@ final class ConnectionTurns {
     this.account = connection.account();
     this.scheduler = connection.loop().scheduler();
     this.clock = clock;
+    this.flush = scheduled(connection::flush);
   }
 
   void beginReceive() {
@@ -128,6 +130,11 @@ final class ConnectionTurns {
         scheduler.submit(task, workClass, account.application());
       }
     };
+  }
+
+  /// Sends the encoded responses, on a busy loop in a turn.
+  void flush() {
+    flush.run();
   }
 
   void close() {

@@ -18,6 +18,10 @@ import org.slf4j.Logger;
 /// connections, and the connections that have answers to flush at the end of the current step.
 public final class LoopContext {
 
+  /// One sync can complete the requests of thousands of connections. Beyond this number, their
+  /// sends go through the scheduler.
+  private static final int UNSCHEDULED_FLUSHES = 32;
+
   private final EventLoop loop;
   private final Clock clock;
   private final LoopTraffic traffic = new LoopTraffic();
@@ -131,7 +135,12 @@ public final class LoopContext {
   private void flushAll() {
     // Flushing may unblock a connection's next requests, whose answers are flushed here too.
     for (int i = 0; i < unflushed.size(); i++) {
-      unflushed.get(i).flush();
+      WireConnection connection = unflushed.get(i);
+      if (i < UNSCHEDULED_FLUSHES) {
+        connection.flush();
+      } else {
+        connection.turns().flush();
+      }
     }
     unflushed.clear();
     if (traffic.hasAnswers()) {

@@ -141,6 +141,25 @@ class SchedulingTest {
     assertThat(handled).hasSize(100).containsOnly("write");
   }
 
+  @Test
+  void aBurstOfAcknowledgementsIsSentInTurns() {
+    TestApis apis = new TestApis();
+    stage.listen(WireStage.LISTENER, 9093, apis.table());
+    List<Client> clients = new ArrayList<>();
+    for (int i = 0; i <= 600; i++) {
+      clients.add(stage.connect("client", 9093));
+      clients.getLast().send(writes(i < 600 ? "import" : "checkout", 1, 100));
+      stage.until(() -> apis.produces.size() == clients.size());
+    }
+    LoopContext loop = stage.path.contexts().getFirst();
+    loop.mailbox().post(() -> loop.loop().scheduler().record(10 * COST_NANOS));
+    apis.produces.forEach(TestApis.HeldAnswer::release);
+
+    stage.until(() -> apis.throttles.size() == clients.size() && stage.accepted.getLast().isIdle());
+    assertThat(stage.accepted.get(599).isIdle()).isFalse();
+    stage.until(() -> clients.stream().allMatch(client -> client.frames.size() == 1));
+  }
+
   private List<ApplicationUsage> usages() {
     return stage.path.contexts().getFirst().applications().usages();
   }

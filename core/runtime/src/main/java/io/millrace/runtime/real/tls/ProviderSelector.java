@@ -18,8 +18,8 @@ final class ProviderSelector extends ChannelDuplexHandler {
   /// For an incomplete ClientHello.
   private static final long HELLO_TIMEOUT_MS = 10_000;
 
-  /// For the first byte at a Kafka listener, and again for the rest. It exceeds the clients' own timeouts: in a storm every handshake is slow, and
-  /// ending them early would let none complete.
+  /// For the first byte at a Kafka listener, and again for the rest. It exceeds the clients' own
+  /// timeouts: in a storm every handshake is slow, and ending them early would let none complete.
   private static final long HANDSHAKE_TIMEOUT_MS = 60_000;
 
   private final TlsChannels providers;
