@@ -10,6 +10,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -92,8 +94,29 @@ final class CompactedGroupsTest {
     assertThat(load()).extracting(GroupView::members).containsExactly(600);
   }
 
+  @Test
+  void aStreamsGroupKeepsItsAssignment() {
+    var subtopology = new StreamsGroupHeartbeatRequestData.Subtopology().setSubtopologyId("0").setSourceTopics(List.of("orders"));
+    var join = new StreamsGroupHeartbeatRequestData().setGroupId(GROUP).setMemberId("a").setProcessId("process").setRebalanceTimeoutMs(10_000)
+        .setTopology(new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(subtopology)))
+        .setActiveTasks(List.of()).setStandbyTasks(List.of()).setWarmupTasks(List.of());
+    cluster.with("group.streams.initial.rebalance.delay.ms", 0).start();
+    for (int i = 0; i < 2; i++) {
+      var _ = cluster.host().service().streamsGroupHeartbeat(new GroupClient(cluster).context(ApiKeys.STREAMS_GROUP_HEARTBEAT), join);
+      cluster.advance(2_000);
+    }
+    List<GroupView> before = views();
+    assertThat(before.getFirst().assigned()).isNotEmpty();
+
+    cluster.stop();
+
+    assertThat(load()).isEqualTo(before);
+  }
+
   private List<GroupView> load() {
-    cluster.start().advance(1_000);
+    cluster.start().advance(1_000); return views();}
+
+private List<GroupView> views() {
     var client = new GroupClient(cluster);
     assertThat(client.committedError(GROUP)).isEqualTo(Errors.NONE);
     var shard =

@@ -16,6 +16,7 @@ import io.millrace.simulation.link.Site;
 import io.millrace.spi.TopicGrowth;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -24,6 +25,9 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 
 /// The offsets of groups in added partitions.
 public final class GrowthScenes {
@@ -127,6 +131,37 @@ public final class GrowthScenes {
     east.commit("billing", ORDERS, 1);
     pair.reverseTo(pair.west);
     assertThat(offsets(pair.west, "billing")).startsWith(1L, 0L);
+  }
+
+  public static void aFailoverDirectlyAfterTheGrowthSkipsNothing() {
+    for (boolean mirrored : List.of(false, true)) {
+      var pair = new LinkPair(1).mirroring(Map.of());
+      var east = new SiteAdmin(pair.clusters, pair.east);
+      BooleanSupplier hasGrown = () -> pair.west.cluster.image().topics().getTopic("orders").partitions().size() == 2;
+      east.commit("billing", ORDERS, 1);
+      pair.await(() -> new SiteAdmin(pair.clusters, pair.west).committed("billing") == 1);
+      east.addPartitions("orders", 2).maybeThrow();
+      pair.await(() -> hasGrown.getAsBoolean() == mirrored);
+
+      pair.clusters.isolate(pair.east);
+      pair.failOver();
+      pair.clusters.heal();
+      pair.await(hasGrown);
+
+      assertThat(offsets(pair.west, "billing")).startsWith(1L, 0L);
+    }
+  }
+
+  public static void theValidationUsesNoMutationQuota() {
+    var c = withReader(1, Map.of());
+    var quota = new ClientQuotaAlteration(
+        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "operator-east")),
+        List.of(new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1)));
+    c.site.send(new AlterClientQuotasRequest.Builder(List.of(quota), false).build().data());
+    c.run(1);
+
+    assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.NONE);
+    assertThat(c.admin.addPartitions("orders", 5)).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
   }
 
   /// The group `billing` assigns both partitions of `orders` manually.
