@@ -96,13 +96,30 @@ final class CompactedGroupsTest {
 
   @Test
   void aStreamsGroupKeepsItsAssignment() {
-    var subtopology = new StreamsGroupHeartbeatRequestData.Subtopology().setSubtopologyId("0").setSourceTopics(List.of("orders"));
-    var join = new StreamsGroupHeartbeatRequestData().setGroupId(GROUP).setMemberId("a").setProcessId("process").setRebalanceTimeoutMs(10_000)
-        .setTopology(new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(subtopology)))
-        .setActiveTasks(List.of()).setStandbyTasks(List.of()).setWarmupTasks(List.of());
+    var subtopology =
+        new StreamsGroupHeartbeatRequestData.Subtopology()
+            .setSubtopologyId("0")
+            .setSourceTopics(List.of("orders"));
+    var join =
+        new StreamsGroupHeartbeatRequestData()
+            .setGroupId(GROUP)
+            .setMemberId("a")
+            .setProcessId("process")
+            .setRebalanceTimeoutMs(10_000)
+            .setTopology(
+                new StreamsGroupHeartbeatRequestData.Topology()
+                    .setSubtopologies(List.of(subtopology)))
+            .setActiveTasks(List.of())
+            .setStandbyTasks(List.of())
+            .setWarmupTasks(List.of());
     cluster.with("group.streams.initial.rebalance.delay.ms", 0).start();
     for (int i = 0; i < 2; i++) {
-      var _ = cluster.host().service().streamsGroupHeartbeat(new GroupClient(cluster).context(ApiKeys.STREAMS_GROUP_HEARTBEAT), join);
+      var _ =
+          cluster
+              .host()
+              .service()
+              .streamsGroupHeartbeat(
+                  new GroupClient(cluster).context(ApiKeys.STREAMS_GROUP_HEARTBEAT), join);
       cluster.advance(2_000);
     }
     List<GroupView> before = views();
@@ -114,9 +131,11 @@ final class CompactedGroupsTest {
   }
 
   private List<GroupView> load() {
-    cluster.start().advance(1_000); return views();}
+    cluster.start().advance(1_000);
+    return views();
+  }
 
-private List<GroupView> views() {
+  private List<GroupView> views() {
     var client = new GroupClient(cluster);
     assertThat(client.committedError(GROUP)).isEqualTo(Errors.NONE);
     var shard =

@@ -137,7 +137,8 @@ public final class GrowthScenes {
     for (boolean mirrored : List.of(false, true)) {
       var pair = new LinkPair(1).mirroring(Map.of());
       var east = new SiteAdmin(pair.clusters, pair.east);
-      BooleanSupplier hasGrown = () -> pair.west.cluster.image().topics().getTopic("orders").partitions().size() == 2;
+      BooleanSupplier hasGrown =
+          () -> pair.west.cluster.image().topics().getTopic("orders").partitions().size() == 2;
       east.commit("billing", ORDERS, 1);
       pair.await(() -> new SiteAdmin(pair.clusters, pair.west).committed("billing") == 1);
       east.addPartitions("orders", 2).maybeThrow();
@@ -154,9 +155,10 @@ public final class GrowthScenes {
 
   public static void theValidationUsesNoMutationQuota() {
     var c = withReader(1, Map.of());
-    var quota = new ClientQuotaAlteration(
-        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "operator-east")),
-        List.of(new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1)));
+    var quota =
+        new ClientQuotaAlteration(
+            new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "operator-east")),
+            List.of(new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1)));
     c.site.send(new AlterClientQuotasRequest.Builder(List.of(quota), false).build().data());
     c.run(1);
 
