@@ -25,7 +25,6 @@ class WorkCountsTest {
   private static final double MAX_GROWTH = 1.25;
 
   private static final int MAX_TASK_STEPS = 110_000;
-  private static final int MAX_STEPS_PER_PARTITION = 800;
 
   @Test
   void workPerBatchStaysWithinItsBounds() throws Exception {
@@ -52,7 +51,7 @@ class WorkCountsTest {
   @Test
   void noTaskOnAConnectionLoopIsLongOnALargeNode() throws Exception {
     assertShortTasks(
-        CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"), Set.of("Produce", "Fetch"));
+        CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"), Set.of("Produce", "Fetch"), 105);
   }
 
   /// Longer than the intervals of retention, offset expiry and idle connections.
@@ -61,12 +60,14 @@ class WorkCountsTest {
   void replicationAndRareTimersAddNoOtherLongTask() throws Exception {
     assertShortTasks(
         CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"),
-        Set.of("Produce", "Fetch", "WriteTxnMarkers", "DeleteRecords", "DeleteTopics"));
+        Set.of("Produce", "Fetch", "WriteTxnMarkers", "DeleteRecords", "DeleteTopics"),
+        800);
   }
 
   /// @param dataPlane APIs whose own task, or that of their replication, grows with the partitions
   ///   in the request
-  private static void assertShortTasks(Map<String, Double> counts, Set<String> dataPlane) {
+  private static void assertShortTasks(
+      Map<String, Double> counts, Set<String> dataPlane, int stepsPerPartition) {
     assertThat(counts).containsKeys("scrape", "timers", "operation.lag", "controller.Vote");
     assertThat(counts.get("broker.Metadata")).isPositive();
     assertSoftly(softly ->
@@ -76,7 +77,7 @@ class WorkCountsTest {
                 .as("%s; -Dcounts.sites=true shows the methods", name)
                 .isLessThanOrEqualTo(
                     dataPlane.contains(name.replace("broker.", ""))
-                        ? MAX_STEPS_PER_PARTITION * LargeNode.PARTITIONS
+                        ? stepsPerPartition * LargeNode.PARTITIONS
                         : MAX_TASK_STEPS)));
   }
 
