@@ -31,7 +31,9 @@ public sealed interface CutPoint {
   }
 
   /// The offset to cut at, or to begin again at. Under the partition's guard.
-  long target(PartitionLog log);
+  default long target(PartitionLog log) {
+    return asked();
+  }
 
   /// How the follower's log relates to the leader's. Under the partition's guard.
   default Comparison compare(PartitionLog log) {
@@ -148,11 +150,6 @@ public sealed interface CutPoint {
     }
 
     @Override
-    public long target(PartitionLog log) {
-      return asked;
-    }
-
-    @Override
     public void copy(PartitionLog log, int leaderEpoch) throws IOException {
       // After any other outcome, the next fetch asks from wherever the log ends.
       if (log.beginWithin(batch, leaderEpoch) instanceof AppendOutcome.Failed failed) {
@@ -169,11 +166,6 @@ public sealed interface CutPoint {
 
   /// The leader's batches do not fit the range that the start has found corrupt.
   record Unlike(long asked) implements CutPoint {
-
-    @Override
-    public long target(PartitionLog log) {
-      return asked;
-    }
 
     @Override
     public Comparison compare(PartitionLog log) {

@@ -11,10 +11,8 @@ public final class Deletions {
 
   private final Guard guard;
   private final Replica replica;
-  private final Queries queries;
 
-  Deletions(Replica replica, Queries queries) {
-    this.queries = queries;
+  Deletions(Replica replica) {
     this.guard = replica.guard();
     this.replica = replica;
   }
@@ -24,7 +22,8 @@ public final class Deletions {
   ///
   /// @return the log start offset afterwards, in [PartitionQuery#logStartOffset]
   public PartitionQuery deleteRecords(long offset) {
-    return queries.query(
+    return PartitionQuery.run(
+        replica,
         -1,
         true,
         (_, result) -> {

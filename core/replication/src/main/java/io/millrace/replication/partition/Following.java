@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Every call names the leader epoch that it belongs to, so that an answer which is overtaken by
 /// the metadata has no effect: nobody has to wait for a fetcher to stop.
-public final class Following implements AppendOutcome.Cases<Effects, FetchedOutcome> {
+public final class Following {
 
   private static final Logger LOG = LoggerFactory.getLogger(Following.class);
 
@@ -165,42 +165,23 @@ public final class Following implements AppendOutcome.Cases<Effects, FetchedOutc
     replica.suspended().appendOn(fetched.worker);
     AppendOutcome appended = follower.append(fetched, bytes);
     replica.suspended().appendOn(null);
-    FetchedOutcome outcome = appended.match(this, guard.effects());
-    if (outcome != FetchedOutcome.REFUSED) {
-      return outcome;
+    if (appended instanceof AppendOutcome.Appended batches) {
+      if (batches.lastOffset() >= batches.firstOffset()) {
+        replica.markProgress();
+      }
+      if (batches.flushDue()) {
+        guard.effects().flush();
+      }
+      return FetchedOutcome.TAKEN;
+    }
+    if (appended instanceof AppendOutcome.Failed failed) {
+      guard.effects().failDisk(failed.cause());
+      return FetchedOutcome.FAILED;
     }
     if (replica.log().isSpannedBy(bytes, fetched.recordsAt, fetched.recordsLength)) {
       return FetchedOutcome.SPANS_START;
     }
     LOG.warn("{}: fetched records are refused: {}", replica, appended);
-    return outcome;
-  }
-
-  @Override
-  public FetchedOutcome onAppended(AppendOutcome.Appended appended, Effects effects) {
-    if (appended.lastOffset() >= appended.firstOffset()) {
-      replica.markProgress();
-    }
-    if (appended.flushDue()) {
-      effects.flush();
-    }
-    return FetchedOutcome.TAKEN;
-  }
-
-  /// Only a leader looks for repeated batches.
-  @Override
-  public FetchedOutcome onDuplicate(AppendOutcome.Duplicate duplicate, Effects effects) {
     return FetchedOutcome.REFUSED;
-  }
-
-  @Override
-  public FetchedOutcome onRefused(AppendOutcome.Refused refused, Effects effects) {
-    return FetchedOutcome.REFUSED;
-  }
-
-  @Override
-  public FetchedOutcome onFailed(AppendOutcome.Failed failed, Effects effects) {
-    effects.failDisk(failed.cause());
-    return FetchedOutcome.FAILED;
   }
 }

@@ -92,7 +92,7 @@ final class GuardedView implements GuardedReplica {
 
   @Override
   public boolean isDeleted() {
-    return replica.lifecycle() instanceof Lifecycle.Deleted;
+    return replica.lifecycle() == Lifecycle.DELETED;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.millrace.replication.partition;
 import io.millrace.replication.state.IsrProposal;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.Reachability;
+import io.millrace.replication.state.ReplicaView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -165,6 +166,21 @@ sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
 
   FollowerProgress[] followers() {
     return followers;
+  }
+
+  List<ReplicaView> replicasHolding(long offset) {
+    List<ReplicaView> views = new ArrayList<>();
+    views.add(new ReplicaView(replica.brokerId(), replica.log().logEndOffset(), 0));
+    long now = host.nanos();
+    for (FollowerProgress follower : followers) {
+      if (replica.state().isInSync(follower.brokerId())
+          && follower.logEndOffset() >= offset
+          && follower.logStartOffset() <= offset) {
+        long lagMs = follower.nanosSinceCaughtUp(now) / 1_000_000;
+        views.add(new ReplicaView(follower.brokerId(), follower.logEndOffset(), lagMs));
+      }
+    }
+    return views;
   }
 
   /// A follower has everything below `fetchOffset`, which lies in this log.

@@ -4,100 +4,48 @@ package io.millrace.replication.partition;
 /// except that only an online replica leads.
 ///
 /// ```
-///  Online      --a worker begins to truncate or restart the log-->   Rewriting
-///  Rewriting   --the worker has finished-->                          Online
-///  Online      --the broker shuts down-->                            Stopped
-///  Rewriting   --the broker shuts down-->                            Stopped, still rewriting
-///  any but Deleted   --the log directory fails-->                    Offline
-///  any         --the replica leaves this broker-->                   Deleted
+///  ONLINE      --a worker begins to truncate or restart the log-->   REWRITING
+///  REWRITING   --the worker has finished-->                          ONLINE
+///  ONLINE      --the broker shuts down-->                            STOPPED
+///  REWRITING   --the broker shuts down-->                            STOPPED_REWRITING
+///  any but DELETED   --the log directory fails-->                    OFFLINE
+///  any         --the replica leaves this broker-->                   DELETED
 /// ```
 ///
-/// No transition leads back from Stopped, Offline or Deleted.
-sealed interface Lifecycle {
+/// No transition leads back from STOPPED, OFFLINE or DELETED.
+enum Lifecycle {
+  ONLINE,
+  REWRITING,
+  /// The log stays in use until it is closed.
+  STOPPED,
+  STOPPED_REWRITING,
+  OFFLINE,
+  DELETED;
 
   /// Whether the replica never leads or follows again.
-  default boolean isStopped() {
-    return true;
+  boolean isStopped() {
+    return this != ONLINE && this != REWRITING;
   }
 
   /// Whether the log's files are still there.
-  default boolean hasLog() {
-    return true;
+  boolean hasLog() {
+    return this != OFFLINE && this != DELETED;
   }
 
   /// Whether a worker changes the log without the guard, so that nothing else may use it.
-  default boolean isRewriting() {
-    return false;
+  boolean isRewriting() {
+    return this == REWRITING || this == STOPPED_REWRITING;
   }
 
-  default Lifecycle afterRewrite() {
-    return this;
+  Lifecycle afterRewrite() {
+    return this == REWRITING ? ONLINE : this == STOPPED_REWRITING ? STOPPED : this;
   }
 
-  default Lifecycle toStopped() {
-    return isStopped() ? this : new Stopped(isRewriting());
+  Lifecycle toStopped() {
+    return this == ONLINE ? STOPPED : this == REWRITING ? STOPPED_REWRITING : this;
   }
 
-  default Lifecycle toOffline() {
-    return new Offline();
-  }
-
-  default Lifecycle toDeleted() {
-    return new Deleted();
-  }
-
-  record Online() implements Lifecycle {
-    @Override
-    public boolean isStopped() {
-      return false;
-    }
-
-    Rewriting toRewriting() {
-      return new Rewriting();
-    }
-  }
-
-  record Rewriting() implements Lifecycle {
-    @Override
-    public boolean isStopped() {
-      return false;
-    }
-
-    @Override
-    public boolean isRewriting() {
-      return true;
-    }
-
-    @Override
-    public Lifecycle afterRewrite() {
-      return new Online();
-    }
-  }
-
-  /// The log stays in use until it is closed.
-  record Stopped(boolean isRewriting) implements Lifecycle {
-    @Override
-    public Lifecycle afterRewrite() {
-      return new Stopped(false);
-    }
-  }
-
-  record Offline() implements Lifecycle {
-    @Override
-    public boolean hasLog() {
-      return false;
-    }
-  }
-
-  record Deleted() implements Lifecycle {
-    @Override
-    public boolean hasLog() {
-      return false;
-    }
-
-    @Override
-    public Lifecycle toOffline() {
-      return this;
-    }
+  Lifecycle toOffline() {
+    return this == DELETED ? this : OFFLINE;
   }
 }

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Truncates or restarts a partition's log. Each operation is decided under the guard, and then
-/// blocks for the disk without it, in the state [Lifecycle.Rewriting]. So it belongs on a worker.
+/// blocks for the disk without it, in the state [Lifecycle#REWRITING]. So it belongs on a worker.
 public final class LogRewrites {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRewrites.class);

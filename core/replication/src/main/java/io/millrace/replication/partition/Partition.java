@@ -48,7 +48,6 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   private final RoleTransitions transitions;
   private final Appends appends;
   private final Reads reads;
-  private final Queries queries;
   private final Following following;
   private final Deletions deletions;
   private final LogSwap swap;
@@ -66,10 +65,9 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     this.corruption = new PartitionCorruption(replica);
     this.appends = new Appends(replica);
     this.reads = new Reads(replica, head);
-    this.queries = new Queries(replica);
     this.following = new Following(replica, head, corruption);
     this.transitions = new RoleTransitions(replica);
-    this.deletions = new Deletions(replica, queries);
+    this.deletions = new Deletions(replica);
     this.swap = new LogSwap(replica);
     this.rewrites = new LogRewrites(replica);
   }
@@ -267,18 +265,19 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   ///
   /// @param currentLeaderEpoch that the asker knows, -1 for none
   public PartitionQuery query(int currentLeaderEpoch, PartitionQuery.Question question) {
-    return queries.query(currentLeaderEpoch, true, question);
+    return PartitionQuery.run(replica, currentLeaderEpoch, true, question);
   }
 
   /// The same question to a replica that need not lead, for tools that inspect a single broker.
   public PartitionQuery queryAnyReplica(int currentLeaderEpoch, PartitionQuery.Question question) {
-    return queries.query(currentLeaderEpoch, false, question);
+    return PartitionQuery.run(replica, currentLeaderEpoch, false, question);
   }
 
   /// The replicas that a consumer could read `offset` from, the leader among them; none where this
   /// replica does not lead.
   public List<ReplicaView> replicasHolding(long offset) {
-    return queries.replicasHolding(offset);
+    return guard.inspect(replica ->
+        replica.leader() instanceof LeaderReplica it ? it.replicasHolding(offset) : List.of());
   }
 
   /// Counts the changes that a reader may wait for. Takes no guard.

@@ -163,20 +163,20 @@ public final class PartitionCorruption {
   ///
   /// @return whether it is whole now
   public boolean replace(CorruptRange range, DiskFile batches, Compactor compactor) {
-    boolean[] whole = new boolean[1];
+    boolean whole = false;
     try {
       OwnedLog log = new OwnedLog(replica.hosted(), replica.partition());
-      whole[0] = compactor.refill(log, range, batches);
-      if (whole[0]) {
+      whole = compactor.refill(log, range, batches);
+      if (whole) {
         replica.host().maintain(replica.partition(), () -> endDamageOf(range.segmentOffset()));
       }
     } catch (IOException e) {
       replica.host().onDiskFailure(replica.partition(), e);
     }
-    if (whole[0]) {
+    if (whole) {
       tellReaders();
     }
-    return whole[0];
+    return whole;
   }
 
   /// Makes a repair durable, and lets those go on who were refused the range. Blocks.

@@ -2,6 +2,9 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.LogView;
 import io.millrace.log.OffsetTimestamp;
+import io.millrace.log.format.DamagedBatchException;
+import io.millrace.log.segment.CorruptIndexException;
+import io.millrace.log.segment.IncompleteSegmentException;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,40 @@ public final class PartitionQuery {
   @FunctionalInterface
   public interface Question {
     void ask(LogView log, PartitionQuery answer) throws IOException;
+  }
+
+  /// Runs the question in a step.
+  static PartitionQuery run(
+      Replica replica, int currentLeaderEpoch, boolean leaderOnly, Question question) {
+    PartitionQuery result = new PartitionQuery();
+    replica
+        .guard()
+        .run(effects -> {
+          result.error = replica.checkEpoch(currentLeaderEpoch, true);
+          if (!leaderOnly && result.error == Errors.NOT_LEADER_OR_FOLLOWER && replica.isUsable()) {
+            result.error = Errors.NONE;
+          }
+          if (result.error == Errors.NONE) {
+            LeaderReplica leader = replica.leader();
+            result.leaderEpoch = replica.state().leaderEpoch();
+            result.highWatermark = replica.highWatermark();
+            result.lastStableOffset = replica.stableOffset();
+            result.leaderEpochStart = leader == null ? -1 : leader.epochStart();
+            try {
+              question.ask(replica.log(), result);
+            } catch (DamagedBatchException e) {
+              // The disk is sound, and so are the other logs on it.
+              result.error = Errors.CORRUPT_MESSAGE;
+            } catch (CorruptIndexException | IncompleteSegmentException e) {
+              // A worker makes the index anew. Clients take this error for a reason to ask again.
+              result.error = Errors.KAFKA_STORAGE_ERROR;
+            } catch (IOException e) {
+              effects.failDisk(e);
+              result.error = Errors.KAFKA_STORAGE_ERROR;
+            }
+          }
+        });
+    return result;
   }
 
   public Errors error() {

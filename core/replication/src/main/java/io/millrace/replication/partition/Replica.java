@@ -48,7 +48,7 @@ final class Replica {
 
   private PartitionLog log;
   private LogOffsets offsets;
-  private Lifecycle lifecycle = new Lifecycle.Online();
+  private Lifecycle lifecycle = Lifecycle.ONLINE;
   private LeaderState state = LeaderState.UNKNOWN;
   private TopicSettings settings;
   private boolean throttledAsLeader;
@@ -198,12 +198,12 @@ final class Replica {
 
   /// Whether the current step may use the log.
   boolean isUsable() {
-    return lifecycle.hasLog() && !isBusy();
+    return (lifecycle == Lifecycle.ONLINE || lifecycle == Lifecycle.STOPPED) && !suspended.any();
   }
 
   void beginRewrite() {
-    Invariant.check(lifecycle instanceof Lifecycle.Online, "only an online log is rewritten");
-    lifecycle = ((Lifecycle.Online) lifecycle).toRewriting();
+    Invariant.check(lifecycle == Lifecycle.ONLINE, "only an online log is rewritten");
+    lifecycle = Lifecycle.REWRITING;
   }
 
   void endRewrite() {
@@ -380,7 +380,7 @@ final class Replica {
   }
 
   Errors leaderError() {
-    if (lifecycle instanceof Lifecycle.Offline || suspended.isStalled()) {
+    if (lifecycle == Lifecycle.OFFLINE || suspended.isStalled()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
     return leading ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;

@@ -28,7 +28,7 @@ final class ReplicaStatus {
         replica.id().topicPartition(),
         leader != null,
         state.leader(),
-        replica.lifecycle() instanceof Lifecycle.Offline,
+        replica.lifecycle() == Lifecycle.OFFLINE,
         state.replicas().length,
         state.isr().length,
         replica.effectiveMinInSyncReplicas(),

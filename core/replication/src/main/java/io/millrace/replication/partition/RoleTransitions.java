@@ -192,7 +192,7 @@ public final class RoleTransitions {
 
   /// The partition leaves this broker, for good.
   public void retire() {
-    stop(Lifecycle::toDeleted, Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
+    stop(_ -> Lifecycle.DELETED, Errors.NOT_LEADER_OR_FOLLOWER, "it leaves this broker");
   }
 
   /// The log directory is gone.

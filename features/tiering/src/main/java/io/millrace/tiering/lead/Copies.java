@@ -76,7 +76,7 @@ final class Copies implements Duty {
     view.partition()
         .query(
             reign.leaderEpoch(),
-            (_, _) -> reign.partition().tierable().sealBelow(prefix.completeAt()));
+            (_, _) -> view.partition().tierable().sealBelow(prefix.completeAt()));
     SealedSegment next = nextSettled(view, staged.endOffset());
     if (next == null) {
       return null;
