@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.AnsweredSoon;
 import io.millrace.simulation.audit.EveryRequestAnswered;
@@ -12,6 +13,7 @@ import io.millrace.simulation.client.ClientMachine;
 import io.millrace.simulation.client.admin.ElectionOperator;
 import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.client.reader.ReadRules;
+import io.millrace.simulation.client.storm.Storms;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.CoordinatorTimes;
 import io.millrace.simulation.cluster.DurableEndHolds;
@@ -129,7 +131,7 @@ final class ClusterRun {
             ? program.scenario()
             : program.scenario().withWorkloads(Set.of());
     this.lookNanos =
-        shared && scenario.workloads().isEmpty() && !scenario.spansRegions()
+        shared && Set.of(Workload.STORMS).containsAll(scenario.workloads()) && !scenario.spansRegions()
             ? 4 * PROBE_NANOS
             : PROBE_NANOS;
     this.probe =
@@ -141,6 +143,10 @@ final class ClusterRun {
     this.leaders = new LeaderStory(timeline);
     this.agenda = agenda;
     Map<String, String> settings = shared ? SharedWork.settings(program, name) : settings(scenario);
+boolean storms = scenario.workloads().contains(Workload.STORMS);
+if (storms) {
+settings.put(Budgets.MAX_BYTES, Long.toString(Storms.BUDGET_BYTES));
+}
     this.cluster =
         new SimulatedCluster(
             world, scenario, timeline, this::mayFail, settings, shared ? name : "");
@@ -186,6 +192,9 @@ final class ClusterRun {
             ? Optional.of(new QueueWork(clientMachine, cluster, model))
             : Optional.empty();
     queue.ifPresent(work -> clients.join(List.of(work)));
+if (storms) {
+clients.join(new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick));
+}
   }
 
   private static Map<String, String> settings(Scenario scenario) {

@@ -19,6 +19,7 @@ import io.millrace.simulation.client.reader.PartitionReader;
 import io.millrace.simulation.client.reader.ReadRules;
 import io.millrace.simulation.client.rights.MemberSetUp;
 import io.millrace.simulation.client.rights.RightsClients;
+import io.millrace.simulation.client.storm.Storms;
 import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.model.ClusterView;
@@ -112,7 +113,8 @@ final class Workloads {
         addTopic(HostileClient.TOPIC, 4);
         clients.add(new HostileClient(machine, open));
       }
-      case STRANGER -> {
+      case STORMS -> addTopic(Storms.PARTITION.topic(), 1);
+case STRANGER -> {
         members.add(new MemberSetUp(machine, open, cluster.rightsOf(SignIn.MEMBER)));
         addTopic(RightsClients.LENT, 1);
         var guests =
@@ -141,7 +143,12 @@ final class Workloads {
     clients.addAll(more);
   }
 
-  void setUp() {
+  void join(Storms storms) {
+clients.add(storms);
+reports.add(storms::addFigures);
+}
+
+void setUp() {
     topics.forEach(TopicSetUp::start);
     members.forEach(MemberSetUp::start);
   }

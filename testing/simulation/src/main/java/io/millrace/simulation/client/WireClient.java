@@ -87,7 +87,7 @@ public final class WireClient implements ConnectionHandler {
   }
 
   /// Another connection to the same broker.
-  WireClient another() {
+  public WireClient another() {
     return new WireClient(world, loop, clientId, host, port, patienceMs, user);
   }
 
@@ -206,7 +206,7 @@ public final class WireClient implements ConnectionHandler {
   }
 
   /// Breaks the connection, if there is one.
-  void disconnect() {
+  public void disconnect() {
     Connection open = connection;
     if (open != null) {
       conversation.givenUp();

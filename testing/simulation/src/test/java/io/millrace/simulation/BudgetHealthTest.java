@@ -6,11 +6,17 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.budget.ProducerBudget;
+import io.millrace.runtime.budget.Budgets;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -20,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(InRunLoader.class)
 @Tag("slow")
-class ProducerBudgetTest {
+class BudgetHealthTest {
   private static final TopicPartition OFFENDER = new TopicPartition("offender", 0);
   private static final TopicPartition OTHER = new TopicPartition("other", 0);
 
@@ -45,6 +51,33 @@ class ProducerBudgetTest {
         .filteredOn(it -> it.kind().equals("producer_state_full"))
         .flatMap(HealthReport.Entry::partitions)
         .containsExactly(OFFENDER);
+  }
+
+  @Test
+  void healthNamesTheApplicationBeforeItIsRefusedAndDeletingItsGroupsHelps() {
+    var clusters = new LinkedClusters(2, 1, Map.of(Budgets.MAX_BYTES, "200000"), "east").start();
+Site site = clusters.site("east");
+    site.createTopic(OTHER.topic(), 1, Map.of());
+    var find = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any"));
+    site.send(find);
+    clusters.world.runFor(1_000_000_000L);
+    assertThat(warnings(site)).isEmpty();
+
+    List<String> groups = IntStream.range(0, 160).mapToObj(it -> "made-up-" + it).toList();
+    for (String group : groups) {
+      var commit = Requests.commit(group, site.topicId(OTHER.topic()), 0, 0);
+      assertThat(Requests.error(site.send(commit))).isEqualTo(Errors.NONE);
+    }
+    assertThat(warnings(site)).singleElement().asString().contains("the groups budget", "client id '", "group delete");
+
+    site.send(new DeleteGroupsRequestData().setGroupsNames(groups));
+    assertThat(warnings(site)).isEmpty();
+  }
+
+  private static List<HealthReport.Entry> warnings(Site site) {
+    HealthReport health = site.read(HealthReport.OPERATION, new NoParameters());
+    assertThat(health.healthy()).isTrue();
+    return health.problems().stream().filter(it -> it.kind().equals("budget_filling")).toList();
   }
 
   private static int admitted(Site site, TopicPartition partition, int producers) {
