@@ -131,7 +131,9 @@ final class ClusterRun {
             ? program.scenario()
             : program.scenario().withWorkloads(Set.of());
     this.lookNanos =
-        shared && Set.of(Workload.STORMS).containsAll(scenario.workloads()) && !scenario.spansRegions()
+        shared
+                && Set.of(Workload.STORMS).containsAll(scenario.workloads())
+                && !scenario.spansRegions()
             ? 4 * PROBE_NANOS
             : PROBE_NANOS;
     this.probe =
@@ -143,10 +145,10 @@ final class ClusterRun {
     this.leaders = new LeaderStory(timeline);
     this.agenda = agenda;
     Map<String, String> settings = shared ? SharedWork.settings(program, name) : settings(scenario);
-boolean storms = scenario.workloads().contains(Workload.STORMS);
-if (storms) {
-settings.put(Budgets.MAX_BYTES, Long.toString(Storms.BUDGET_BYTES));
-}
+    boolean storms = scenario.workloads().contains(Workload.STORMS);
+    if (storms) {
+      settings.put(Budgets.MAX_BYTES, Long.toString(Storms.BUDGET_BYTES));
+    }
     this.cluster =
         new SimulatedCluster(
             world, scenario, timeline, this::mayFail, settings, shared ? name : "");
@@ -192,9 +194,10 @@ settings.put(Budgets.MAX_BYTES, Long.toString(Storms.BUDGET_BYTES));
             ? Optional.of(new QueueWork(clientMachine, cluster, model))
             : Optional.empty();
     queue.ifPresent(work -> clients.join(List.of(work)));
-if (storms) {
-clients.join(new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick));
-}
+    if (storms) {
+      clients.join(
+          new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick));
+    }
   }
 
   private static Map<String, String> settings(Scenario scenario) {

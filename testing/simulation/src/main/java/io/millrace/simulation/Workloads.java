@@ -114,7 +114,7 @@ final class Workloads {
         clients.add(new HostileClient(machine, open));
       }
       case STORMS -> addTopic(Storms.PARTITION.topic(), 1);
-case STRANGER -> {
+      case STRANGER -> {
         members.add(new MemberSetUp(machine, open, cluster.rightsOf(SignIn.MEMBER)));
         addTopic(RightsClients.LENT, 1);
         var guests =
@@ -144,11 +144,11 @@ case STRANGER -> {
   }
 
   void join(Storms storms) {
-clients.add(storms);
-reports.add(storms::addFigures);
-}
+    clients.add(storms);
+    reports.add(storms::addFigures);
+  }
 
-void setUp() {
+  void setUp() {
     topics.forEach(TopicSetUp::start);
     members.forEach(MemberSetUp::start);
   }

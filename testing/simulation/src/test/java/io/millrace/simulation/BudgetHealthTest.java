@@ -56,7 +56,7 @@ class BudgetHealthTest {
   @Test
   void healthNamesTheApplicationBeforeItIsRefusedAndDeletingItsGroupsHelps() {
     var clusters = new LinkedClusters(2, 1, Map.of(Budgets.MAX_BYTES, "200000"), "east").start();
-Site site = clusters.site("east");
+    Site site = clusters.site("east");
     site.createTopic(OTHER.topic(), 1, Map.of());
     var find = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any"));
     site.send(find);
@@ -68,7 +68,10 @@ Site site = clusters.site("east");
       var commit = Requests.commit(group, site.topicId(OTHER.topic()), 0, 0);
       assertThat(Requests.error(site.send(commit))).isEqualTo(Errors.NONE);
     }
-    assertThat(warnings(site)).singleElement().asString().contains("the groups budget", "client id '", "group delete");
+    assertThat(warnings(site))
+        .singleElement()
+        .asString()
+        .contains("the groups budget", "client id '", "group delete");
 
     site.send(new DeleteGroupsRequestData().setGroupsNames(groups));
     assertThat(warnings(site)).isEmpty();

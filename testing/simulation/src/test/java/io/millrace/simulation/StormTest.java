@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StormTest {
   @Test
   void othersContinueBesideFloodsAndAFullBudget() {
-    RunResult result = SharedLoader.passed(1, "seconds=12 faults=none workloads=storms,idempotent,classic-group");
+    RunResult result =
+        SharedLoader.passed(1, "seconds=12 faults=none workloads=storms,idempotent,classic-group");
     assertThat(result.figures().get("requests beside floods")).isGreaterThan(20);
     assertThat(result.figures().get("bytes of made-up ids")).isGreaterThan(Storms.BUDGET_BYTES / 3);
   }
@@ -25,7 +26,7 @@ class StormTest {
   }
 
   @Tag("long")
-@ParameterizedTest
+  @ParameterizedTest
   @MethodSource("seeds")
   void invariantsHoldUnderFaults(long seed) {
     var matrix = new ScenarioMatrix("clusters=1 workloads=storms,mixed,operator");

@@ -383,9 +383,9 @@ public final class VirtualDisk implements Disk {
   }
 
   void write(VirtualFile file, ByteBuffer src, long position) throws IOException {
-if (scheduler.current() instanceof VirtualLoop loop) {
-loop.node().work(1, src.remaining());
-}
+    if (scheduler.current() instanceof VirtualLoop loop) {
+      loop.node().work(1, src.remaining());
+    }
     onMount(file.mount());
     int length = src.remaining();
     witness.on(Operation.WRITE, file.path(), length);

@@ -195,8 +195,9 @@ public final class VirtualNode implements World {
     this.periodNanos = periodNanos;
   }
 
-  /// From now on, encoding a message, reading its bytes and writing to a file occupy their loop, and advance the clock
-  /// within the step. Bytes that are sent from a file cost nothing. Both costs start at 0.
+  /// From now on, encoding a message, reading its bytes and writing to a file occupy their loop,
+  /// and advance the clock within the step. Bytes that are sent from a file cost nothing. Both
+  /// costs start at 0.
   public void setWorkTime(long messageNanos, long byteNanos) {
     this.messageNanos = messageNanos;
     this.byteNanos = byteNanos;

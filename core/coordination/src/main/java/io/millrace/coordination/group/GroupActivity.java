@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.GroupShardBridge;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
-import org.apache.kafka.coordinator.group.StoredOffsetBridge;
 
 /// The use of a group by this cluster's clients, as opposed to links.
 ///
@@ -73,7 +73,8 @@ public record GroupActivity(
     for (var topic : shard.fetchOffsets(all, Long.MAX_VALUE).topics()) {
       for (var partition : topic.partitions()) {
         var id = new TopicPartition(topic.name(), partition.partitionIndex());
-        if (StoredOffsetBridge.get(shard, group, id) instanceof OffsetAndMetadata stored
+        if (GroupShardBridge.of(shard).offset(group, id.topic(), id.partition())
+                instanceof OffsetAndMetadata stored
             && stored.committedOffset >= 0
             && copies.isCopy(group, id, stored.committedOffset) == copied) {
           commits.add(

@@ -51,8 +51,8 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import org.apache.kafka.coordinator.group.GroupServiceBridge;
+import org.apache.kafka.coordinator.group.GroupShardBridge;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
-import org.apache.kafka.coordinator.group.StoredOffsetBridge;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.image.MetadataDelta;
@@ -284,7 +284,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
 
   private boolean replacesCopy(GroupCoordinatorShard state, ImportedOffset offset) {
     TopicPartition id = offset.partition().topicPartition();
-    return StoredOffsetBridge.get(state, offset.group(), id) instanceof OffsetAndMetadata stored
+    return GroupShardBridge.of(state).offset(offset.group(), id.topic(), id.partition())
+            instanceof OffsetAndMetadata stored
         && copies.isCopy(offset.group(), id, stored.committedOffset);
   }
 

@@ -17,8 +17,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.GroupShardBridge;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
-import org.apache.kafka.coordinator.group.StoredOffsetBridge;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,8 @@ public final class InitialOffsets {
     List<CoordinatorRecord> records = new ArrayList<>();
     for (int visited = 0; groups.hasNext() && visited + records.size() < STEP_COST; visited++) {
       ListedGroup group = groups.next();
-      StoredOffsetBridge.ofGroup(state, group.groupId())
+      GroupShardBridge.of(state)
+          .offsets(group.groupId())
           .forEach((name, stored) -> {
             if (counts.get(name) instanceof Integer count
                 && topics.getTopic(name) instanceof TopicImage topic

@@ -70,7 +70,9 @@ final class BudgetHealth {
           "make the application reuse its transactional ids, lower transactional.id.expiration.ms, or raise the heap. Existing ids continue";
       default ->
           "make the application reuse and close its clients, or raise "
-              + (budget.unit().equals(Budget.BYTES) ? "the heap" : "the limit on open files and the heap");
+              + (budget.unit().equals(Budget.BYTES)
+                  ? "the heap"
+                  : "the limit on open files and the heap");
     };
   }
 

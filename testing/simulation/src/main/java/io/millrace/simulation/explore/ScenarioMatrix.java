@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 public final class ScenarioMatrix {
   private static final int SEEDS_PER_BACKGROUND_RUN = 100;
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
-private static final int SEEDS_PER_STORM_RUN = 3;
+  private static final int SEEDS_PER_STORM_RUN = 3;
 
   /// By the number of clusters.
   private static final List<Integer> REPLICATED_OF_EIGHT = List.of(7, 2, 1);
@@ -76,7 +76,9 @@ private static final int SEEDS_PER_STORM_RUN = 3;
           base.equals(Scenario.DEFAULT) && random.nextInt(SEEDS_PER_BACKGROUND_RUN) == 0
               ? Scenario.parse("workloads=background,mixed")
               : base.withWorkloads(EnumSet.of(Workload.MIXED, Workload.OPERATOR));
-      return maybeWithStorms(withSharedTopics(durabilityVaries ? mixed.withDurability(durability) : mixed, random), random);
+      return maybeWithStorms(
+          withSharedTopics(durabilityVaries ? mixed.withDurability(durability) : mixed, random),
+          random);
     }
     Scenario scenario = nodesVary ? base.withNodes(nodes) : base;
     scenario = nodesVary && spansRegions ? scenario.withRegions(3) : scenario;
@@ -93,10 +95,15 @@ private static final int SEEDS_PER_STORM_RUN = 3;
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
   }
 
-  /// Only single clusters get storms, since those runs are the cheapest, and never in place of a fault.
+  /// Only single clusters get storms, since those runs are the cheapest, and never in place of a
+  /// fault.
   private static Scenario maybeWithStorms(Scenario scenario, SplittableRandom random) {
-    Scenario storms = scenario.withWorkloads(EnumSet.of(Workload.STORMS, Workload.MIXED, Workload.OPERATOR));
-    boolean fits = scenario.clusters() == 1 && !scenario.hasDefaultTimers() && storms.possibleFaults().equals(scenario.possibleFaults());
+    Scenario storms =
+        scenario.withWorkloads(EnumSet.of(Workload.STORMS, Workload.MIXED, Workload.OPERATOR));
+    boolean fits =
+        scenario.clusters() == 1
+            && !scenario.hasDefaultTimers()
+            && storms.possibleFaults().equals(scenario.possibleFaults());
     return fits && random.nextInt(SEEDS_PER_STORM_RUN) == 0 ? storms : scenario;
   }
 

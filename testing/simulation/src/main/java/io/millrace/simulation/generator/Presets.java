@@ -82,7 +82,16 @@ public final class Presets {
           List.of(
               new Program.Client(ClientKind.PLAIN, ShareRequests.JOBS, Variant.ACKS_ONE),
               new Program.Client(ClientKind.TRANSACTIONAL, ShareRequests.JOBS));
-      case READER, ADMIN, DELETE_RECORDS, HOSTILE, STRANGER, TIERED, STORMS, MIXED, OPERATOR, BACKGROUND ->
+      case READER,
+          ADMIN,
+          DELETE_RECORDS,
+          HOSTILE,
+          STRANGER,
+          TIERED,
+          STORMS,
+          MIXED,
+          OPERATOR,
+          BACKGROUND ->
           List.of();
     };
   }

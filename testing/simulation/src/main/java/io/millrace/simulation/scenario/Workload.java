@@ -36,8 +36,9 @@ public enum Workload {
   TIERED,
   /// A share group with dead letters, whose workers freeze and crash. Runs only when named.
   QUEUE,
-/// Applications that flood a broker, whose work then takes time, and that make up ids. Not part of `all`.
-STORMS,
+  /// Applications that flood a broker, whose work then takes time, and that make up ids. Not part
+  /// of `all`.
+  STORMS,
   /// Shared topics with a random subset of all features and clients. Runs only when named.
   MIXED,
   /// Random commands on shared topics, mistakes included. Runs only when named.

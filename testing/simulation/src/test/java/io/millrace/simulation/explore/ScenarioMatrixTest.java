@@ -80,7 +80,7 @@ class ScenarioMatrixTest {
     List<Scenario> drawn = LongStream.range(0, SEEDS).mapToObj(new ScenarioMatrix("")::of).toList();
 
     assertThat(drawn).extracting(Scenario::topology).contains(Topology.values());
-assertThat(drawn).anyMatch(it -> it.workloads().contains(Workload.STORMS));
+    assertThat(drawn).anyMatch(it -> it.workloads().contains(Workload.STORMS));
     assertThat(drawn).anyMatch(Scenario::hasDefaultTimers).anyMatch(it -> !it.hasSharedTopics());
   }
 

@@ -14,7 +14,7 @@ final class Mutants {
           "serves consumers beyond the high watermark",
           "stores a repeated batch again",
           "forgets producers at a start",
-"in a storm, a busy loop serves requests as they arrive",
+          "in a storm, a busy loop serves requests as they arrive",
           "despite a clock jump, a deleted topic bypasses the trash",
           "despite transactions, the RPO stays at zero",
           "tiering counts twice what is both local and remote",
@@ -40,7 +40,7 @@ final class Mutants {
                 LateMutants.all(),
                 QueueMutants.all(),
                 SceneMutants.all(),
-StormMutants.all(),
+                StormMutants.all(),
                 TierMutants.all(),
                 TransactionMutants.all())
             .flatMap(List::stream)

@@ -67,7 +67,7 @@ final class GroupSizes {
   }
 
   long ofTopics(String group) {
-    return (long) TOPIC_BYTES * shard.topicsWithOffsets(group);
+    return (long) TOPIC_BYTES * shard.offsets(group).size();
   }
 
   static long ofProtocols(JoinGroupRequestProtocolCollection protocols) {

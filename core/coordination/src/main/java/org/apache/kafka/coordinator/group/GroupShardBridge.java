@@ -31,10 +31,16 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     offsetsByGroup = field(field(offsetManager, "offsets"), "offsetsByGroup");
   }
 
+  /// Every shard of a node extends this class.
+  public static GroupShardBridge of(GroupCoordinatorShard shard) {
+    return (GroupShardBridge) shard;
+  }
+
   public final @Nullable Group findGroup(String id) {
     return groups.get(id);
   }
 
+  /// Kafka's public methods withhold it while a transaction has a pending offset.
   public final @Nullable OffsetAndMetadata offset(String group, String topic, int partition) {
     return offsets.offset(group, topic, partition);
   }
@@ -47,10 +53,6 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
   /// By topic and partition. The maps belong to the shard.
   public final Map<String, Map<Integer, OffsetAndMetadata>> offsets(String group) {
     return offsetsByGroup.getOrDefault(group, Map.of());
-  }
-
-  public final int topicsWithOffsets(String group) {
-    return offsetsByGroup.getOrDefault(group, Map.of()).size();
   }
 
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})

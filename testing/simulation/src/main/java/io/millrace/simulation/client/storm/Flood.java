@@ -31,21 +31,28 @@ final class Flood {
     ApiMessage request(ClusterClient client) {
       return switch (this) {
         case METADATA, RECONNECT -> Requests.metadata(Storms.PARTITION.topic());
-        case FETCH -> Requests.fetch(client, Storms.PARTITION, 0, 1, 0, IsolationLevel.READ_UNCOMMITTED);
-        case PRODUCE -> Requests.produce(client, Storms.PARTITION, MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]))).setAcks((short) -1).setTimeoutMs(1_000);
+        case FETCH ->
+            Requests.fetch(client, Storms.PARTITION, 0, 1, 0, IsolationLevel.READ_UNCOMMITTED);
+        case PRODUCE ->
+            Requests.produce(
+                    client,
+                    Storms.PARTITION,
+                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])))
+                .setAcks((short) -1)
+                .setTimeoutMs(1_000);
       };
     }
   }
 
   private final Kind kind;
-private final EventLoop loop;
+  private final EventLoop loop;
   private final ApiMessage request;
   private final List<WireClient> connections = new ArrayList<>();
   private boolean stopped;
 
   Flood(Kind kind, ClusterClient client) {
     this.kind = kind;
-this.loop = client.loop();
+    this.loop = client.loop();
     this.request = kind.request(client);
   }
 
@@ -64,16 +71,19 @@ this.loop = client.loop();
   }
 
   private void send(WireClient connection) {
-    connection.send(kind.api(), request, response -> {
-      if (stopped || response == null) {
-        loop.execute(connection::disconnect);
-      } else if (kind != Kind.RECONNECT) {
-        send(connection);
-      } else if (connections.remove(connection)) {
-        loop.execute(connection::disconnect);
-        connect(connection);
-      }
-    });
+    connection.send(
+        kind.api(),
+        request,
+        response -> {
+          if (stopped || response == null) {
+            loop.execute(connection::disconnect);
+          } else if (kind != Kind.RECONNECT) {
+            send(connection);
+          } else if (connections.remove(connection)) {
+            loop.execute(connection::disconnect);
+            connect(connection);
+          }
+        });
   }
 
   /// Leaves without waiting for its responses.

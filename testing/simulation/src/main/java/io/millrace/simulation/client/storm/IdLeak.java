@@ -28,24 +28,34 @@ final class IdLeak {
   }
 
   static void create(ClusterClient client, CoordinatorType type, String id, Consumer<Errors> then) {
-    ApiMessage request = type == CoordinatorType.GROUP
-        ? Requests.commit(client, id, Storms.PARTITION, 0)
-        : new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1_000);
-    new CoordinatorLink(client, type, id).send(ApiKeys.forId(request.apiKey()), request, TIMEOUT_NANOS, it -> then.accept(Requests.error(it)));
+    ApiMessage request =
+        type == CoordinatorType.GROUP
+            ? Requests.commit(client, id, Storms.PARTITION, 0)
+            : new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1_000);
+    new CoordinatorLink(client, type, id)
+        .send(
+            ApiKeys.forId(request.apiKey()),
+            request,
+            TIMEOUT_NANOS,
+            it -> then.accept(Requests.error(it)));
   }
 
   void run() {
     if (stopped) {
       return;
     }
-    create(client, type, PADDING + attempts++, error -> {
-      if (error == Errors.NONE) {
-        accepted++;
-        run();
-      } else {
-        client.later(this::run);
-      }
-    });
+    create(
+        client,
+        type,
+        PADDING + attempts++,
+        error -> {
+          if (error == Errors.NONE) {
+            accepted++;
+            run();
+          } else {
+            client.later(this::run);
+          }
+        });
   }
 
   long acceptedBytes() {

@@ -24,8 +24,8 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 /// Runs an [IdLeak] and random [Flood]s, and reports what another application sees to
 /// [OthersContinue].
 ///
-/// During a flood, each message takes its broker a hundred times longer than in production. So a few
-/// thousand requests saturate it, and the run stays cheap.
+/// During a flood, each message takes its broker a hundred times longer than in production. So a
+/// few thousand requests saturate it, and the run stays cheap.
 public final class Storms implements SimulatedClient {
   public static final TopicPartition PARTITION = new TopicPartition("storms", 0);
   public static final long BUDGET_BYTES = 2 << 20;
@@ -37,7 +37,8 @@ public final class Storms implements SimulatedClient {
   private static final long FLOOD_NANOS = 400 * MS;
   private static final long MAX_PAUSE_NANOS = 6_000 * MS;
 
-  /// How long before a request all nodes must have been without faults. Traffic between nodes has priority, so a replica that catches up delays clients.
+  /// How long before a request all nodes must have been without faults. Traffic between nodes has
+  /// priority, so a replica that catches up delays clients.
   private static final long RECOVERY_NANOS = 1_000 * MS;
 
   private final SimulatedCluster cluster;
@@ -54,7 +55,13 @@ public final class Storms implements SimulatedClient {
   private int created;
   private boolean stopped;
 
-  public Storms(World machine, SimulatedCluster cluster, Scenario scenario, Timeline timeline, LongSupplier nanos, AnsweredSoon.Reach faultless) {
+  public Storms(
+      World machine,
+      SimulatedCluster cluster,
+      Scenario scenario,
+      Timeline timeline,
+      LongSupplier nanos,
+      AnsweredSoon.Reach faultless) {
     this.cluster = cluster;
     this.scenario = scenario;
     this.timeline = timeline;
@@ -64,7 +71,9 @@ public final class Storms implements SimulatedClient {
     random = machine.entropy().stream("storms");
     offender = new ClusterClient(machine, loop, "offender", cluster.bootstrap());
     other = new ClusterClient(machine, loop, "checkout", cluster.bootstrap());
-    leak = new IdLeak(offender, random.nextBoolean() ? CoordinatorType.GROUP : CoordinatorType.TRANSACTION);
+    leak =
+        new IdLeak(
+            offender, random.nextBoolean() ? CoordinatorType.GROUP : CoordinatorType.TRANSACTION);
   }
 
   @Override
@@ -76,7 +85,9 @@ public final class Storms implements SimulatedClient {
   private void scheduleFlood() {
     loop.schedule(
         random.nextLong(RECOVERY_NANOS, MAX_PAUSE_NANOS),
-        () -> offender.awaitTopic(PARTITION.topic(), () -> other.awaitTopic(PARTITION.topic(), this::connect)));
+        () ->
+            offender.awaitTopic(
+                PARTITION.topic(), () -> other.awaitTopic(PARTITION.topic(), this::connect)));
   }
 
   /// New connections from one address are one application until they send a request, so the other
@@ -87,7 +98,9 @@ public final class Storms implements SimulatedClient {
     }
     int broker = other.leader(PARTITION);
     if (offender.knows(broker) && broker <= cluster.nodes().size()) {
-      other.broker(broker).send(ApiKeys.METADATA, Requests.metadata(PARTITION.topic()), _ -> flood(broker));
+      other
+          .broker(broker)
+          .send(ApiKeys.METADATA, Requests.metadata(PARTITION.topic()), _ -> flood(broker));
     } else {
       scheduleFlood();
     }
@@ -95,18 +108,20 @@ public final class Storms implements SimulatedClient {
 
   private void flood(int broker) {
     Flood.Kind kind = randomKind();
-    
+
     timeline.tell("offender", "a " + Words.of(kind) + " flood at broker " + broker);
     VirtualNode process = cluster.nodes().get(broker - 1).machine();
     process.setWorkTime(MESSAGE_NANOS, BYTE_NANOS);
     var flood = new Flood(kind, offender);
     flood.start(offender.broker(broker), CONNECTIONS);
     probe(broker, kind, nanos.getAsLong() + FLOOD_NANOS);
-    loop.schedule(FLOOD_NANOS, () -> {
-      flood.stop();
-      process.setWorkTime(0, 0);
-      scheduleFlood();
-    });
+    loop.schedule(
+        FLOOD_NANOS,
+        () -> {
+          flood.stop();
+          process.setWorkTime(0, 0);
+          scheduleFlood();
+        });
   }
 
   private Flood.Kind randomKind() {
@@ -114,9 +129,13 @@ public final class Storms implements SimulatedClient {
     return isChecked(kind) ? kind : Flood.Kind.FETCH;
   }
 
-  /// A write also waits for syncs and followers. Those can release all writes of a flood at once, and their responses take no turns.
+  /// A write also waits for syncs and followers. Those can release all writes of a flood at once,
+  /// and their responses take no turns.
   private boolean isChecked(Flood.Kind kind) {
-    return kind != Flood.Kind.PRODUCE || (scenario.durability() == Durability.PAGE_CACHE && !scenario.spansRegions() && cluster.faultLog().injections().isEmpty());
+    return kind != Flood.Kind.PRODUCE
+        || (scenario.durability() == Durability.PAGE_CACHE
+            && !scenario.spansRegions()
+            && cluster.faultLog().injections().isEmpty());
   }
 
   private void probe(int broker, Flood.Kind storm, long untilNanos) {
@@ -125,15 +144,23 @@ public final class Storms implements SimulatedClient {
       return;
     }
     Flood.Kind kind = randomKind();
-    other.broker(broker).send(kind.api(), kind.request(other), _ -> {
-      if (!scenario.spansRegions()
-          && cluster.nodes().stream().allMatch(it -> faultless.isSound(it.id(), sentNanos - RECOVERY_NANOS))
-          && isChecked(kind) && isChecked(storm)) {
-        checkedWaits++;
-        OthersContinue.checkWait(broker, kind.api(), (nanos.getAsLong() - sentNanos) / MS, Words.of(storm));
-      }
-      loop.schedule(10 * MS, () -> probe(broker, storm, untilNanos));
-    });
+    other
+        .broker(broker)
+        .send(
+            kind.api(),
+            kind.request(other),
+            _ -> {
+              if (!scenario.spansRegions()
+                  && cluster.nodes().stream()
+                      .allMatch(it -> faultless.isSound(it.id(), sentNanos - RECOVERY_NANOS))
+                  && isChecked(kind)
+                  && isChecked(storm)) {
+                checkedWaits++;
+                OthersContinue.checkWait(
+                    broker, kind.api(), (nanos.getAsLong() - sentNanos) / MS, Words.of(storm));
+              }
+              loop.schedule(10 * MS, () -> probe(broker, storm, untilNanos));
+            });
   }
 
   /// The cluster has recovered from all faults.
@@ -142,24 +169,33 @@ public final class Storms implements SimulatedClient {
     stopped = true;
     leak.stop();
     // In a larger cluster, no broker replicates all shards.
-    OthersContinue.checkAccepted(leak.acceptedBytes(), BUDGET_BYTES * scenario.nodes() / scenario.replicas());
-    loop.execute(() -> other.awaitTopic(PARTITION.topic(), () -> {
-      create(CoordinatorType.GROUP, nanos.getAsLong());
-      create(CoordinatorType.TRANSACTION, nanos.getAsLong());
-    }));
+    OthersContinue.checkAccepted(
+        leak.acceptedBytes(), BUDGET_BYTES * scenario.nodes() / scenario.replicas());
+    loop.execute(() ->
+        other.awaitTopic(
+            PARTITION.topic(),
+            () -> {
+              create(CoordinatorType.GROUP, nanos.getAsLong());
+              create(CoordinatorType.TRANSACTION, nanos.getAsLong());
+            }));
   }
 
   private void create(CoordinatorType type, long sinceNanos) {
-    // A short id could fit into what the offender's last one left. Replicated clusters have too little space for a long one.
-String id = scenario.nodes() == 1 ? IdLeak.PADDING + "checkout" : "checkout";
-IdLeak.create(other, type, id, error -> {
-      if (error == Errors.NONE) {
-        created++;
-      } else {
-        OthersContinue.checkRefusal(Words.of(type), (nanos.getAsLong() - sinceNanos) / MS);
-        other.later(() -> create(type, sinceNanos));
-      }
-    });
+    // A short id could fit into what the offender's last one left. Replicated clusters have too
+    // little space for a long one.
+    String id = scenario.nodes() == 1 ? IdLeak.PADDING + "checkout" : "checkout";
+    IdLeak.create(
+        other,
+        type,
+        id,
+        error -> {
+          if (error == Errors.NONE) {
+            created++;
+          } else {
+            OthersContinue.checkRefusal(Words.of(type), (nanos.getAsLong() - sinceNanos) / MS);
+            other.later(() -> create(type, sinceNanos));
+          }
+        });
   }
 
   @Override
