@@ -24,6 +24,7 @@ const calls = (state) => ({
   groups: (q) => cluster.groups(state, q),
   group: (q) => cluster.group(q.get('id')),
   brokers: () => cluster.brokers(state),
+  clients: () => ({ rows: [], truncated: false, missingBrokers: [] }),
   links: () => ({ rows: [], mirrors: [] }),
   trash: () => ({ rows: [], total: 0, warnings: [] }),
   access: (q) => cluster.access(q),

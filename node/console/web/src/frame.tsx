@@ -18,6 +18,7 @@ const PAGES = [
   ['', 'Overview'],
   ['topics', 'Topics'],
   ['groups', 'Groups'],
+  ['clients', 'Clients'],
   ['brokers', 'Brokers'],
   ['links', 'Links'],
   ['trash', 'Trash'],

@@ -38,7 +38,11 @@ export function Overview() {
             </section>
           </div>
           <h2>Changes today</h2>
-          <ChangeRows changes={now.changes} short />
+          {now.changesKnown === false ? (
+            <p class="soft">Unknown. This needs an audit log (audit.log.file or audit.log.topic) and Describe on the cluster.</p>
+          ) : (
+            <ChangeRows changes={now.changes} short />
+          )}
         </>
       )}
     </Answer>

@@ -5,6 +5,7 @@ import { Access } from './access';
 import { BrokerSettings } from './broker-settings';
 import { Brokers } from './brokers';
 import { Changes } from './changes';
+import { Clients } from './clients';
 import { Group } from './group';
 import { Groups } from './groups';
 import { Links } from './links';
@@ -27,6 +28,8 @@ export function Page() {
       return query.has('g') ? <Group id={query.get('g')!} key={query.get('g')} /> : <Groups />;
     case 'brokers':
       return query.has('settings') ? <BrokerSettings id={query.get('settings')!} key={query.get('settings')} /> : <Brokers />;
+    case 'clients':
+      return <Clients />;
     case 'links':
       return <Links />;
     case 'trash':

@@ -93,6 +93,7 @@ export interface Overview {
   brokers: Broker[];
   groups?: GroupRow[];
   changes: Change[];
+  changesKnown?: boolean;
 }
 
 export interface TopicRow {

@@ -65,6 +65,7 @@ final class CommandLines {
           "produce",
           "consume",
           "group",
+          "client",
           "config",
           "acl",
           "quota",
@@ -172,6 +173,7 @@ final class CommandLines {
       case "consume" -> new CommandLine(new ConsumeCommand(console));
       case "group" -> ClientCommands.group(console);
       case "config" -> ClientCommands.config(console);
+      case "client" -> OperateCommands.client(console);
       case "acl" -> AclCommands.commandLine(console);
       case "quota" -> QuotaCommands.commandLine(console);
       case "user" -> UserCommands.commandLine(console);

@@ -18,6 +18,7 @@ import io.millrace.cli.quorum.QuorumAdd;
 import io.millrace.cli.quorum.QuorumDescribe;
 import io.millrace.cli.quorum.QuorumRecover;
 import io.millrace.cli.quorum.QuorumRemove;
+import io.millrace.cli.top.ClientList;
 import io.millrace.cli.top.TopCommand;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
@@ -34,6 +35,12 @@ public final class OperateCommands {
   /// `millrace top`.
   public static CommandLine top(Console console) {
     return new CommandLine(new TopCommand(console));
+  }
+
+  /// `millrace client`.
+  public static CommandLine client(Console console) {
+    return CommandGroup.of("client", "List the applications that use the cluster.")
+        .addSubcommand(new ClientList(console));
   }
 
   /// `millrace partition`.

@@ -15,6 +15,7 @@ import io.millrace.console.change.ChangeLog;
 import io.millrace.console.change.Planners;
 import io.millrace.console.change.Plans;
 import io.millrace.console.change.TrashCalls;
+import io.millrace.console.cluster.ClientsCall;
 import io.millrace.console.cluster.ClusterCalls;
 import io.millrace.console.cluster.LinksCall;
 import io.millrace.console.cluster.SessionCall;
@@ -219,6 +220,7 @@ public final class WebConsole implements AutoCloseable {
     GroupCalls groups = new GroupCalls(watch);
     groups.addTo(routes);
     routes
+        .get("clients", new ClientsCall(node))
         .get("links", new LinksCall(node))
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));

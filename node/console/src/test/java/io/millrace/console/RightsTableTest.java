@@ -105,6 +105,7 @@ class RightsTableTest {
       groups                                 | less  | all  | all   | all    | all      | all   | less  | all  | all
       group id=payday                        | less  | all  | all   | all    | all      | all   | 404   | all  | all
       brokers                                | all   | all  | all   | all    | all      | all   | all   | all  | less
+      clients                                | all   | all  | all   | all    | all      | all   | all   | all  | 403
       links                                  | all   | all  | all   | all    | all      | all   | all   | all  | 403
       access                                 | all   | all  | all   | all    | all      | all   | all   | all  | 403
       changes                                | less  | all  | all   | all    | all      | all   | less  | all  | 403

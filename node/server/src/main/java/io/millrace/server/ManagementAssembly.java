@@ -5,6 +5,7 @@ import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CapacityStatus;
+import io.millrace.admin.report.ClientReport;
 import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.ImpairedDisk;
@@ -33,6 +34,7 @@ import io.millrace.management.ScrubOperations;
 import io.millrace.management.SettingReports;
 import io.millrace.management.TrafficReports;
 import io.millrace.management.VoterRackProbe;
+import io.millrace.management.clients.ClientReports;
 import io.millrace.management.hot.HotPartitions;
 import io.millrace.management.lag.GroupFigures;
 import io.millrace.management.lag.GroupReports;
@@ -179,6 +181,7 @@ final class ManagementAssembly {
     registry.remote(BrokerReports.FETCH_POSITIONS);
     registry.remote(SettingWarning.OPERATION);
     registry.remote(ClockStatus.OPERATION);
+    registry.remote(ClientReport.OPERATION);
     registry.remote(ImpairedDisk.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
@@ -205,6 +208,8 @@ final class ManagementAssembly {
     var traffic = new TrafficReports(partitions, path, world.clock(), loop);
     onClose.add(traffic::close);
     traffic.register(registry);
+    var clients = new ClientReports(path, world.budgets(), loop);
+    clients.register(registry);
     new CapacityReports(partitions, world.budgets(), world.workers()).register(registry);
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);

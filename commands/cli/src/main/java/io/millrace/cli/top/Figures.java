@@ -1,6 +1,8 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.report.ClientUsage;
 import io.millrace.toolkit.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -20,7 +22,8 @@ record Figures(
     List<Topic> topics,
     List<Group> groups,
     int hidden,
-    boolean allGroups) {
+    boolean allGroups,
+    List<ClientUsage> clients) {
 
   /// A broker.
   ///
@@ -76,6 +79,7 @@ record Figures(
     json.put("groups", groups.stream().map(Figures::json).toList());
     json.put("hidden_groups", hidden);
     json.put("groups_complete", allGroups);
+    json.put("clients", clients.stream().map(ApiJson::toMap).toList());
     return json;
   }
 

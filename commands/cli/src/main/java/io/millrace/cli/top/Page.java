@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The page: is anything wrong, then brokers, topics and groups.
+/// The page: is anything wrong, then brokers, topics, groups and clients.
 ///
 /// @param width in cells
 /// @param height in lines
@@ -31,7 +31,7 @@ record Page(int width, int height, Look look) {
   private static final int PLAIN_WIDTH = 400;
 
   private static final String KEYS =
-      "q quit   1 brokers  2 topics  3 groups   / filter   s sort   arrows scroll";
+      "q quit  1 brokers  2 topics  3 groups  4 clients  / filter  s sort  arrows scroll";
 
   /// Whether the terminal's own means may be used.
   enum Look {
@@ -63,7 +63,7 @@ record Page(int width, int height, Look look) {
     List<String> lines = new ArrayList<>();
     lines.add(page.head(cluster, figures));
     lines.addAll(page.health(figures));
-    for (Part<?> part : Part.ALL) {
+    for (Part<?> part : parts(view, figures)) {
       lines.add("");
       lines.addAll(page.table(part, view, figures, PLAIN_ROWS));
     }
@@ -85,8 +85,9 @@ record Page(int width, int height, Look look) {
     lines.addAll(health.subList(0, Math.min(health.size(), Math.max(1, height / 4))));
     int room = height - lines.size() - 1;
     boolean all = height >= ROOM_FOR_ALL;
-    Map<Part<?>, Integer> shares = shares(figures, view, room - (all ? 2 * Part.ALL.size() : 1));
-    for (Part<?> part : Part.ALL) {
+    List<Part<?>> parts = parts(view, figures);
+    Map<Part<?>, Integer> shares = shares(figures, view, room - (all ? 2 * parts.size() : 1));
+    for (Part<?> part : parts) {
       if (all) {
         lines.add("");
       }
@@ -102,13 +103,20 @@ record Page(int width, int height, Look look) {
     return shown;
   }
 
-  /// Rows for each part: the chosen one gets what the others, who have a quarter each, leave.
+  /// Apache Kafka does not report its clients, and not every user may see them.
+  private static List<Part<?>> parts(View view, Figures figures) {
+    return Part.ALL.stream()
+        .filter(it -> !it.equals(Part.CLIENTS) || view.isChosen(it) || !figures.clients().isEmpty())
+        .toList();
+  }
+
+  /// Rows for each part: the chosen one gets what the others, who have a fifth each, leave.
   private Map<Part<?>, Integer> shares(Figures figures, View view, int room) {
     Map<Part<?>, Integer> shares = new HashMap<>();
     int left = Math.max(0, room);
     for (Part<?> part : Part.ALL) {
       if (!view.isChosen(part) && height >= ROOM_FOR_ALL) {
-        int share = Math.min(view.rows(part, figures).size(), Math.max(1, room / 4));
+        int share = Math.min(view.rows(part, figures).size(), Math.max(1, room / 5));
         shares.put(part, share);
         left -= share;
       }

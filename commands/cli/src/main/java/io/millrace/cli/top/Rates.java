@@ -68,7 +68,8 @@ final class Rates {
         List.copyOf(topics.values()),
         groups,
         now.hidden(),
-        now.allGroups());
+        now.allGroups(),
+        now.clients());
   }
 
   /// Replaces the estimate from committed offsets where the brokers count fetched bytes.

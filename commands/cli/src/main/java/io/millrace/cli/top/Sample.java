@@ -8,6 +8,9 @@ import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.health.Diagnosis;
+import io.millrace.admin.health.Observations;
+import io.millrace.admin.report.ClientReport;
+import io.millrace.admin.report.ClientUsage;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.metadata.balance.Volume;
@@ -46,7 +49,8 @@ record Sample(
     List<Group> groups,
     int hidden,
     boolean allGroups,
-    @Nullable FetchCounters fetched) {
+    @Nullable FetchCounters fetched,
+    List<ClientUsage> clients) {
 
   /// A broker that does not answer for so long is shown without a time.
   private static final int PATIENCE_MS = 3_000;
@@ -101,7 +105,18 @@ record Sample(
         groups(lag),
         lag.omittedGroups() + lag.unreadable().size(),
         lag.complete() && lag.unreadable().isEmpty(),
-        FetchCounters.read(admin));
+        FetchCounters.read(admin),
+        clients(admin));
+  }
+
+  private static List<ClientUsage> clients(Admin admin) {
+    var report =
+        new ManagementClient(admin, 2 * PATIENCE_MS)
+            .read(ClientReport.OPERATION, new ClientReport.Request(null, null));
+    return Observations.await(report)
+        .known()
+        .map(it -> ClientReport.merge(it, null).applications())
+        .orElse(List.of());
   }
 
   private static LagSnapshot lag(

@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
     name = "top",
     mixinStandardHelpOptions = true,
     description = {
-      "Show a live view of problems, brokers, busy topics and lagging groups.",
-      "Keys: q quits, 1 2 3 or the arrows select a table, / filters it by name, s sorts it.",
+      "Show a live view of problems, brokers, topics, groups and clients.",
+      "Keys: q quits, 1 to 4 or the arrows select a table, / filters it by name, s sorts it.",
       "out/s is counted by the brokers; against Apache Kafka it is estimated from commits.",
       "reads/s is derived from commits. Without a terminal one page is printed."
     })

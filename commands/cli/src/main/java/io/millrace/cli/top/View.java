@@ -12,7 +12,7 @@ final class View {
   private final int[] sorts = Part.ALL.stream().mapToInt(Part::first).toArray();
   private int chosen = 1;
   private int skipped;
-  private final String[] filters = {"", "", ""};
+  private final String[] filters = {"", "", "", ""};
   private boolean typing;
   private boolean ended;
 

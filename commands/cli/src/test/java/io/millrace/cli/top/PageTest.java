@@ -150,7 +150,14 @@ class PageTest {
 
   private static Figures with(Figures figures, List<Figures.Group> groups) {
     return new Figures(
-        figures.at(), figures.diagnosis(), figures.brokers(), figures.topics(), groups, 0, true);
+        figures.at(),
+        figures.diagnosis(),
+        figures.brokers(),
+        figures.topics(),
+        groups,
+        0,
+        true,
+        List.of());
   }
 
   private static Figures figures(Diagnosis diagnosis) {
@@ -165,6 +172,7 @@ class PageTest {
             new Figures.Group("billing", "Stable", 1, 0, true, 0, 1_234),
             new Figures.Group("shipping", "Stable", 2, 2_000_000, false, 200_000, 2.5)),
         0,
-        true);
+        true,
+        List.of());
   }
 }

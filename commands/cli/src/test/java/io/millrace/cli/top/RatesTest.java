@@ -70,6 +70,7 @@ class RatesTest {
         List.of(new Sample.Group(group, progress, null)),
         0,
         true,
-        null);
+        null,
+        List.of());
   }
 }

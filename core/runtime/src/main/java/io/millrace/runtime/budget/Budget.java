@@ -109,6 +109,10 @@ public final class Budget {
     return accounts.size();
   }
 
+  synchronized long usedBy(String owner) {
+    return accounts.get(owner) instanceof Account account ? account.used : 0;
+  }
+
   /// Opens an empty charge.
   public synchronized Charge open(Creator owner) {
 

@@ -2,6 +2,7 @@ package io.millrace.runtime.budget;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// All budgets of a node. Thread-safe.
@@ -56,6 +57,17 @@ public final class Budgets {
       left -= other.name().equals(name) ? 0 : other.reserved();
     }
     return Math.max(left, maxBytes / GUARANTEED_PART);
+  }
+
+  /// The heap that is charged to this creator alone, by budget.
+  public Map<String, Long> bytesOf(Budget.Creator creator) {
+    String owner = creator.name(Integer.MAX_VALUE);
+    Map<String, Long> held = new TreeMap<>();
+    for (Budget budget : ofHeap) {
+      held.put(budget.name(), budget.usedBy(owner));
+    }
+    held.values().removeIf(bytes -> bytes == 0);
+    return held;
   }
 
   /// Ordered by name.

@@ -3,6 +3,7 @@ package io.millrace.console.cluster;
 import io.millrace.admin.health.Diagnosis;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.text.Counts;
+import io.millrace.config.AuditSettings;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
 import io.millrace.console.figures.ClientLoad;
@@ -60,7 +61,8 @@ final class Overview implements CallHandler {
       @Nullable ClientLoad load,
       List<BrokerRow> brokers,
       @Nullable List<GroupRow> groups,
-      List<?> changes) {}
+      List<?> changes,
+      boolean changesKnown) {}
 
   @Override
   public void handle(Call call) throws IOException, InterruptedException {
@@ -114,7 +116,8 @@ final class Overview implements CallHandler {
             sight.cluster() ? cluster.traffic().load() : null,
             brokers.rows(sight),
             complete ? slow.stream().limit(SLOWEST).toList() : null,
-            sight.cluster() ? today.changes(call.visitor()) : List.of()));
+            sight.cluster() ? today.changes(call.visitor()) : List.of(),
+            sight.cluster() && AuditSettings.of(node.config().values().originals()).wanted()));
   }
 
   private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete) {

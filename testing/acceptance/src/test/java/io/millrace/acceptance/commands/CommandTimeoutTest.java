@@ -47,7 +47,7 @@ class CommandTimeoutTest {
           config unset topic d segment.ms
           acl list; acl allow u read topic d; acl deny u read topic d; acl check u read topic d
           acl remove u --execute
-          quota list; quota set user u producer_byte_rate=1MB; quota delete user u
+          client list; quota list; quota set user u producer_byte_rate=1MB; quota delete user u
           user list; user add u; user password u; user remove u --execute
           partition status; partition reassign d --replicas 1,2,3; partition elect
           partition move d:0 --from 1 --to 2; partition balance --sample 0; partition cancel

@@ -86,6 +86,7 @@ final class ClientAccount {
   }
 
   private void publish() {
+    usage.onIdentity(clientId, node);
     connection
         .transport()
         .scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);

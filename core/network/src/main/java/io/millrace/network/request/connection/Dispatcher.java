@@ -145,7 +145,7 @@ final class Dispatcher {
   void dispatch(ByteBuffer bytes, int start, int size) {
     ApiTable.Row row = Invariant.present(current, "request");
     short apiId = row.api().id;
-    connection.account().usage().onRequest(size);
+    connection.account().usage().onRequest(size, connection.activity().lastNanos());
     connection.responses().onRequest(apiId);
     SaslSession sasl = connection.sasl();
     if (sasl != null && !sasl.admits(row.api(), connection.activity().lastNanos())) {
@@ -248,6 +248,7 @@ final class Dispatcher {
     ByteBuffer frame = ByteBuffer.allocate(size).put(0, bytes, start, size).position(headerBytes);
     Request request = request(wireHeader.caller(), wireHeader.version);
     connection.throttle().onRequest(request.caller(), size);
+    connection.account().usage().onMessage(row.api());
     MessageAnswer answer = new MessageAnswer(connection, request);
     connection.responses().add(answer);
     Executor workers = size > DECODED_ON_LOOP ? handler.largeRequests(request) : null;

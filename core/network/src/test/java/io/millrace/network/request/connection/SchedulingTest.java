@@ -172,15 +172,15 @@ class SchedulingTest {
     stage.pass(100);
 
     assertThat(usages()).hasSize(1);
-    ApplicationUsage.Snapshot shop = usages().getFirst().snapshot();
+    ApplicationUsage.Snapshot shop = usages().getFirst().snapshot(0);
     assertThat(shop.application().clientId()).isEqualTo("shop-*");
     assertThat(shop.connections()).isEqualTo(2);
     assertThat(shop.addresses()).hasSize(1);
-    assertThat(shop.requests()).isEqualTo(4);
-    assertThat(shop.errors()).isEqualTo(4);
-    assertThat(shop.bytesIn()).isEqualTo(4L * (reads("shop-1", 1)[0].length - 4));
-    assertThat(shop.bytesOut()).isEqualTo(2 * clients.getFirst().receivedBytes);
-    assertThat(shop.loopNanos()).isBetween(4 * COST_NANOS, 5 * COST_NANOS);
+    assertThat(shop.total().requests()).isEqualTo(4);
+    assertThat(shop.total().errors()).isEqualTo(4);
+    assertThat(shop.total().bytesIn()).isEqualTo(4L * (reads("shop-1", 1)[0].length - 4));
+    assertThat(shop.total().bytesOut()).isEqualTo(2 * clients.getFirst().receivedBytes);
+    assertThat(shop.total().loopNanos()).isBetween(4 * COST_NANOS, 5 * COST_NANOS);
   }
 
   @Test
