@@ -64,7 +64,7 @@ final class HostedWorld {
         }
 
         @Override
-        public void recoveryPointLowered(PartitionLog log) {
+        public void recoveryPointLowered(PartitionLog log) throws IOException {
           super.recoveryPointLowered(log);
           try {
             directories().lowerRecoveryPoint(log);

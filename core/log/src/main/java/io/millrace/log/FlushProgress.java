@@ -33,6 +33,7 @@ final class FlushProgress {
   private long lastFlushedMs;
   private long bytesSinceFullFlush;
   private int fullFlushes;
+  private boolean checkpointAhead;
 
   FlushProgress(LogOffsets offsets, Clock clock, long recoveryPoint, long decidedPoint) {
     this.offsets = offsets;
@@ -129,10 +130,21 @@ final class FlushProgress {
 
   /// Follows [#leaveJournal].
   void truncateTo(long offset) {
+    checkpointAhead |= offset < indexedPoint;
     recoveryPoint = Math.min(recoveryPoint, offset);
     decidedPoint = Math.min(decidedPoint, offset);
     invalidateIndexesFrom(offset);
     restartCount();
+  }
+
+  /// Whether the stored recovery point may exceed this one. That outlasts a truncation that failed,
+  /// as on a full disk.
+  boolean isCheckpointAhead() {
+    return checkpointAhead;
+  }
+
+  void onCheckpointLowered() {
+    checkpointAhead = false;
   }
 
   /// The log has a single empty segment, which is durable.

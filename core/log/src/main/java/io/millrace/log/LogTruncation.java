@@ -192,11 +192,11 @@ record LogTruncation(
     progress.leaveJournal(log.disk, log.segments);
     log.inventory.invalidate();
     log.folder.onContentChanged();
-    boolean lowered = offset < progress.indexedPoint();
     progress.truncateTo(offset);
     bounds.truncateTo(offset);
-    if (lowered) {
+    if (progress.isCheckpointAhead()) {
       log.reports().recoveryPointLowered(owner);
+      progress.onCheckpointLowered();
     }
   }
 }

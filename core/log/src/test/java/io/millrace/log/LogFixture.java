@@ -212,6 +212,7 @@ final class LogFixture implements AutoCloseable {
     final List<Path> mended = new ArrayList<>();
     final List<String> rebuilt = new ArrayList<>();
     int lowered;
+    boolean failsToLower;
 
     @Override
     public void damaged(Path log, CorruptRange range) {
@@ -234,7 +235,10 @@ final class LogFixture implements AutoCloseable {
     }
 
     @Override
-    public void recoveryPointLowered(PartitionLog log) {
+    public void recoveryPointLowered(PartitionLog log) throws IOException {
+      if (failsToLower) {
+        throw new IOException("No space left on device");
+      }
       lowered++;
     }
   }

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static io.millrace.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,19 @@ class TruncationAndRetentionTest {
     on.log().truncateTo(60);
     assertThat(on.reports.lowered).isPositive();
     assertThat(on.log().recoveryPoint()).isEqualTo(60);
+  }
+
+  @Test
+  void aRepeatedTruncationLowersTheRecoveryPointThatTheFirstCouldNotStore() throws IOException {
+    fill(40);
+    on.flush(true);
+    on.reports.failsToLower = true;
+    assertThatThrownBy(() -> on.log().truncateTo(60)).isInstanceOf(IOException.class);
+    on.reports.failsToLower = false;
+
+    on.log().truncateTo(60);
+
+    assertThat(on.reports.lowered).isOne();
   }
 
   /// A sync before the next append would take everything along that is kept.
