@@ -1,6 +1,5 @@
-package io.millrace.simulation.model;
+package io.millrace.simulation.audit;
 
-import io.millrace.simulation.audit.InvariantBroken;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// An application that misbehaves harms only itself.
