@@ -14,7 +14,6 @@ import io.millrace.simulation.client.admin.ElectionOperator;
 import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.client.reader.ReadRules;
 import io.millrace.simulation.client.storm.Storms;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.CoordinatorTimes;
 import io.millrace.simulation.cluster.DurableEndHolds;
 import io.millrace.simulation.cluster.ImagesAgree;
@@ -78,7 +77,6 @@ final class ClusterRun {
   private final VirtualWorld world;
   private final Scenario scenario;
   private final Timeline timeline;
-  private final Agenda agenda;
   private final Explanations explanations;
   private final List<String> sharedTopics;
 
@@ -113,12 +111,7 @@ final class ClusterRun {
 
   private boolean repaired;
 
-  ClusterRun(
-      Program program,
-      Explanations explanations,
-      VirtualWorld world,
-      Agenda agenda,
-      Timeline timeline) {
+  ClusterRun(Program program, Explanations explanations, VirtualWorld world, Timeline timeline) {
     String name = explanations.cluster();
     boolean first = name.equals(Topology.ORIGIN);
     boolean shared = !program.topics().isEmpty();
@@ -143,7 +136,6 @@ final class ClusterRun {
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
     this.leaders = new LeaderStory(timeline);
-    this.agenda = agenda;
     Map<String, String> settings = shared ? SharedWork.settings(program, name) : settings(scenario);
     boolean storms = scenario.workloads().contains(Workload.STORMS);
     if (storms) {
@@ -170,7 +162,7 @@ final class ClusterRun {
     // The start of a shared topic may be deleted, after which a flipped bit there is never
     // repaired.
     Scenario bounds = shared ? scenario.withWorkloads(Set.of(Workload.DELETE_RECORDS)) : scenario;
-    this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, agenda, timeline);
+    this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, timeline);
     this.synced = new SyncedSurvives(injector::hasFlippedBit);
     this.redundancy = new OneFailureIsSurvivable(injector::couldKeepUp, !scenario.spansRegions());
     var model = new Model(Presets.of(world.seed(), scenario), world::nanos);
@@ -181,7 +173,7 @@ final class ClusterRun {
     var site =
         new ClusterAccess(
             Topology.ORIGIN, audited, cluster.bootstrap(), timeline, world::nanos, this::await);
-    this.clients = new Workloads(model, observed, cluster, agenda, site, rules);
+    this.clients = new Workloads(model, observed, cluster, world, timeline, site, rules);
     var circumstances = new TieredWork.Circumstances(this::isQuick, this::mayBeCorrupt, clocks);
     this.tiered =
         scenario.isTiered()
@@ -196,7 +188,8 @@ final class ClusterRun {
     queue.ifPresent(work -> clients.join(List.of(work)));
     if (storms) {
       clients.join(
-          new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick));
+          List.of(
+              new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick)));
     }
   }
 
@@ -274,7 +267,6 @@ final class ClusterRun {
     figures.put("elections", probe.elections());
     clients.addFigures(figures);
     tiered.ifPresent(work -> work.tell(figures));
-    queue.ifPresent(work -> work.addFigures(figures));
     return figures;
   }
 
@@ -350,9 +342,9 @@ final class ClusterRun {
   /// All clients go, and what they leave behind is looked at.
   void rest() {
     clientMachine.kill();
-    agenda.runUntil(world.nanos() + QUIET_NANOS);
+    world.runFor(QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
-    agenda.runUntil(world.nanos() + QUIET_NANOS);
+    world.runFor(QUIET_NANOS);
     tiered.ifPresent(work -> work.awaitRest(this::eventually));
     // Segments may still expire, and their deletions then wait for `file.delete.delay.ms`.
     until(120 * SECOND, leaks::timersHold);
@@ -409,7 +401,7 @@ final class ClusterRun {
       }
     }
 
-    agenda.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : lookNanos, this::look);
+    world.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : lookNanos, this::look);
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {
@@ -443,7 +435,7 @@ final class ClusterRun {
       if (world.nanos() >= end) {
         return false;
       }
-      agenda.runUntil(world.nanos() + SECOND / 20);
+      world.runFor(SECOND / 20);
     }
     return true;
   }

@@ -3,7 +3,6 @@ package io.millrace.simulation;
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.simulation.audit.Timeline;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.generator.Features;
@@ -40,7 +39,6 @@ final class ProgramRun {
   private final Program program;
   private final VirtualWorld world;
   private final Timeline timeline;
-  private final Agenda agenda;
   private final Model model;
   private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
   private final Optional<SharedWork> shared;
@@ -50,12 +48,11 @@ final class ProgramRun {
     program = Programs.of(seed, source).withoutOmittedSteps();
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
-    agenda = new Agenda(world);
     world.afterEvent(() -> each(ClusterRun::afterEvent));
     model = new Model(program, world::nanos);
     Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
     for (String name : program.topology().clusters()) {
-      var run = new ClusterRun(program, new Explanations(model, name), world, agenda, timeline);
+      var run = new ClusterRun(program, new Explanations(model, name), world, timeline);
       clusters.put(name, run);
       nodes.put(name, run.cluster);
     }
@@ -100,10 +97,10 @@ final class ProgramRun {
             to));
     for (Step step : program.steps()) {
       if (shared.isPresent()) {
-        agenda.at(from + step.atNanos(), () -> shared.orElseThrow().execute(step));
+        world.at(from + step.atNanos(), () -> shared.orElseThrow().execute(step));
       }
     }
-    agenda.runUntil(to);
+    world.runFor(to - from);
     each(ClusterRun::heal);
     shared.ifPresent(SharedWork::heal);
     each(ClusterRun::recover);

@@ -51,7 +51,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -61,8 +60,7 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 /// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
 /// [Model].
 final class SharedWork {
-  /// The clusters have about twice this time to converge.
-  private static final long MAX_RETRY_NANOS = 64 * SECOND;
+  private static final long CONVERGENCE_NANOS = 128 * SECOND;
 
   private final Program program;
   private final LinkedClusters clusters;
@@ -366,31 +364,19 @@ final class SharedWork {
     }
   }
 
-  /// Reads at growing intervals until the result passes the check. An invariant that breaks during
-  /// a read ends the run.
   private <T> void eventually(Supplier<T> read, Consumer<T> check) {
-    for (long waitNanos = SECOND / 2; ; waitNanos *= 2) {
-      world.runFor(waitNanos);
-      boolean isRead = false;
-      try {
-        T result = read.get();
-        isRead = true;
-        check.accept(result);
-        return;
-      } catch (InvariantBroken | ApiException e) {
-        if (waitNanos >= MAX_RETRY_NANOS || (!isRead && e instanceof InvariantBroken)) {
-          logRecords(e);
-          throw e;
-        }
-        clusters.timeline.tell("run", "not yet: " + e.getMessage());
-      }
+    world.runFor(SECOND / 2);
+    try {
+      new Progress(world, clusters.timeline).eventually(SECOND, CONVERGENCE_NANOS, read, check);
+    } catch (InvariantBroken e) {
+      logRecords(e);
+      throw e;
     }
   }
 
   /// Adds the records of the partition in question, and of its side topic, to the timeline.
-  private void logRecords(Throwable failure) {
-    if (failure instanceof InvariantBroken broken
-        && broken.partition() instanceof TopicPartition about) {
+  private void logRecords(InvariantBroken failure) {
+    if (failure.partition() instanceof TopicPartition about) {
       views.forEach((cluster, view) ->
           view.logs()
               .forEach((partition, log) -> {

@@ -4,8 +4,8 @@ import static io.millrace.simulation.generator.Presets.ORDERS;
 import static io.millrace.simulation.program.Step.MS;
 import static io.millrace.simulation.program.Step.SECOND;
 
-import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Progress;
+import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.ClientMachine;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.SimulatedClient;
@@ -20,7 +20,6 @@ import io.millrace.simulation.client.reader.ReadRules;
 import io.millrace.simulation.client.rights.MemberSetUp;
 import io.millrace.simulation.client.rights.RightsClients;
 import io.millrace.simulation.client.storm.Storms;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.GroupsKeepCommits;
@@ -34,15 +33,16 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Variant;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Workload;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.TopicPartition;
 
 /// Runs the [Presets] of one cluster's workloads under a [Model] of their own, and the clients that
-/// probe the protocol on their topics.
+/// probe the protocol on their topics. The model of the shared topics would be weaker: there, any
+/// link or cluster-wide command excuses a refused request.
 final class Workloads {
   private static final long PAUSE_NANOS = 160 * MS;
 
@@ -54,21 +54,22 @@ final class Workloads {
   private final Program program;
   private final ClientMachine machine;
   private final SimulatedCluster cluster;
-  private final Agenda agenda;
+  private final VirtualWorld world;
   private final ClusterAccess site;
+  private final Progress progress;
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
   private final List<SimulatedClient> clients = new ArrayList<>();
   private final List<TopicSetUp> topics = new ArrayList<>();
   private final List<MemberSetUp> members = new ArrayList<>();
-  private final List<Consumer<Map<String, Long>>> reports = new ArrayList<>();
   private long healedNanos;
 
   Workloads(
       Model model,
       ClientMachine machine,
       SimulatedCluster cluster,
-      Agenda agenda,
+      VirtualWorld world,
+      Timeline timeline,
       ClusterAccess site,
       ReadRules rules) {
     this.model = model;
@@ -76,8 +77,9 @@ final class Workloads {
     this.program = model.program;
     this.machine = machine;
     this.cluster = cluster;
-    this.agenda = agenda;
+    this.world = world;
     this.site = site;
+    this.progress = new Progress(world, timeline);
     this.operator = new Operator(program, Map.of(Topology.ORIGIN, site), model);
     List<String> bootstrap =
         program.scenario().hasRights() ? cluster.signInListeners() : cluster.bootstrap();
@@ -101,14 +103,10 @@ final class Workloads {
         clients.add(new PartitionReader(machine, bootstrap, "reader", ORDERS, rules));
         clients.add(new MisinformedClient(machine, bootstrap, ORDERS, rules));
       }
-      case ADMIN -> {
-        var admin =
-            new AdminClient(
-                machine, bootstrap, ORDERS, program.scenario().replicas(), model.changes);
-        clients.add(admin);
-        reports.add(figures -> figures.put("changes", admin.topicChanges()));
-        reports.add(figures -> figures.put("settings", admin.settingChanges()));
-      }
+      case ADMIN ->
+          clients.add(
+              new AdminClient(
+                  machine, bootstrap, ORDERS, program.scenario().replicas(), model.changes));
       case HOSTILE -> {
         addTopic(HostileClient.TOPIC, 4);
         clients.add(new HostileClient(machine, open));
@@ -117,15 +115,13 @@ final class Workloads {
       case STRANGER -> {
         members.add(new MemberSetUp(machine, open, cluster.rightsOf(SignIn.MEMBER)));
         addTopic(RightsClients.LENT, 1);
-        var guests =
+        clients.add(
             new RightsClients(
                 machine,
                 open,
                 cluster.signInListeners(),
                 ORDERS,
-                cluster.rightsOf(RightsClients.VISITOR));
-        clients.add(guests);
-        reports.add(figures -> figures.putAll(guests.figures()));
+                cluster.rightsOf(RightsClients.VISITOR)));
       }
       case QUOTAS -> {
         String writer = new Program.Client(ClientKind.IDEMPOTENT, ORDERS, Variant.LIMITED).name();
@@ -133,7 +129,6 @@ final class Workloads {
             new QuotaClient(machine, open, List.of(writer, "limited-reader"), machine.quotas());
         clients.add(new PartitionReader(machine, bootstrap, "limited-reader", ORDERS, rules));
         clients.add(limiter);
-        reports.add(figures -> figures.put("quotas", limiter.changes()));
       }
       default -> {}
     }
@@ -141,11 +136,6 @@ final class Workloads {
 
   void join(List<SimulatedClient> more) {
     clients.addAll(more);
-  }
-
-  void join(Storms storms) {
-    clients.add(storms);
-    reports.add(storms::addFigures);
   }
 
   void setUp() {
@@ -160,14 +150,14 @@ final class Workloads {
 
   void start() {
     operator.start();
-    program.steps().forEach(step -> agenda.after(step.atNanos(), () -> operator.execute(step)));
+    program.steps().forEach(step -> world.after(step.atNanos(), () -> operator.execute(step)));
     applications.forEach(it -> it.setRunning(true));
     applications.forEach(Application::disturb);
     clients.forEach(SimulatedClient::start);
   }
 
   void heal() {
-    healedNanos = nanos();
+    healedNanos = world.nanos();
     applications.forEach(Application::heal);
   }
 
@@ -193,50 +183,31 @@ final class Workloads {
   /// @param clocksApartNanos by how much coordinators may be mistaken in the time
   void awaitStableLogs(long clocksApartNanos) {
     if (program.clients().stream().anyMatch(it -> it.kind().isTransactional())) {
-      eventually(
+      progress.eventually(
+          SECOND / 4,
           OPEN_TRANSACTION_NANOS + clocksApartNanos,
-          view ->
-              view.logs()
-                  .forEach((partition, log) -> {
-                    if (!log.stable()) {
-                      throw Progress.missed(
-                          "a transaction in " + partition + " outlives its timeout");
-                    }
-                  }));
+          this::read,
+          view -> view.logs().forEach(Workloads::requireStable));
+    }
+  }
+
+  private static void requireStable(TopicPartition partition, ClusterView.Contents log) {
+    if (!log.stable()) {
+      throw Progress.missed("a transaction in " + partition + " outlives its timeout");
     }
   }
 
   void audit(long limitNanos) {
     if (!program.clients().isEmpty()) {
-      eventually(limitNanos, model::checkRecords);
+      progress.eventually(SECOND / 4, limitNanos, this::read, model::checkRecords);
     }
   }
 
-  /// Reads at growing intervals until the result passes the check.
-  private void eventually(long limitNanos, Consumer<ClusterView> check) {
-    long deadlineNanos = nanos() + limitNanos;
-    for (long waitNanos = SECOND / 4; ; waitNanos *= 2) {
-      boolean isSafe = false;
-      try {
-        ClusterView view = new ClusterReader(program, site, 0).readRecords();
-        model.checkSafety(view);
-        acksOne.check(view, cluster.faultLog().injections());
-        isSafe = true;
-        check.accept(view);
-        return;
-      } catch (InvariantBroken | ApiException e) {
-        if (nanos() >= deadlineNanos || (!isSafe && e instanceof InvariantBroken)) {
-          throw e instanceof ApiException
-              ? Progress.missed("the records cannot be read: " + e)
-              : (InvariantBroken) e;
-        }
-        agenda.runUntil(Math.min(deadlineNanos, nanos() + waitNanos));
-      }
-    }
-  }
-
-  private long nanos() {
-    return model.nanos.getAsLong();
+  private ClusterView read() {
+    ClusterView view = new ClusterReader(program, site, 0).readRecords();
+    model.checkSafety(view);
+    acksOne.check(view, cluster.faultLog().injections());
+    return view;
   }
 
   void addFigures(Map<String, Long> figures) {
@@ -252,7 +223,7 @@ final class Workloads {
     figures.put("generations", groups.stream().mapToLong(GroupsKeepCommits::generations).sum());
     figures.put("transactions", model.clients.committedTransactions());
     figures.put("deserted", applications.stream().mapToLong(Application::abandonedIds).sum());
-    reports.forEach(report -> report.accept(figures));
+    clients.forEach(client -> client.addFigures(figures));
   }
 
   @Override

@@ -110,6 +110,10 @@ public final class VirtualWorld {
     scheduler.at(nanos, null, "from outside", action);
   }
 
+  public void after(long delayNanos, Runnable action) {
+    at(nanos() + delayNanos, action);
+  }
+
   /// Tells that the running job of a worker holds no guard that others need, or does again. While
   /// it lets go, the world goes on for as long as its syncs take. Without effect in a loop's step.
   public void letGo(boolean now) {

@@ -3,13 +3,13 @@ package io.millrace.simulation.fault;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.Journal;
 import io.millrace.simulation.audit.Timeline;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.JournalFile;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.virtual.DiskFaults;
 import io.millrace.virtual.VirtualNode;
+import io.millrace.virtual.VirtualWorld;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class DiskTroubles {
 
   private static final long LOOK_NANOS = 200_000_000L;
 
-  private final Agenda agenda;
+  private final VirtualWorld world;
   private final Timeline timeline;
   private final Predicate<SimulatedNode> isSpare;
   private final TreeSet<Integer> bad = new TreeSet<>();
@@ -31,8 +31,8 @@ final class DiskTroubles {
   private final List<SimulatedNode> mayStop = new ArrayList<>();
 
   /// @param isSpare whether nothing is lost with a node's copies
-  DiskTroubles(Agenda agenda, Timeline timeline, Predicate<SimulatedNode> isSpare) {
-    this.agenda = agenda;
+  DiskTroubles(VirtualWorld world, Timeline timeline, Predicate<SimulatedNode> isSpare) {
+    this.world = world;
     this.timeline = timeline;
     this.isSpare = isSpare;
   }
@@ -88,7 +88,7 @@ final class DiskTroubles {
     bad.add(node.id());
     mayStop.add(node);
     damage.accept(node.machine().disk().faults());
-    agenda.after(
+    world.after(
         fault.lastsNanos(),
         () -> {
           node.machine().disk().faults().calm();
@@ -97,7 +97,7 @@ final class DiskTroubles {
           // error left in memory is not trusted: the process goes with it.
           node.kill();
           node.start();
-          agenda.after(1_000_000_000L, () -> mayStop.remove(node));
+          world.after(1_000_000_000L, () -> mayStop.remove(node));
         });
   }
 
@@ -110,7 +110,7 @@ final class DiskTroubles {
     bad.add(node.id());
     lacking.add(node.id());
     node.machine().disk().faults().die(directory);
-    agenda.after(fault.lastsNanos(), () -> giveBack(node, directory, fault));
+    world.after(fault.lastsNanos(), () -> giveBack(node, directory, fault));
   }
 
   private void giveBack(SimulatedNode node, Path directory, Fault fault) {
@@ -127,7 +127,7 @@ final class DiskTroubles {
 
   private void startWithAll(SimulatedNode node, Path directory, boolean empty) {
     if (node.isStopping()) {
-      agenda.after(LOOK_NANOS, () -> startWithAll(node, directory, empty));
+      world.after(LOOK_NANOS, () -> startWithAll(node, directory, empty));
       return;
     }
     // It may not have been ready for a clean stop, or somebody else has started it.
@@ -146,7 +146,7 @@ final class DiskTroubles {
     bad.add(node.id());
     lacking.add(node.id());
     machine.dedicatedLoop("cleanup").execute(() -> DiskChange.cleanup().applyTo(machine));
-    agenda.after(
+    world.after(
         LOOK_NANOS,
         () -> {
           if (synced) {
@@ -167,7 +167,7 @@ final class DiskTroubles {
 
   private void startLater(SimulatedNode node, Fault fault, DiskChange change) {
     node.beforeNextStart(change);
-    agenda.after(fault.lastsNanos(), node::start);
+    world.after(fault.lastsNanos(), node::start);
   }
 
   void startWithoutDirectory(SimulatedNode node, Fault fault) {
@@ -178,7 +178,7 @@ final class DiskTroubles {
     node.kill();
     node.beforeNextStart(DiskChange.unmount(directory));
     node.start();
-    agenda.after(fault.lastsNanos(), () -> mountAgain(node, directory));
+    world.after(fault.lastsNanos(), () -> mountAgain(node, directory));
   }
 
   /// The disk hides the replicas that were copied to its mount point, so others must be in sync.
@@ -188,7 +188,7 @@ final class DiskTroubles {
       node.beforeNextStart(DiskChange.mount(directory));
       startWithAll(node, directory, false);
     } else {
-      agenda.after(LOOK_NANOS, () -> mountAgain(node, directory));
+      world.after(LOOK_NANOS, () -> mountAgain(node, directory));
     }
   }
 }

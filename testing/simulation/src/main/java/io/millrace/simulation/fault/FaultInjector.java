@@ -3,7 +3,6 @@ package io.millrace.simulation.fault;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.QuorumOperator;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -71,7 +70,6 @@ public final class FaultInjector {
   private final QuorumOperator quorum;
   private final World clients;
   private final Scenario scenario;
-  private final Agenda agenda;
   private final Timeline timeline;
   private final Disturbances disturbances;
   private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
@@ -99,17 +97,15 @@ public final class FaultInjector {
       QuorumOperator quorum,
       World clients,
       Scenario scenario,
-      Agenda agenda,
       Timeline timeline) {
     this.world = world;
     this.cluster = cluster;
     this.quorum = quorum;
     this.clients = clients;
     this.scenario = scenario;
-    this.agenda = agenda;
     this.timeline = timeline;
     this.disturbances = new Disturbances(world);
-    this.network = new NetworkFaults(world.network(), cluster, agenda, disturbances);
+    this.network = new NetworkFaults(world, cluster, disturbances);
     this.context =
         new Incident.Context(
             world,
@@ -122,7 +118,7 @@ public final class FaultInjector {
             () -> healNanos);
     this.disks =
         new DiskTroubles(
-            agenda, timeline, node -> ReplicaStates.canDoWithout(cluster.nodes(), node.id()));
+            world, timeline, node -> ReplicaStates.canDoWithout(cluster.nodes(), node.id()));
     // The beginning of a log that somebody deletes is never read again, and stays as it is.
     boolean deletes = scenario.workloads().contains(Workload.DELETE_RECORDS);
     this.corruption =
@@ -212,7 +208,7 @@ public final class FaultInjector {
     this.healNanos = healNanos;
     for (Fault fault : faults) {
       if (!scenario.without().contains(fault.number())) {
-        agenda.at(fault.atNanos(), () -> inject(fault, ATTEMPTS));
+        world.at(fault.atNanos(), () -> inject(fault, ATTEMPTS));
       }
     }
   }
@@ -225,7 +221,7 @@ public final class FaultInjector {
     String refused = refusal(fault);
     if (refused != null) {
       if (attempts > 1 || cluster.hasSharedTopics()) {
-        agenda.after(RETRY_NANOS, () -> inject(fault, attempts - 1));
+        world.after(RETRY_NANOS, () -> inject(fault, attempts - 1));
       } else {
         timeline.tell("fault", fault + " is refused: " + refused);
       }
@@ -267,21 +263,21 @@ public final class FaultInjector {
           begin(new PermanentFault(context, fault));
       case KILL -> {
         node.kill();
-        agenda.after(fault.lastsNanos(), () -> start(node));
+        world.after(fault.lastsNanos(), () -> start(node));
       }
       case POWER -> {
         node.powerOff();
-        agenda.after(fault.lastsNanos(), () -> start(node));
+        world.after(fault.lastsNanos(), () -> start(node));
       }
       case REMOUNT -> {
         node.kill();
         node.machine().disk().remount();
-        agenda.after(fault.lastsNanos(), () -> start(node));
+        world.after(fault.lastsNanos(), () -> start(node));
       }
       case BLACKOUT -> blackout(fault);
       case RESTART -> {
         node.stop();
-        agenda.after(fault.lastsNanos(), () -> startAfterStop(node));
+        world.after(fault.lastsNanos(), () -> startAfterStop(node));
       }
       case PAUSE -> disturbances.freeze(node, fault.lastsNanos());
       case CUT -> network.cut(fault);
@@ -305,7 +301,7 @@ public final class FaultInjector {
       case SLOW_PROCESS -> {
         VirtualNode starved = node.machine();
         starved.starve(SLICE_NANOS, STARVED_NANOS);
-        agenda.after(fault.lastsNanos(), () -> starved.starve(0, 0));
+        world.after(fault.lastsNanos(), () -> starved.starve(0, 0));
         // A step that was put off before the end still waits for its slice.
         disturbances.last(node.name(), fault.lastsNanos() + STARVED_NANOS);
       }
@@ -313,23 +309,23 @@ public final class FaultInjector {
       case CLOCK_JUMP -> node.machine().jumpClock(fault.clockJumpMs());
       case CLOCK_DRIFT -> {
         node.machine().driftClock(fault.clockDriftPpm());
-        agenda.after(fault.lastsNanos(), () -> node.machine().driftClock(0));
+        world.after(fault.lastsNanos(), () -> node.machine().driftClock(0));
       }
       case UPGRADE -> {
         RollingUpgrade begun =
             new RollingUpgrade(
-                cluster, scenario.durability(), fault.detail(), agenda, timeline, () -> healing);
+                cluster, scenario.durability(), fault.detail(), world, timeline, () -> healing);
         upgrade = begun;
         begun.start();
       }
       case VOTER -> {
         voterOut = node.id();
         quorum.remove(node.id());
-        agenda.after(fault.lastsNanos(), () -> addVoterAgain(node.id()));
+        world.after(fault.lastsNanos(), () -> addVoterAgain(node.id()));
       }
       case MEMBERSHIP -> {
         GuestBroker next =
-            new GuestBroker(cluster, clients, fault, agenda, disturbances, timeline, () -> healing);
+            new GuestBroker(cluster, clients, fault, world, disturbances, timeline, () -> healing);
         guest = next;
         next.join();
       }
@@ -351,7 +347,7 @@ public final class FaultInjector {
       }
       case DISK_LOSS -> {
         node.loseDisk();
-        agenda.after(fault.lastsNanos(), () -> start(node));
+        world.after(fault.lastsNanos(), () -> start(node));
       }
     }
   }
@@ -462,12 +458,12 @@ public final class FaultInjector {
       case 1 -> node.powerOff();
       default -> node.stop();
     }
-    agenda.after(fault.lastsNanos(), () -> corruptionAndStart(node, flips));
+    world.after(fault.lastsNanos(), () -> corruptionAndStart(node, flips));
   }
 
   private void corruptionAndStart(SimulatedNode node, Supplier<List<String>> flips) {
     if (node.isStopping()) {
-      agenda.after(RETRY_NANOS, () -> corruptionAndStart(node, flips));
+      world.after(RETRY_NANOS, () -> corruptionAndStart(node, flips));
       return;
     }
     if (!node.isUp() && !healing) {
@@ -494,7 +490,7 @@ public final class FaultInjector {
     long wait = fault.lastsNanos();
     for (int i = 0; i < cluster.nodes().size(); i++) {
       SimulatedNode node = cluster.nodes().get((i + fault.detail()) % cluster.nodes().size());
-      agenda.after(wait, () -> start(node));
+      world.after(wait, () -> start(node));
       wait += fault.lastsNanos() / 3;
     }
   }
@@ -505,7 +501,7 @@ public final class FaultInjector {
 
   private void startAfterStop(SimulatedNode node) {
     if (node.isStopping()) {
-      agenda.after(200_000_000L, () -> startAfterStop(node));
+      world.after(200_000_000L, () -> startAfterStop(node));
     } else {
       start(node);
     }
@@ -533,6 +529,6 @@ public final class FaultInjector {
       startAfterStop(node);
     }
     // Runs after the injectors of other clusters have calmed the shared network too.
-    activeIncident().ifPresent(it -> agenda.after(0, it::heal));
+    activeIncident().ifPresent(it -> world.after(0, it::heal));
   }
 }

@@ -3,10 +3,10 @@ package io.millrace.simulation.fault;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.BrokerOperator;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +55,7 @@ final class GuestBroker {
   private final SimulatedNode node;
   private final List<Integer> hosts;
   private final BrokerOperator operator;
-  private final Agenda agenda;
+  private final VirtualWorld world;
   private final Disturbances disturbances;
   private final Timeline timeline;
   private final long staysNanos;
@@ -70,13 +70,13 @@ final class GuestBroker {
       SimulatedCluster cluster,
       World clients,
       Fault fault,
-      Agenda agenda,
+      VirtualWorld world,
       Disturbances disturbances,
       Timeline timeline,
       BooleanSupplier healing) {
     this.healing = healing;
     this.cluster = cluster;
-    this.agenda = agenda;
+    this.world = world;
     this.disturbances = disturbances;
     this.timeline = timeline;
     this.hosts = cluster.nodes().stream().map(SimulatedNode::id).toList();
@@ -89,7 +89,7 @@ final class GuestBroker {
 
   void join() {
     node.start();
-    agenda.after(LOOK_NANOS, this::look);
+    world.after(LOOK_NANOS, this::look);
   }
 
   /// Whether it has left, and nothing of it is left.
@@ -118,7 +118,7 @@ final class GuestBroker {
       step(image, image.cluster().broker(node.id()));
     }
     if (!isSettled()) {
-      agenda.after(LOOK_NANOS, this::look);
+      world.after(LOOK_NANOS, this::look);
     }
   }
 
@@ -159,7 +159,7 @@ final class GuestBroker {
       if (!healing.getAsBoolean()) {
         happen();
       }
-      agenda.after(staysNanos, this::leave);
+      world.after(staysNanos, this::leave);
       return;
     }
     List<Move> moves = moves(image, true);
@@ -191,7 +191,7 @@ final class GuestBroker {
     switch (choice / 4 % 3) {
       case 0 -> {
         node.kill();
-        agenda.after(staysNanos / 3, node::start);
+        world.after(staysNanos / 3, node::start);
       }
       case 1 -> disturbances.freeze(node, staysNanos / 2);
       default -> {}

@@ -1,10 +1,10 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.virtual.Link;
 import io.millrace.virtual.VirtualNetwork;
+import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,14 +13,13 @@ final class NetworkFaults {
 
   private final VirtualNetwork network;
   private final SimulatedCluster cluster;
-  private final Agenda agenda;
+  private final VirtualWorld world;
   private final Disturbances disturbances;
 
-  NetworkFaults(
-      VirtualNetwork network, SimulatedCluster cluster, Agenda agenda, Disturbances disturbances) {
-    this.network = network;
+  NetworkFaults(VirtualWorld world, SimulatedCluster cluster, Disturbances disturbances) {
+    this.network = world.network();
     this.cluster = cluster;
-    this.agenda = agenda;
+    this.world = world;
     this.disturbances = disturbances;
   }
 
@@ -44,7 +43,7 @@ final class NetworkFaults {
       rest.remove(SimulatedCluster.CLIENTS);
     }
     side.forEach(one -> rest.forEach(other -> cut(one, other, fault)));
-    agenda.after(
+    world.after(
         fault.lastsNanos(), () -> side.forEach(one -> rest.forEach(other -> heal(one, other))));
   }
 
@@ -54,7 +53,7 @@ final class NetworkFaults {
     String one = cluster.machine(fault.node());
     String other = cluster.machine((fault.node() + apart) % cluster.size());
     cut(one, other, fault);
-    agenda.after(fault.lastsNanos(), () -> heal(one, other));
+    world.after(fault.lastsNanos(), () -> heal(one, other));
   }
 
   private void cut(String one, String other, Fault fault) {
@@ -73,14 +72,14 @@ final class NetworkFaults {
     Link link = network.link(from, to);
     link.cut();
     disturbances.last(from, to, fault.lastsNanos());
-    agenda.after(fault.lastsNanos(), link::heal);
+    world.after(fault.lastsNanos(), link::heal);
   }
 
   void lose(Fault fault) {
     double rate = 0.01 + fault.detail() % 10 / 50.0;
     network.everyLink(link -> link.loss(rate));
     disturbances.last(SimulatedCluster.CLIENTS, fault.lastsNanos());
-    agenda.after(
+    world.after(
         fault.lastsNanos(),
         () ->
             network.everyLink(link -> {
@@ -95,7 +94,7 @@ final class NetworkFaults {
     disturbances.delay(cluster.machine(fault.node()), fault.lastsNanos() + 2 * nanos);
     for (Link link : linksOf(cluster.machine(fault.node()))) {
       link.latency(nanos / 2, nanos);
-      agenda.after(fault.lastsNanos(), () -> link.latency(50_000, 500_000));
+      world.after(fault.lastsNanos(), () -> link.latency(50_000, 500_000));
     }
   }
 
@@ -107,7 +106,7 @@ final class NetworkFaults {
       if (!other.equals(machine) && !other.equals(SimulatedCluster.CLIENTS)) {
         for (Link link : List.of(network.link(machine, other), network.link(other, machine))) {
           link.latency(nanos - nanos / 10, nanos);
-          agenda.after(fault.lastsNanos(), () -> link.latency(50_000, 500_000));
+          world.after(fault.lastsNanos(), () -> link.latency(50_000, 500_000));
         }
       }
     }
@@ -124,7 +123,7 @@ final class NetworkFaults {
             : linksOf(machine);
     slow.forEach(link -> link.bandwidth(bytesASecond));
     disturbances.last(machine, fault.lastsNanos());
-    agenda.after(fault.lastsNanos(), () -> slow.forEach(link -> link.bandwidth(Long.MAX_VALUE)));
+    world.after(fault.lastsNanos(), () -> slow.forEach(link -> link.bandwidth(Long.MAX_VALUE)));
   }
 
   /// Those to and from all other machines.

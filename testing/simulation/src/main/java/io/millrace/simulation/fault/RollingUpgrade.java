@@ -1,10 +1,10 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.simulation.audit.Timeline;
-import io.millrace.simulation.cluster.Agenda;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Durability;
+import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +41,7 @@ final class RollingUpgrade {
 
   private final SimulatedCluster cluster;
   private final List<SimulatedNode> nodes;
-  private final Agenda agenda;
+  private final VirtualWorld world;
   private final Timeline timeline;
   private final BooleanSupplier over;
   private final Map<String, String> settings;
@@ -54,12 +54,12 @@ final class RollingUpgrade {
       SimulatedCluster cluster,
       Durability durability,
       int choice,
-      Agenda agenda,
+      VirtualWorld world,
       Timeline timeline,
       BooleanSupplier over) {
     this.cluster = cluster;
     this.nodes = List.copyOf(cluster.nodes());
-    this.agenda = agenda;
+    this.world = world;
     this.timeline = timeline;
     this.over = over;
     this.settings = choose(durability, cluster.hasQuickDisks(), choice);
@@ -109,9 +109,9 @@ final class RollingUpgrade {
     SimulatedNode node = node(turn);
     if (node.isReady() && (cluster.isWhole() || looks <= 1)) {
       node.stop();
-      agenda.after(LOOK_NANOS, () -> startAgain(turn));
+      world.after(LOOK_NANOS, () -> startAgain(turn));
     } else if (looks > 1) {
-      agenda.after(LOOK_NANOS, () -> stop(turn, looks - 1));
+      world.after(LOOK_NANOS, () -> stop(turn, looks - 1));
     } else {
       timeline.tell("upgrade", node + " is left out");
       stop(turn + 1, MOST_LOOKS);
@@ -124,7 +124,7 @@ final class RollingUpgrade {
       return;
     }
     if (node.isStopping()) {
-      agenda.after(LOOK_NANOS, () -> startAgain(turn));
+      world.after(LOOK_NANOS, () -> startAgain(turn));
       return;
     }
     node.configure(settings);

@@ -261,6 +261,7 @@ public final class QueueWork implements SimulatedClient {
     }
   }
 
+  @Override
   public void addFigures(Map<String, Long> figures) {
     figures.put("jobs", rules.confirmed());
     figures.put("dead letters", rules.letters());

@@ -91,12 +91,10 @@ public final class AdminClient extends Administrator {
     this.changes = changes;
   }
 
-  public long topicChanges() {
-    return topicChanges;
-  }
-
-  public long settingChanges() {
-    return settingChanges;
+  @Override
+  public void addFigures(Map<String, Long> figures) {
+    figures.put("changes", topicChanges);
+    figures.put("settings", settingChanges);
   }
 
   @Override

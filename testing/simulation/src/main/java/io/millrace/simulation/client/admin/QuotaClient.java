@@ -4,6 +4,7 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.audit.quota.NobodyStarves;
 import io.millrace.simulation.client.ClusterClient;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
@@ -41,8 +42,9 @@ public final class QuotaClient extends Administrator {
     this.judge = judge;
   }
 
-  public long changes() {
-    return changes;
+  @Override
+  public void addFigures(Map<String, Long> figures) {
+    figures.put("quotas", changes);
   }
 
   @Override

@@ -38,15 +38,11 @@ public final class RightsClients implements SimulatedClient {
     all = List.of(lender, visitor, stranger);
   }
 
-  /// What was reached, by name.
-  public Map<String, Long> figures() {
-    return Map.of(
-        "rights changed",
-        lender.changes(),
-        "read with rights",
-        visitor.read(),
-        "refused",
-        visitor.refusals() + stranger.refusals());
+  @Override
+  public void addFigures(Map<String, Long> figures) {
+    figures.put("rights changed", lender.changes());
+    figures.put("read with rights", visitor.read());
+    figures.put("refused", visitor.refusals() + stranger.refusals());
   }
 
   @Override

@@ -203,6 +203,7 @@ public final class Storms implements SimulatedClient {
     return created == 2;
   }
 
+  @Override
   public void addFigures(Map<String, Long> figures) {
     figures.put("requests beside floods", checkedWaits);
     figures.put("bytes of made-up ids", leak.acceptedBytes());
