@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
@@ -73,7 +74,8 @@ final class MajorityProgresses {
       }
       if (faulty.isReady()
           && faulty.spareableDirectories().contains(affected)
-          && image.cluster().broker(faulty.id()).fenced()) {
+          && !(image.cluster().broker(faulty.id()) instanceof BrokerRegistration broker
+              && !broker.fenced())) {
         return restartPeriod("its healthy directories do not serve");
       }
       committed &= reaches("the metadata on " + node.name(), image.offset(), image.offset() + 1);
