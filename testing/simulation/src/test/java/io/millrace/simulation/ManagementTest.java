@@ -50,6 +50,8 @@ public class ManagementTest {
           "action=delete-topic&name=orders",
           "acl-check",
           "principal=User:alice&operation=read&type=topic&name=orders",
+          "rebalances",
+          "group=billing",
           "topic-traffic",
           "topic=orders",
           "replication-factor",

@@ -7,8 +7,11 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupReader;
+import io.millrace.admin.group.GroupRebalances;
+import io.millrace.admin.group.GroupRebalances.Rebalance;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
+import io.millrace.admin.health.Observations;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.text.Counts;
@@ -18,6 +21,7 @@ import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.TerminalText;
 import io.millrace.toolkit.client.Failures;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,13 +29,15 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.errors.ApiException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace group describe`.
 @Command(
     name = "describe",
-    description = "Show a group: state, members, offsets, lag, and a share group's locks.")
+    description =
+        "Show a group: state, members, offsets, lag, rebalances, and a share group's locks.")
 public final class GroupDescribe extends AdminCommand {
   @Parameters(arity = "1..*", paramLabel = "GROUP", description = "The groups.")
   List<String> groups = List.of();
@@ -51,8 +57,26 @@ public final class GroupDescribe extends AdminCommand {
               group,
               group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))),
               shareReport(admin, group, SharePartitionStatus.OPERATION, "locks"),
-              shareReport(admin, group, ShareRetention.OPERATION, "expiring records"));
+              shareReport(admin, group, ShareRetention.OPERATION, "expiring records"),
+              rebalances(admin, name));
         });
+  }
+
+  /// Null if unknown. Apache Kafka and earlier releases do not record them.
+  private @Nullable List<Rebalance> rebalances(Admin admin, String group) {
+    var response =
+        new ManagementClient(admin, client.timeoutSeconds() * 1_000)
+            .read(GroupRebalances.OPERATION, new GroupRebalances.Request(group));
+    var report = Observations.await(response).known().orElse(null);
+    if (report == null) {
+      return null;
+    }
+    List<Rebalance> found =
+        report.brokers().values().stream()
+            .flatMap(List::stream)
+            .flatMap(it -> it.recent().stream())
+            .toList();
+    return found.isEmpty() && !report.unavailable().isEmpty() ? null : found;
   }
 
   /// Only Millrace's brokers report them.
@@ -84,7 +108,8 @@ public final class GroupDescribe extends AdminCommand {
       GroupSnapshot group,
       GroupProgress progress,
       List<SharePartitionStatus> windows,
-      List<ShareRetention> retention) {
+      List<ShareRetention> retention,
+      @Nullable List<Rebalance> rebalances) {
     List<Map<String, Object>> members = group.members().stream().map(this::describe).toList();
     if (json.wanted()) {
       Map<String, Object> described =
@@ -99,9 +124,15 @@ public final class GroupDescribe extends AdminCommand {
         described.put("share_partitions", windows.stream().map(ApiJson::toMap).toList());
         described.put("share_retention", retention.stream().map(ApiJson::toMap).toList());
       }
+      described.put(
+          "rebalances",
+          rebalances == null ? null : rebalances.stream().map(ApiJson::toMap).toList());
       console.json(described);
     } else {
       print(group, members, progress, windows, retention);
+      if (rebalances != null) {
+        rebalances.forEach(this::print);
+      }
     }
   }
 
@@ -148,6 +179,15 @@ public final class GroupDescribe extends AdminCommand {
       windows.stream().filter(it -> it.id().equals(lag.partition())).forEach(this::print);
       retention.stream().filter(it -> it.id().equals(lag.partition())).forEach(this::print);
     }
+  }
+
+  private void print(Rebalance rebalance) {
+    console.line(
+        "  rebalance %s  %s  %s"
+            .formatted(
+                Instant.ofEpochSecond(rebalance.timeMs() / 1_000),
+                rebalance.durationMs() == null ? "in progress" : rebalance.durationMs() + " ms",
+                TerminalText.oneLine(rebalance.reason())));
   }
 
   private void print(ShareRetention retention) {

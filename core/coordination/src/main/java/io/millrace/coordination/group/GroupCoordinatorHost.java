@@ -1,6 +1,7 @@
 package io.millrace.coordination.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.millrace.coordination.group.rebalance.RebalanceHistory;
 import io.millrace.coordination.log.CoordinatorLogs;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.coordination.shard.RuntimeSettings;
@@ -83,6 +84,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final GroupConfigManager groupConfigs;
   private final ShardHosting hosting;
   private final CoordinatorBudget budget;
+  private final RebalanceHistory rebalances;
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
   private final GroupCoordinatorService service;
   private final DeletedTopics deletedTopics;
@@ -111,6 +113,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
     this.budget = new CoordinatorBudget(world.budgets().heap("groups"));
+    this.rebalances = new RebalanceHistory(world.clock());
     ShareGroupConfig shareConfig = new ShareGroupConfig(config);
     this.groupConfigs = new GroupConfigManager(this.config, shareConfig);
     this.hosting =
@@ -139,7 +142,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         hosting.runtime(
             settings,
             () ->
-                new GroupShardBuilder(this.config, groupConfigs, world.clock(), budget)
+                new GroupShardBuilder(this.config, groupConfigs, world.clock(), budget, rebalances)
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),
@@ -166,6 +169,10 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   /// What Kafka's service counts: commits, rebalances and others.
   public Metrics metrics() {
     return counted;
+  }
+
+  public RebalanceHistory rebalances() {
+    return rebalances;
   }
 
   /// Omits the shards that fail.

@@ -1,6 +1,8 @@
 package io.millrace.coordination.group;
 
 import io.millrace.coordination.group.budget.BudgetedGroupShard;
+import io.millrace.coordination.group.rebalance.RebalanceHistory;
+import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.runtime.Clock;
@@ -25,7 +27,8 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
 
   private final Clock clock;
   private final CoordinatorBudget budget;
-  private LogContext logContext = new LogContext();
+  private final RebalanceHistory history;
+  private @Nullable RebalanceRecorder recorder;
   private @Nullable SnapshotRegistry snapshots;
   private @Nullable BudgetedGroupShard shard;
   private boolean expiring;
@@ -34,17 +37,19 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
       GroupCoordinatorConfig config,
       GroupConfigManager groupConfigs,
       Clock clock,
-      CoordinatorBudget budget) {
+      CoordinatorBudget budget,
+      RebalanceHistory history) {
     super(config, groupConfigs);
     this.clock = clock;
     this.budget = budget;
+    this.history = history;
   }
 
   @Override
   public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withLogContext(
       LogContext context) {
-    logContext = context;
-    return super.withLogContext(context);
+    recorder = new RebalanceRecorder(context, history);
+    return super.withLogContext(recorder);
   }
 
   @Override
@@ -58,7 +63,10 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   public GroupCoordinatorShard build() {
     shard =
         new BudgetedGroupShard(
-            super.build(), logContext, Invariant.present(snapshots, "snapshot registry"), budget);
+            super.build(),
+            Invariant.present(recorder, "log context"),
+            Invariant.present(snapshots, "snapshot registry"),
+            budget);
     return shard;
   }
 

@@ -1,11 +1,13 @@
 package io.millrace.management.lag;
 
+import io.millrace.admin.group.GroupRebalances;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.group.GroupSummary;
 import io.millrace.coordination.group.GroupView;
+import io.millrace.coordination.group.rebalance.RebalanceHistory;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.runtime.EventLoop;
 import io.millrace.spi.management.OperationContext;
@@ -15,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -25,7 +28,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 
 /// Reads the groups that this broker coordinates, in short steps of the coordinator. Serves
-/// `groups`.
+/// `groups` and `rebalances`.
 public record GroupReports(
     int nodeId, Supplier<MetadataImage> image, GroupCoordinatorHost coordinator, EventLoop loop) {
   private static final int BATCH_SIZE = 32;
@@ -36,6 +39,29 @@ public record GroupReports(
 
   public void register(OperationRegistry registry) {
     registry.perBroker(BrokerReports.GROUPS, _ -> report(), GroupReports::visible);
+    registry.perBroker(
+        GroupRebalances.OPERATION,
+        request -> CompletableFuture.completedFuture(rebalances(request.group()::equals)),
+        (_, rows) -> rows);
+  }
+
+  public List<GroupRebalances> rebalances(Predicate<String> groups) {
+    return coordinator.rebalances().recent().stream()
+        .filter(it -> groups.test(it.group()))
+        .map(GroupReports::describe)
+        .toList();
+  }
+
+  private static GroupRebalances describe(RebalanceHistory.Recent recent) {
+    return new GroupRebalances(
+        recent.group(),
+        recent.seriesStartMs(),
+        recent.seriesLength(),
+        recent.events().stream()
+            .map(it ->
+                new GroupRebalances.Rebalance(
+                    it.timeMs(), it.member(), it.reason(), it.durationMs()))
+            .toList());
   }
 
   /// Fails if a shard is unavailable.

@@ -1,5 +1,6 @@
 package io.millrace.coordination.group.budget;
 
+import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Application;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
-import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer.TimeoutOperation;
@@ -52,10 +53,10 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
 
   public BudgetedGroupShard(
       GroupCoordinatorShard built,
-      LogContext context,
+      RebalanceRecorder rebalances,
       SnapshotRegistry snapshots,
       CoordinatorBudget budget) {
-    super(built, context, snapshots, budget);
+    super(built, rebalances, snapshots, budget);
   }
 
   private void admit(AuthorizableRequestContext context, String group, long growth) {
@@ -79,6 +80,7 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
 
   private void admitMember(
       AuthorizableRequestContext context, String id, String member, int epoch) {
+    rebalances.onOperation();
     boolean joins =
         epoch == 0 && !(findGroup(id) instanceof Group group && group.hasMember(member));
     admit(context, id, joins ? RecordSize.MEMBER_BYTES : 0);
@@ -132,6 +134,7 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
     long growth = joinGrowth(request);
     admit(context, id, growth);
     int before = members(id);
+    rebalances.onOperation();
     joining = id;
     try {
       return measured(super.classicGroupJoin(context, request, response, topologyDeleted));
@@ -169,6 +172,12 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
       CompletableFuture<SyncGroupResponseData> response) {
     var result = measured(super.classicGroupSync(context, request, response));
     if (!result.records().isEmpty()) {
+      var _ =
+          response.thenAccept(synced -> {
+            if (synced.errorCode() == Errors.NONE.code()) {
+              rebalances.onSynced(request.groupId());
+            }
+          });
       // The members get their assignments only when the record is committed.
       charges.add(
           request.groupId(),
@@ -189,6 +198,7 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   public TimeoutOperation<CoordinatorRecord> measuring(TimeoutOperation<CoordinatorRecord> task) {
     String group = joining;
     return () -> {
+      rebalances.onOperation();
       var result = measured(task.generateRecords());
       if (group != null) {
         charges.update(group);

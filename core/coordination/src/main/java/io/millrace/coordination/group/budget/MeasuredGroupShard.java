@@ -1,5 +1,6 @@
 package io.millrace.coordination.group.budget;
 
+import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.coordination.shard.ShardCharges;
 import java.util.HashMap;
@@ -7,7 +8,6 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
@@ -28,15 +28,17 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   private static final int FIRST_VERSION_WITH_TAGS = 4;
 
   final ShardCharges charges;
+  final RebalanceRecorder rebalances;
   private final GroupSizes sizes;
   private final Map<Uuid, Uuid> topicIds = new HashMap<>();
 
   MeasuredGroupShard(
       GroupCoordinatorShard built,
-      LogContext context,
+      RebalanceRecorder rebalances,
       SnapshotRegistry snapshots,
       CoordinatorBudget budget) {
-    super(built, context);
+    super(built, rebalances);
+    this.rebalances = rebalances;
     sizes = new GroupSizes(this, snapshots);
     charges = new ShardCharges(budget, snapshots, sizes::of);
   }
@@ -88,6 +90,7 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   private void measure(CoordinatorRecord record) {
     if (RecordSize.of(record) instanceof RecordSize size) {
       sizes.onRecord(record.key(), size);
+      rebalances.onRecord(record.key(), size.group(), findGroup(size.group()));
       charges.update(size.group());
       if (record.value() != null) {
         charges.readOwner(size.group(), record.value().message());
@@ -138,12 +141,14 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
   @Override
   public void onLoaded(CoordinatorMetadataImage image) {
     charges.onLoaded();
+    rebalances.onLoaded();
     super.onLoaded(image);
   }
 
   @Override
   public void onUnloaded() {
     charges.close();
+    rebalances.onUnloaded(group -> findGroup(group) != null);
     super.onUnloaded();
   }
 }
