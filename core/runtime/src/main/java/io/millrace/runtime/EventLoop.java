@@ -27,6 +27,11 @@ public interface EventLoop extends Executor {
   /// Runs `step` on this loop once, not before `delayNanos` have passed.
   Timer schedule(long delayNanos, Runnable step);
 
+  /// Measured only by loops with real sockets. Any thread.
+  default LoopLoad load() {
+    return LoopLoad.IDLE;
+  }
+
   /// Orders the work of connections. Only loops that can have connections have one.
   default LoopScheduler scheduler() {
     throw new UnsupportedOperationException("not a connection loop: " + name());

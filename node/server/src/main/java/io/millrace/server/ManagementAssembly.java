@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.change.ChangePlan;
+import io.millrace.admin.health.ApplicationWarning;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.CapacityStatus;
@@ -34,7 +35,9 @@ import io.millrace.management.ScrubOperations;
 import io.millrace.management.SettingReports;
 import io.millrace.management.TrafficReports;
 import io.millrace.management.VoterRackProbe;
+import io.millrace.management.clients.ApplicationChecks;
 import io.millrace.management.clients.ClientReports;
+import io.millrace.management.clients.TransactionHealth;
 import io.millrace.management.hot.HotPartitions;
 import io.millrace.management.lag.GroupFigures;
 import io.millrace.management.lag.GroupReports;
@@ -182,6 +185,7 @@ final class ManagementAssembly {
     registry.remote(SettingWarning.OPERATION);
     registry.remote(ClockStatus.OPERATION);
     registry.remote(ClientReport.OPERATION);
+    registry.remote(ApplicationWarning.OPERATION);
     registry.remote(ImpairedDisk.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
@@ -208,8 +212,7 @@ final class ManagementAssembly {
     var traffic = new TrafficReports(partitions, path, world.clock(), loop);
     onClose.add(traffic::close);
     traffic.register(registry);
-    var clients = new ClientReports(path, world.budgets(), loop);
-    clients.register(registry);
+    new ClientReports(path, world.budgets(), loop).register(registry);
     new CapacityReports(partitions, world.budgets(), world.workers()).register(registry);
     new ScrubOperations(partitions.directories(), fanOut(REPORT_TIMEOUT_MS), image)
         .register(registry);
@@ -226,6 +229,13 @@ final class ManagementAssembly {
     var lagService =
         new LagService(groups, lag.lookups(), world.clock(), world.memory().heapBytes());
     lagService.register(registry);
+    var transactions =
+        new TransactionHealth(
+            partitions, broker.coordinators().transactions(), fanOut(LagLookups.TIMEOUT_MS), image);
+    var applications =
+        new ApplicationChecks(path, groups, lagService, transactions, configs, world.clock());
+    onClose.add(applications::close);
+    applications.start(registry);
     metrics.accept(new GroupFigures(lagService, loop, world.clock()));
     registry.perBroker(
         ClockStatus.OPERATION,

@@ -33,6 +33,10 @@ class ClientListTest {
       JsonNode committer = node.json("millrace client list --sort commits");
       assertThat(committer.path("client_id").asText()).isEqualTo("adminclient-*");
       assertThat(committer.at("/state_bytes/groups").asLong()).isPositive();
+      assertThat(node.json("millrace client list --sort state").get("client_id"))
+          .isEqualTo(committer.get("client_id"));
+      assertThat(node.json("millrace client list --sort connections").get("connections").asInt())
+          .isPositive();
       assertThat(node.run("millrace client list checkout-2").out())
           .contains("checkout-*", "User:ANONYMOUS", "127.0.0.1", "apache-kafka-java")
           .hasLineCount(2);

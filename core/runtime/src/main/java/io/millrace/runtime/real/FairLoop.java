@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.LoopLoad;
 import io.millrace.runtime.real.kernel.TimeSlice;
 import io.millrace.runtime.real.stall.Watchdog;
 import io.millrace.runtime.scheduling.LoopScheduler;
@@ -32,6 +33,7 @@ final class FairLoop extends SingleThreadIoEventLoop {
   private final SendBurst burst = new SendBurst(System::nanoTime);
   private final TimeSlice slice;
   private volatile @Nullable LoopStalls stalls;
+  private final LoadMeter meter = new LoadMeter(System.nanoTime());
   private long turnStartNanos;
   private long socketNanos;
 
@@ -103,6 +105,10 @@ final class FairLoop extends SingleThreadIoEventLoop {
     }
   }
 
+  LoopLoad load() {
+    return meter.load();
+  }
+
   SendBurst burst() {
     return burst;
   }
@@ -160,7 +166,9 @@ final class FairLoop extends SingleThreadIoEventLoop {
 
   @Override
   protected int runIo() {
-    Objects.requireNonNull(stalls).onTurn(turnStartNanos, System.nanoTime());
+    long nowNanos = System.nanoTime();
+    Objects.requireNonNull(stalls).onTurn(turnStartNanos, nowNanos);
+    meter.onTurn(turnStartNanos, nowNanos);
     socketNanos = 0;
     slice.maybeAsk();
     if (scheduler instanceof LoopScheduler attached) {

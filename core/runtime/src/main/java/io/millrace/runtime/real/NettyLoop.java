@@ -2,6 +2,7 @@ package io.millrace.runtime.real;
 
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
+import io.millrace.runtime.LoopLoad;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.scheduling.LoopScheduler;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -49,6 +50,11 @@ final class NettyLoop implements EventLoop {
   @Override
   public LoopScheduler scheduler() {
     return scheduler;
+  }
+
+  @Override
+  public LoopLoad load() {
+    return netty.load();
   }
 
   @Override

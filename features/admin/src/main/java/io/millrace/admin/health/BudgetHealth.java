@@ -15,7 +15,7 @@ final class BudgetHealth {
   private static final double WARNING_SHARE = 0.7;
 
   private static final String PRODUCER_REMEDY =
-      "reuse producers instead of creating one per request, or raise producer.state.max.bytes and the heap. Existing producers continue, and idle ones expire after 15 minutes";
+      "reuse producers instead of creating one per request, or raise producer.state.max.bytes and the heap. Existing producers continue, and idle ones expire after 15 minutes. To find the application, run: millrace client list --sort producers";
 
   private BudgetHealth() {}
 
@@ -67,12 +67,12 @@ final class BudgetHealth {
       case "groups" ->
           "make the application reuse its group ids and close its consumers, or raise the heap. Existing groups continue. To find unused ones for 'group delete', run: millrace group list";
       case "transactions" ->
-          "make the application reuse its transactional ids, lower transactional.id.expiration.ms, or raise the heap. Existing ids continue";
+          "make the application reuse its transactional ids, lower transactional.id.expiration.ms, or raise the heap. Existing ids continue. To see them, run: millrace txn list";
       default ->
           "make the application reuse and close its clients, or raise "
               + (budget.unit().equals(Budget.BYTES)
-                  ? "the heap"
-                  : "the limit on open files and the heap");
+                  ? "the heap. To find its hosts, run: millrace client list --sort state"
+                  : "the limit on open files and the heap. To find its hosts, run: millrace client list --sort connections");
     };
   }
 

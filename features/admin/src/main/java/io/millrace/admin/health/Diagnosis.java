@@ -111,9 +111,12 @@ public record Diagnosis(
     return problems.stream().noneMatch(problem -> problem.kind().blocksRestart());
   }
 
-  /// The result of `health --strict`. A skipped check might have found a problem.
+  /// The result of `health --strict`. A skipped check might have found a problem, but those of
+  /// applications never count.
   public boolean strictlyHealthy() {
-    return healthy() && whole() && skipped.isEmpty();
+    return healthy()
+        && whole()
+        && skipped.stream().allMatch(it -> it.check.equals(ApplicationWarning.CHECK));
   }
 
   /// The verdict of `health --strict` in a line.

@@ -30,7 +30,8 @@ public record FeatureCheck<Q, R>(
         ClockHealth.check(),
         ImpairedDiskHealth.check(),
         CoordinatorHealth.check(),
-        SettingHealth.check());
+        SettingHealth.check(),
+        ApplicationWarning.check());
     return all;
   }
 

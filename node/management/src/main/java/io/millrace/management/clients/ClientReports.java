@@ -30,14 +30,13 @@ public record ClientReports(RequestPath path, Budgets budgets, EventLoop loop) {
         (_, report) -> report);
   }
 
-  /// In the order of [RequestPath#contexts]. Completes on [#loop].
-  CompletableFuture<List<List<Snapshot>>> byLoop() {
+  private CompletableFuture<List<List<Snapshot>>> byLoop() {
     var parts = path.contexts().stream().map(ClientReports::read).toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
         .thenApplyAsync(_ -> parts.stream().map(CompletableFuture::resultNow).toList(), loop);
   }
 
-  private static CompletableFuture<List<Snapshot>> read(LoopContext context) {
+  static CompletableFuture<List<Snapshot>> read(LoopContext context) {
     var result = new CompletableFuture<List<Snapshot>>();
     context
         .loop()

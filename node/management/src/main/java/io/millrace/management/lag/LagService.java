@@ -61,6 +61,11 @@ public final class LagService {
     registry.read(OPERATION, (_, query) -> read(query));
   }
 
+  /// All groups of this broker.
+  public CompletableFuture<LagSnapshot> snapshot(boolean withArrivals) {
+    return read(new Query(List.of(), List.of(), withArrivals));
+  }
+
   private CompletableFuture<LagSnapshot> read(Query query) {
     long startNanos = clock.nanos();
     long toleranceMs = Arrivals.INTERACTIVE_TOLERANCE_MS;
