@@ -13,4 +13,9 @@ public interface Responder {
   /// Answers as the API reports a failure of the whole request (see [ErrorResponses]); where the
   /// API cannot express one, the connection is closed.
   void fail(Throwable cause);
+
+  /// Wraps work that the caller now queues for another thread, so that the metrics show its wait.
+  default Runnable queued(Runnable work) {
+    return work;
+  }
 }

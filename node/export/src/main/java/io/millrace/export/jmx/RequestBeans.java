@@ -16,12 +16,14 @@ final class RequestBeans {
   private static final Map<String, Function<ApiTraffic, TimeCounts>> PHASES =
       Map.of(
           "TotalTimeMs", ApiTraffic::times,
-          "LocalTimeMs", ApiTraffic::localTimes,
+          "RequestQueueTimeMs", ApiTraffic::queueTimes,
+"ThrottleTimeMs", ApiTraffic::throttleTimes,
+"LocalTimeMs", ApiTraffic::localTimes,
           "RemoteTimeMs", ApiTraffic::remoteTimes);
 
-  /// Requests are not queued, and sending counts as local time.
+  /// These count as remote and as local time.
   private static final List<String> EMPTY_PHASES =
-      List.of("RequestQueueTimeMs", "ResponseQueueTimeMs", "ResponseSendTimeMs");
+      List.of( "ResponseQueueTimeMs", "ResponseSendTimeMs");
 
   private static final List<String> ALL_TIMES =
       Stream.concat(

@@ -23,7 +23,7 @@ public final class ClientRequests {
 
   private static Requests of(LoopTraffic traffic) {
     ApiTraffic produce = traffic.of(ApiKeys.PRODUCE);
-    TimeCounts times = produce == null ? new TimeCounts() : produce.times();
+    TimeCounts times = traffic.produceTimes();
     return new Requests(
         IntStream.range(0, TimeCounts.DOUBLINGS).mapToObj(times::of).toList(),
         errors(produce) + errors(traffic.of(ApiKeys.FETCH)));

@@ -1,5 +1,6 @@
 package io.millrace.management.metrics;
 
+import io.millrace.network.request.connection.ResponseQueue;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.connection.WireConnection;
@@ -18,7 +19,9 @@ final class LoopFigures {
   private long heldBytes;
   private int waitingProduces;
   private int waitingFetches;
-  private int missing;
+  private int queuedRequests;
+private int queuedResponses;
+private int missing;
 
   private LoopFigures(int loops) {
     missing = loops;
@@ -43,9 +46,14 @@ final class LoopFigures {
   private synchronized void count(WireConnection connection) {
     connections.addOpen(connection.software());
     connection.pauses().reasons().forEach(reason -> pauses[reason.ordinal()]++);
-    waitingProduces += connection.responses().waiting(ApiKeys.PRODUCE.id);
-    waitingFetches += connection.responses().waiting(ApiKeys.FETCH.id);
-  }
+    ResponseQueue responses = connection.responses();
+    if (!responses.isEmpty()) {
+      waitingProduces += responses.waiting(ApiKeys.PRODUCE.id);
+      waitingFetches += responses.waiting(ApiKeys.FETCH.id);
+      queuedRequests += responses.queuedRequests();
+      queuedResponses += responses.queuedResponses();
+    }
+}
 
   /// @return whether it was the last one
   private synchronized boolean add(LoopContext loop) {
@@ -78,5 +86,14 @@ final class LoopFigures {
 
   synchronized long heldBytes() {
     return heldBytes;
+  }
+
+  /// As in Kafka, only the first unhandled request of a connection counts.
+  synchronized int queuedRequests() {
+    return queuedRequests + pauses[Pause.SCHEDULED.ordinal()];
+  }
+
+  synchronized int queuedResponses() {
+    return queuedResponses;
   }
 }

@@ -15,20 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /// How long requests take, in Kafka's phases and with Kafka's quantiles, over the last minute or
 /// two; and as histograms, which can be added up over nodes.
-///
-/// A request is parsed, handled and answered by the loop that read it. So there are no queues:
-/// their times are zero, and sending is part of the local time.
 final class RequestTimes {
 
   private static final String PREFIX = "kafka_network_requestmetrics_";
   private static final double[] SHARES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
 
-  /// Parts of a request's time that every request has none of.
+  /// Phases that are not measured separately.
   private static final Map<String, String> NO_PHASES =
       Map.of(
-          "requestqueuetimems", "Always 0: requests are not queued.",
-          "responsequeuetimems", "Always 0: responses are not queued.",
-          "responsesendtimems", "Always 0: sending counts as local time.");
+          "responsequeuetimems", "Always 0: counts as remote time.",
+"responsesendtimems", "Always 0: sending counts as local time.");
 
   private final Clock clock;
   private final Lookback<LoopTraffic> before;
@@ -66,7 +62,9 @@ final class RequestTimes {
         traffic,
         base,
         ApiTraffic::remoteTimes);
-    new TreeMap<>(NO_PHASES)
+    phase(out, "requestqueuetimems", "Milliseconds of waiting for a turn.", traffic, base, ApiTraffic::queueTimes);
+phase(out, "throttletimems", "Milliseconds for which a response throttled its client.", traffic, base, ApiTraffic::throttleTimes);
+new TreeMap<>(NO_PHASES)
         .forEach((name, help) ->
             phase(
                 out, name, help, traffic, base, api -> new TimeCounts().withZeros(api.answers())));
@@ -110,7 +108,7 @@ final class RequestTimes {
     out.family(
         "millrace_request_seconds",
         Kind.HISTOGRAM,
-        "Latency of clients' produce and fetch requests, including waits.");
+        "Latency of clients' produce and fetch requests, including waits, per request.");
     RequestFigures.byRequest(
         traffic,
         (request, api) -> {
@@ -122,7 +120,7 @@ final class RequestTimes {
     out.family(
         "millrace_delivery_seconds",
         Kind.HISTOGRAM,
-        "End-to-end latency: the age of sampled records when sent to a consumer.");
+        "End-to-end latency: the age of records when sent to a consumer, estimated per record.");
     histogram(out, traffic.deliveries().ages(), 1e-3, traffic.deliveries().sumMs() / 1e3);
   }
 

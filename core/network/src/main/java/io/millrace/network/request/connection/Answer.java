@@ -8,23 +8,39 @@ public abstract class Answer {
   private boolean ready;
   private short api;
   private long begunNanos;
-  private long heldNanos;
+  private long startedNanos;
+private long heldNanos;
 
   /// Notes whose answer it is, for the figures.
-  final void begin(short forApi, long nowNanos) {
+  final void begin(short forApi, long receivedNanos, long dispatchedNanos) {
     api = forApi;
-    begunNanos = nowNanos;
-    heldNanos = 0;
+    begunNanos = receivedNanos;
+    startedNanos = dispatchedNanos;
+heldNanos = 0;
   }
 
   /// The step in which the request came ends, and there is no answer yet.
   final void hold(long nowNanos) {
-    heldNanos = Math.max(1, nowNanos - begunNanos);
+    heldNanos = Math.max(1, nowNanos - startedNanos);
   }
 
-  /// What had passed by then; 0 where the request was answered within its step.
-  final long heldNanos() {
+  /// The processing time until then; 0 if the request was answered within its step.
+  long localNanos() {
     return heldNanos;
+  }
+
+  long queueNanos() {
+    return startedNanos - begunNanos;
+  }
+
+  /// Whether the request waits for a service loop.
+  boolean isQueued() {
+    return false;
+  }
+
+  /// The weight of the request in the produce latency.
+  protected long producedRecords() {
+    return 0;
   }
 
   /// What the request's time counts for: an API's id, or [LoopTraffic#FOLLOWER_FETCH].

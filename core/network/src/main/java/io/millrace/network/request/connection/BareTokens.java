@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.protocol.ApiKeys;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
@@ -43,7 +44,8 @@ final class BareTokens {
   /// guessing takes long.
   private void answer(SaslSession session, byte[] token) {
     Token answer = new Token();
-    connection.responses().add(answer);
+    connection.responses().onRequest(ApiKeys.SASL_HANDSHAKE.id);
+connection.responses().add(answer);
     session.take(
         token,
         clock,

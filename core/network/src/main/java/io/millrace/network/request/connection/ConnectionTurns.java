@@ -32,6 +32,17 @@ final class ConnectionTurns {
   /// The start of the work that is not recorded yet.
   private long sinceNanos;
 
+private long receivedNanos;
+
+/// The buffered bytes that arrived after [#receivedNanos], while the connection waited.
+private int laterBytes;
+
+/// Their mean time of arrival.
+private long laterNanos;
+
+/// Buffered at the end of the last receive step.
+private int leftBytes;
+
   ConnectionTurns(WireConnection connection, Clock clock) {
     this.connection = connection;
     this.account = connection.account();
@@ -40,12 +51,29 @@ final class ConnectionTurns {
     this.flush = scheduled(connection::flush);
   }
 
-  void beginReceive() {
+  void beginReceive(int bufferedBytes) {
     sinceNanos = clock.nanos();
     // The time of a queued request counts from its arrival.
     if (!inTurn) {
-      connection.activity().note(sinceNanos);
-    }
+      receivedNanos = sinceNanos;
+connection.activity().note(sinceNanos);
+    laterBytes = 0;
+} else if (bufferedBytes > leftBytes) {
+int arrived = bufferedBytes - leftBytes;
+double earlierShare = (double) laterBytes / (laterBytes + arrived);
+laterNanos = sinceNanos - (long) (earlierShare * (double) (sinceNanos - laterNanos));
+laterBytes += arrived;
+}
+  }
+
+  /// When the buffered requests were read.
+  long receivedNanos() {
+    return receivedNanos;
+  }
+
+  /// When the work on the current request began.
+  long startedNanos() {
+    return sinceNanos;
   }
 
   /// Whether the next request may run now. If not, the connection waits for its turn.
@@ -91,7 +119,12 @@ final class ConnectionTurns {
     account.usage().onLoopTime(nanos);
   }
 
-  void endReceive() {
+  void endReceive(int bufferedBytes) {
+leftBytes = bufferedBytes;
+if (leftBytes <= laterBytes) {
+receivedNanos = leftBytes > 0 ? laterNanos : sinceNanos;
+laterBytes = 0;
+}
     if (debtNanos > 0) {
       awaitTurn();
     }

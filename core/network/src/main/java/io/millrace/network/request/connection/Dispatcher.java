@@ -256,7 +256,7 @@ final class Dispatcher {
       decodeAndHandle(row, handler, request, frame, answer);
     } else {
       workers.execute(
-          connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer)));
+          answer.queued(connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer))));
     }
   }
 

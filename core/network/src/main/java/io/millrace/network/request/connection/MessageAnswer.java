@@ -57,10 +57,34 @@ final class MessageAnswer extends Answer implements Responder {
   /// The whole response with its length, where another thread has made a large one.
   private byte @Nullable [] encoded;
 
+  /// Null unless the request has left its connection's loop.
+  private @Nullable QueuedWork offloaded;
+
   MessageAnswer(WireConnection connection, Request request) {
     this.header = new ResponseHeaderData().setCorrelationId(request.header().correlationId());
     this.connection = connection;
     this.request = request;
+  }
+
+  @Override
+  public Runnable queued(Runnable work) {
+    offloaded = new QueuedWork(connection.context(), work, offloaded);
+    return offloaded;
+  }
+
+  @Override
+  boolean isQueued() {
+    return offloaded != null && offloaded.isWaiting();
+  }
+
+  @Override
+  long queueNanos() {
+    return super.queueNanos() + (offloaded == null ? 0 : offloaded.queueNanos());
+  }
+
+  @Override
+  long localNanos() {
+    return super.localNanos() + (offloaded == null ? 0 : offloaded.runNanos());
   }
 
   @Override

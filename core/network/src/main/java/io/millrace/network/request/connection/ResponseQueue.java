@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import java.util.function.Predicate;
 import io.millrace.network.request.message.Overlap;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.runtime.Connection;
@@ -36,7 +37,11 @@ public final class ResponseQueue {
 
   private boolean flushQueued;
 
+  
+  // The current request. A suspended one adds its response in a later step.
   private short current;
+  private long receivedNanos;
+  private long startedNanos;
 
   ResponseQueue(WireConnection owner, RequestPath path, ConnectionMemory memory) {
     this.owner = owner;
@@ -48,27 +53,44 @@ public final class ResponseQueue {
     return pending.size();
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return pending.isEmpty();
   }
 
   /// How many responses of this API are not ready.
   public int waiting(short api) {
-    int waiting = 0;
+    return count(answer -> answer.api() == api && !answer.isReady());
+}
+
+  /// How many requests wait for a service loop.
+  public int queuedRequests() {
+    return count(Answer::isQueued);
+  }
+
+  /// How many responses wait for an earlier one, or for memory.
+  public int queuedResponses() {
+    return count(Answer::isReady);
+  }
+
+  private int count(Predicate<Answer> condition) {
+    int count = 0;
     for (Answer answer : pending) {
-      waiting += answer.api() == api && !answer.isReady() ? 1 : 0;
+      count += condition.test(answer) ? 1 : 0;
     }
-    return waiting;
+    return count;
   }
 
   /// A request of this API is handled from now on.
   void onRequest(short api) {
     current = api;
+ConnectionTurns turns = owner.turns();
+receivedNanos = turns.receivedNanos();
+startedNanos = turns.startedNanos();
   }
 
   /// Gives the response to the request that is being handled the next place.
   public void add(Answer answer) {
-    answer.begin(current, owner.activity().lastNanos());
+    answer.begin(current, receivedNanos, startedNanos);
     pending.add(answer);
     added.add(answer);
   }
@@ -175,10 +197,14 @@ public final class ResponseQueue {
       }
       pending.poll();
       LoopTraffic traffic = owner.context().traffic();
-      traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.heldNanos());
+      traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.queueNanos(), answer.localNanos(), answer.producedRecords());
+      int throttleMs = owner.throttle().onAnswer(answer);
+      if (throttleMs > 0) {
+        traffic.onThrottle(answer.countedAs(), throttleMs);
+      }
       long queuedBefore = out.queuedBytes();
       long errorsBefore = traffic.errors();
-      answer.encode(out, owner.throttle().onAnswer(answer));
+      answer.encode(out, throttleMs);
       owner
           .account()
           .usage()

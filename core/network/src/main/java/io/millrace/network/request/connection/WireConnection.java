@@ -128,7 +128,7 @@ public final class WireConnection implements ClientConnection {
   int onReceive(ReceiveBuffer in) {
     responses.setReceiving(true);
     context.enter();
-    turns.beginReceive();
+    turns.beginReceive(in.readableBytes());
     try {
       if (closeOnReceive != null && closeOnReceive.getAsBoolean()) {
         close();
@@ -136,7 +136,7 @@ public final class WireConnection implements ClientConnection {
       }
       return identity != null || authenticate() ? requests.read(in) : 0;
     } finally {
-      turns.endReceive();
+      turns.endReceive(in.readableBytes());
       responses.setReceiving(false);
     }
   }

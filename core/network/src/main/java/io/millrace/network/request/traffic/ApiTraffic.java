@@ -23,20 +23,12 @@ public final class ApiTraffic {
 
   private final TimeCounts times = new TimeCounts();
 
-  /// Of answers that waited for something; null before the first.
-  private @Nullable Waits waits;
+  private final TimeCounts local = new TimeCounts();
 
-  private static final class Waits {
-    final TimeCounts whole = new TimeCounts();
-    final TimeCounts before = new TimeCounts();
-    final TimeCounts waited = new TimeCounts();
-
-    void add(Waits other) {
-      whole.add(other.whole);
-      before.add(other.before);
-      waited.add(other.waited);
-    }
-  }
+  // These omit the zeros.
+  private final TimeCounts queued = new TimeCounts();
+  private final TimeCounts remote = new TimeCounts();
+  private final TimeCounts throttled = new TimeCounts();
 
   ApiTraffic(ApiKeys api) {
     versions = new long[api.latestVersion() + 2];
@@ -64,18 +56,23 @@ public final class ApiTraffic {
     errors[error.code() + 1]++;
   }
 
-  void onAnswer(long took, long held) {
+  void onAnswer(long totalNanos, long queueNanos, long localNanos) {
     answers++;
-    nanos += took;
-    times.add(took / 1_000);
-    if (held > 0) {
-      if (waits == null) {
-        waits = new Waits();
-      }
-      waits.whole.add(took / 1_000);
-      waits.before.add(held / 1_000);
-      waits.waited.add(Math.max(0, took - held) / 1_000);
+    nanos += totalNanos;
+    times.add(totalNanos / 1_000, 1);
+    long restNanos = Math.max(0, totalNanos - queueNanos);
+    if (queueNanos > 0) {
+      queued.add(queueNanos / 1_000, 1);
     }
+    if (localNanos > 0 && localNanos < restNanos) {
+      remote.add((restNanos - localNanos) / 1_000, 1);
+      restNanos = localNanos;
+    }
+    local.add(restNanos / 1_000, 1);
+  }
+
+  void onThrottle(int throttleMs) {
+    throttled.add(throttleMs * 1_000L, 1);
   }
 
   void add(ApiTraffic other) {
@@ -96,12 +93,10 @@ public final class ApiTraffic {
       }
     }
     times.add(other.times);
-    if (other.waits != null) {
-      if (waits == null) {
-        waits = new Waits();
-      }
-      waits.add(other.waits);
-    }
+    local.add(other.local);
+    queued.add(other.queued);
+    remote.add(other.remote);
+    throttled.add(other.throttled);
   }
 
   /// Requests read.
@@ -151,12 +146,25 @@ public final class ApiTraffic {
 
   /// The part in which the node was at work: all of it, where the answer waited for nothing.
   public TimeCounts localTimes() {
-    return waits == null ? times : times.since(waits.whole).plus(waits.before);
+    return local;
   }
 
   /// The part in which the answer waited for records, for replicas, or for the controller.
   public TimeCounts remoteTimes() {
-    TimeCounts waited = waits == null ? new TimeCounts() : waits.waited;
-    return waited.withZeros(answers - waited.count());
+    return withZeros(remote);
+}
+
+  /// The part in which the request waited for its turn, on its connection's loop or a service loop.
+  public TimeCounts queueTimes() {
+    return withZeros(queued);
+  }
+
+  /// The pauses that responses demanded. They are not part of [#times].
+  public TimeCounts throttleTimes() {
+    return withZeros(throttled);
+  }
+
+  private TimeCounts withZeros(TimeCounts positive) {
+    return positive.withZeros(Math.max(0, answers - positive.count()));
   }
 }

@@ -5,63 +5,130 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// How old records are when a consumer gets them: the time of delivery less the records' own, of a
-/// batch every [#EVERY_NANOS] at most. That reads some bytes that are about to be sent anyway.
+/// Estimates the ages of all records that are sent to consumers. Confined to its loop.
 ///
-/// The records' time is their producer's clock, or the broker's where the topic says so. What lies
-/// on the disk only is left out: a loop does not wait for it. Belongs to its loop.
+/// A slice is sampled with a probability proportional to its size, and its records are weighted by
+/// the inverse. So the backlog after a stall counts in full, while any load costs about
+/// [#SAMPLES_PER_SECOND]. Only batch headers are read, and only from the page cache.
 public final class DeliveryTimes {
 
-  private static final long EVERY_NANOS = 50_000_000L;
+  private static final double SAMPLES_PER_SECOND = 20;
+  private static final long HALF_LIFE_NANOS = 700_000_000L;
+
+  /// Its multiples modulo 1 are uniform, and do not resonate with consumers that take turns.
+  private static final double GOLDEN_RATIO = 0.6180339887498949;
+
+  /// The rest of a slice is extrapolated from these batches.
+  private static final int MAX_BATCHES = 16;
+
+  private static final int MAX_AGES_PER_BATCH = 16;
+
+  // The batch header.
+  private static final int LENGTH_AT = 8;
+  private static final int LENGTH_END = 12;
   private static final int MAGIC_AT = 16;
+  private static final int ATTRIBUTES_AT = 21;
+  private static final int BASE_TIMESTAMP_AT = 27;
   private static final int MAX_TIMESTAMP_AT = 35;
-  private static final int READ_BYTES = MAX_TIMESTAMP_AT + Long.BYTES;
+  private static final int RECORD_COUNT_AT = 57;
+  private static final int HEADER_BYTES = 61;
+  private static final int LOG_APPEND_TIME = 0x08;
+  private static final int CONTROL = 0x20;
+  private static final int DELETE_HORIZON = 0x40;
 
   private final TimeCounts ages = new TimeCounts();
-  private @Nullable ByteBuffer keptHead;
-  private long sumMs;
-  private boolean looked;
-  private long lookedNanos;
+  private @Nullable ByteBuffer buffer;
+  private double sumMs;
 
-  /// Whether it is time to look at a batch again.
-  public boolean isDue(long nowNanos) {
-    return !looked || nowNanos - lookedNanos >= EVERY_NANOS;
+  /// The fraction of a record that is not counted yet.
+  private double remainder;
+
+  /// Decays, and so approximates the bytes per second.
+  private long recentBytes;
+
+  private long period;
+  private double draw;
+
+  /// Must be called for each slice that is sent.
+  ///
+  /// @return the weight for [#sample], or 0 to skip the slice
+  public double nextWeight(int bytes, long nowNanos) {
+    long current = nowNanos / HALF_LIFE_NANOS;
+    if (current != period) {
+      recentBytes >>= Math.clamp(current - period, 0, Long.SIZE - 1);
+      period = current;
+    }
+    recentBytes += bytes;
+    draw += GOLDEN_RATIO;
+    draw -= (int) draw;
+    double weight = Math.max(1, recentBytes / (SAMPLES_PER_SECOND * bytes));
+    return draw * weight < 1 ? weight : 0;
   }
 
-  /// Looks at the first batch of what a consumer is sent.
-  public void look(FileSlice records, long nowNanos, long nowMs) {
-    looked = true;
-    lookedNanos = nowNanos;
-    if (records.length() < READ_BYTES
-        || !(records.recent() || records.file().isResident(records.position(), READ_BYTES))) {
-      return;
-    }
-    ByteBuffer head = emptyHead();
-    try {
-      if (records.file().read(head, records.position()) < READ_BYTES) {
+  public void sample(FileSlice slice, double weight, long nowMs) {
+    int position = 0;
+    double records = 0;
+    long firstAgeMs = 0;
+    long lastAgeMs = 0;
+    for (int batch = 0; batch < MAX_BATCHES; batch++) {
+      ByteBuffer header = readHeader(slice, position);
+      if (header == null) {
         return;
       }
+      position += LENGTH_END + header.getInt(LENGTH_AT);
+      short attributes = header.getShort(ATTRIBUTES_AT);
+      long maxMs = header.getLong(MAX_TIMESTAMP_AT);
+      long baseMs =
+          (attributes & (LOG_APPEND_TIME | DELETE_HORIZON)) == 0
+              ? header.getLong(BASE_TIMESTAMP_AT)
+              : maxMs;
+      if ((attributes & CONTROL) == 0 && baseMs >= 0 && maxMs >= 0) {
+        firstAgeMs = records == 0 ? nowMs - baseMs : firstAgeMs;
+        lastAgeMs = nowMs - maxMs;
+        double count = weight * Math.max(0, header.getInt(RECORD_COUNT_AT));
+        spread(count, nowMs - baseMs, lastAgeMs);
+        records += count;
+      }
+    }
+    double rest = (double) (slice.length() - position) / position;
+    long restMs = (long) (rest * Math.max(0, firstAgeMs - lastAgeMs));
+    spread(rest * records, lastAgeMs, lastAgeMs - restMs);
+  }
+
+  /// Null unless the slice has a whole batch of the current format there, in the page cache.
+  private @Nullable ByteBuffer readHeader(FileSlice slice, int position) {
+    long at = slice.position() + position;
+    int left = slice.length() - position;
+    if (left < HEADER_BYTES || !(slice.recent() || slice.file().isResident(at, HEADER_BYTES))) {
+      return null;
+    }
+    if (buffer == null) {
+      buffer = ByteBuffer.allocateDirect(HEADER_BYTES);
+    }
+    try {
+      if (slice.file().read(buffer.clear(), at) < HEADER_BYTES) {
+        return null;
+      }
     } catch (IOException _) {
-      // Whoever sends the records finds that out, too, and knows what to do.
-      return;
+      return null; // Sending the slice fails too, and handles the error.
     }
-    long writtenMs = head.getLong(MAX_TIMESTAMP_AT);
-    if (head.get(MAGIC_AT) == 2 && writtenMs >= 0) {
-      onDelivery(Math.max(0, nowMs - writtenMs));
-    }
+    int size = LENGTH_END + buffer.getInt(LENGTH_AT);
+    return buffer.get(MAGIC_AT) == 2 && size >= HEADER_BYTES && size <= left ? buffer : null;
   }
 
-  /// Direct, since a file is read into the heap only by way of another buffer.
-  private ByteBuffer emptyHead() {
-    if (keptHead == null) {
-      keptHead = ByteBuffer.allocateDirect(READ_BYTES);
+  /// Assumes that the records were created at an even rate.
+  private void spread(double records, long firstAgeMs, long lastAgeMs) {
+    long fromMs = Math.max(0, firstAgeMs);
+    long spanMs = Math.max(0, lastAgeMs) - fromMs;
+    int parts = Math.clamp(Math.abs(spanMs), 1, MAX_AGES_PER_BATCH);
+    for (int part = 0; part < parts; part++) {
+      remainder += records / parts;
+      long count = Math.round(remainder);
+      remainder -= (double) count;
+      long ageMs = fromMs + Math.round((part + 0.5) / parts * (double) spanMs);
+      ages.add(ageMs, count);
+      sumMs += (double) ageMs * (double) count;
     }
-    return keptHead.clear();
-  }
-
-  void onDelivery(long ageMs) {
-    ages.add(ageMs);
-    sumMs += ageMs;
   }
 
   void add(DeliveryTimes other) {
@@ -74,7 +141,7 @@ public final class DeliveryTimes {
     return ages;
   }
 
-  public long sumMs() {
+  public double sumMs() {
     return sumMs;
   }
 }

@@ -23,11 +23,14 @@ public final class LoopTraffic {
 
   private final @Nullable ApiTraffic[] byApi = new ApiTraffic[MAX_API_ID + 2];
   private final DeliveryTimes deliveries = new DeliveryTimes();
+ private final TimeCounts produceTimes = new TimeCounts();
 
   // The answers of the running step.
   private long[] begunNanos = new long[64];
-  private long[] heldNanos = new long[64];
-  private short[] apis = new short[64];
+  private long[] localNanos = new long[64];
+  private long[] queueNanos = new long[64];
+ private long[] recordCounts = new long[64];
+ private short[] apis = new short[64];
   private int pending;
 
   private long errors;
@@ -53,17 +56,26 @@ public final class LoopTraffic {
   }
 
   /// @param begun when the request was read
-  /// @param held what passed from then until its answer began to wait for others; 0 where it did
-  ///   not
-  public void onAnswer(short api, long begun, long held) {
-    if (pending == apis.length) {
+  /// @param queued its time in queues
+  /// @param local its processing time before it began to wait; 0 if it did not wait
+  /// @param records that it has produced
+  public void onAnswer(short api, long begun, long queued, long local, long records) {
+if (pending == apis.length) {
       begunNanos = Arrays.copyOf(begunNanos, 2 * pending);
-      heldNanos = Arrays.copyOf(heldNanos, 2 * pending);
-      apis = Arrays.copyOf(apis, 2 * pending);
+      localNanos = Arrays.copyOf(localNanos, 2 * pending);
+      queueNanos = Arrays.copyOf(queueNanos, 2 * pending);
+recordCounts = Arrays.copyOf(recordCounts, 2 * pending);
+apis = Arrays.copyOf(apis, 2 * pending);
     }
     begunNanos[pending] = begun;
-    heldNanos[pending] = held;
+    localNanos[pending] = local;
+queueNanos[pending] = queued;
+recordCounts[pending] = records;
     apis[pending++] = api;
+  }
+
+  public void onThrottle(short api, int throttleMs) {
+    of(api).onThrottle(throttleMs);
   }
 
   public boolean hasAnswers() {
@@ -73,9 +85,18 @@ public final class LoopTraffic {
   /// The step that gave these answers ends at `nowNanos`.
   public void endStep(long nowNanos) {
     for (int i = 0; i < pending; i++) {
-      of(apis[i]).onAnswer(Math.max(0, nowNanos - begunNanos[i]), heldNanos[i]);
-    }
+      long totalNanos = Math.max(0, nowNanos - begunNanos[i]);
+      of(apis[i]).onAnswer(totalNanos, queueNanos[i], localNanos[i]);
+      if (recordCounts[i] > 0) {
+        produceTimes.add(totalNanos / 1_000, recordCounts[i]);
+      }
+}
     pending = 0;
+  }
+
+  /// The total times of Produce requests in µs, weighted by their records.
+  public TimeCounts produceTimes() {
+    return produceTimes;
   }
 
   /// How old records are when consumers get them.
@@ -132,5 +153,6 @@ public final class LoopTraffic {
       }
     }
     deliveries.add(other.deliveries);
+produceTimes.add(other.produceTimes);
   }
 }

@@ -13,8 +13,13 @@ public final class TimeCounts {
 
   private final long[] cells = new long[DOUBLINGS * PARTS];
 
-  void add(long value) {
-    cells[cellOf(value)]++;
+  /// The cells from here on are empty, which shortens a loop's copy for a scrape.
+  private int used = 1;
+
+  void add(long value, long count) {
+    int cell = cellOf(value);
+    cells[cell] += count;
+    used = Math.max(used, cell + 1);
   }
 
   static int cellOf(long value) {
@@ -32,7 +37,8 @@ public final class TimeCounts {
   }
 
   void add(TimeCounts other) {
-    for (int i = 0; i < cells.length; i++) {
+ used = Math.max(used, other.used);
+ for (int i = 0; i < other.used; i++) {
       cells[i] += other.cells[i];
     }
   }
@@ -40,18 +46,11 @@ public final class TimeCounts {
   /// What has come since `earlier`, which this has grown from.
   public TimeCounts since(TimeCounts earlier) {
     TimeCounts since = new TimeCounts();
+ since.used = used;
     for (int i = 0; i < cells.length; i++) {
       since.cells[i] = Math.max(0, cells[i] - earlier.cells[i]);
     }
     return since;
-  }
-
-  /// The sum of both.
-  public TimeCounts plus(TimeCounts other) {
-    TimeCounts sum = new TimeCounts();
-    sum.add(this);
-    sum.add(other);
-    return sum;
   }
 
   /// The same with `more` values of zero.

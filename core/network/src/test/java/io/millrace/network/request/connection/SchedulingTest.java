@@ -1,5 +1,7 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.protocol.ApiMessage;
+import io.millrace.network.request.ApiHandler;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -105,6 +107,36 @@ class SchedulingTest {
 
     assertThat(stage.world.nanos() - startNanos).isLessThan(1_050 * COST_NANOS);
     assertThat(clients).allSatisfy(client -> assertThat(client.answered()).isSorted());
+  }
+
+  @Test
+  void theQueueTimeIsWhatClientsWaitForTheirTurn() {
+List<Client> clients = connect(200);
+long startNanos = stage.world.nanos();
+clients.forEach(client -> client.send(reads("shop", 1)));
+stage.until(() -> clients.stream().allMatch(client -> client.frames.size() == 1));
+double waitedMicros = (stage.world.nanos() - startNanos) / 1e3;
+
+    var reported = stage.path.contexts().getFirst().traffic().of(ApiKeys.METADATA);
+    assertThat(reported.queueTimes().quantile(1)).isBetween(0.7 * waitedMicros, 1.2 * waitedMicros);
+    assertThat(reported.localTimes().quantile(1)).isLessThan(waitedMicros / 10);
+  }
+
+  @Test
+  void theWaitForAServiceLoopIsQueueTime() {
+    List<Runnable> queue = new ArrayList<>();
+    ApiHandler<ApiMessage> handler = (_, _, out) -> queue.add(out.queued(() -> out.respond(new MetadataResponseData())));
+    stage.listen(WireStage.LISTENER, 9093, ApiTable.builder().serve(ApiKeys.METADATA, handler).build());
+    stage.connect("client", 9093).send(reads("shop", 1));
+    stage.pass(100);
+    assertThat(stage.accepted.getFirst().responses().queuedRequests()).isOne();
+
+    stage.server.workers().execute(queue.getFirst());
+    stage.pass(100);
+
+    var reported = stage.path.contexts().getFirst().traffic().of(ApiKeys.METADATA);
+    assertThat(reported.queueTimes().quantile(0.5)).isBetween(85e3, 115e3);
+    assertThat(reported.remoteTimes().quantile(0.5)).isLessThan(10e3);
   }
 
   @Test

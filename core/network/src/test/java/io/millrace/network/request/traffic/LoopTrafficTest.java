@@ -15,8 +15,8 @@ class LoopTrafficTest {
     traffic.onRequest(ApiKeys.FETCH.id, (short) 12, 100);
     traffic.onRequest(ApiKeys.FETCH.id, (short) 17, 50);
     traffic.onFailure(ApiKeys.FETCH.id);
-    traffic.onAnswer(ApiKeys.FETCH.id, 1_000, 0);
-    traffic.onAnswer(ApiKeys.FETCH.id, 1_001_000, 0);
+    traffic.onAnswer(ApiKeys.FETCH.id, 1_000, 0, 0, 0);
+    traffic.onAnswer(ApiKeys.FETCH.id, 1_001_000, 0, 0, 0);
     assertThat(traffic.hasAnswers()).isTrue();
     traffic.endStep(1_002_000);
 
@@ -45,7 +45,7 @@ class LoopTrafficTest {
   @Test
   void aStepMayGiveManyAnswers() {
     for (int i = 0; i < 1_000; i++) {
-      traffic.onAnswer(ApiKeys.PRODUCE.id, i, 0);
+      traffic.onAnswer(ApiKeys.PRODUCE.id, i, 0, 0, 0);
     }
     traffic.endStep(2_000);
 
@@ -67,9 +67,9 @@ class LoopTrafficTest {
 
   @Test
   void whatAnAnswerWaitedForIsNotLocal() {
-    traffic.onAnswer(ApiKeys.PRODUCE.id, 1, 20_000);
+    traffic.onAnswer(ApiKeys.PRODUCE.id, 1, 0, 20_000, 0);
     traffic.endStep(5_000_001);
-    traffic.onAnswer(ApiKeys.PRODUCE.id, 5_000_001, 0);
+    traffic.onAnswer(ApiKeys.PRODUCE.id, 5_000_001, 0, 0, 0);
     traffic.endStep(5_030_001);
 
     ApiTraffic produce = Objects.requireNonNull(traffic.of(ApiKeys.PRODUCE));

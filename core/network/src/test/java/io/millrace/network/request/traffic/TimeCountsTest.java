@@ -12,7 +12,7 @@ class TimeCountsTest {
   @Test
   void quantilesAreRightWithinAnEighth() {
     for (int i = 1; i <= 100_000; i++) {
-      counts.add(i);
+      counts.add(i, 1);
     }
 
     for (double share : new double[] {0.5, 0.75, 0.95, 0.99, 0.999}) {
@@ -22,11 +22,11 @@ class TimeCountsTest {
 
   @Test
   void doublingsHoldWhatIsLessThanTheirBoundAndTheLastTheRest() {
-    counts.add(0);
-    counts.add(1);
-    counts.add(1_023);
-    counts.add(1_024);
-    counts.add(Long.MAX_VALUE);
+    counts.add(0, 1);
+    counts.add(1, 1);
+    counts.add(1_023, 1);
+    counts.add(1_024, 1);
+    counts.add(Long.MAX_VALUE, 1);
 
     assertThat(counts.of(0)).isEqualTo(1);
     assertThat(counts.of(1)).isEqualTo(1);
@@ -38,9 +38,9 @@ class TimeCountsTest {
 
   @Test
   void whatCameBeforeCanBeTakenAway() {
-    counts.add(1_000_000);
+    counts.add(1_000_000, 1);
     TimeCounts before = counts.withZeros(0);
-    counts.add(7);
+    counts.add(7, 1);
 
     assertThat(counts.since(before).count()).isEqualTo(1);
     assertThat(counts.since(before).quantile(0.99)).isCloseTo(7, within(1.0));

@@ -64,7 +64,6 @@ public final class BrokerFigures implements MetricSource {
             "Evicted fetch sessions.")
         .sample(sessions.evictions());
     fetchers.write(out, nodeId, metadata.get());
-    queues(out);
   }
 
   /// By the names of the Kafka exporter.
@@ -106,14 +105,5 @@ public final class BrokerFigures implements MetricSource {
       }
     }
     return -1;
-  }
-
-  /// Loops read a request when they can answer it, and accept connections as they come.
-  private static void queues(MetricSink out) {
-    String none = ". Always 0: there is no such queue.";
-    out.single(
-        "kafka_network_requestchannel_requestqueuesize", Kind.GAUGE, "Requests queued" + none, 0);
-    out.single(
-        "kafka_network_requestchannel_responsequeuesize", Kind.GAUGE, "Responses queued" + none, 0);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.network.request.traffic.DeliveryTimes;
 import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHeader;
@@ -230,15 +231,17 @@ final class DelayedFetch extends Answer {
   /// Counts the errors, and samples the age of the records that consumers receive.
   private void recordMetrics(List<FetchPartition> partitions, long nowNanos) {
     LoopTraffic traffic = connection.context().traffic();
-    boolean samples = !request.fromFollower() && traffic.deliveries().isDue(nowNanos);
+    DeliveryTimes deliveries = request.fromFollower() ? null : traffic.deliveries();
     for (int i = 0; i < partitions.size(); i++) {
       ReadResult result = partitions.get(i).result();
       if (result.error() != Errors.NONE) {
         traffic.onError(countedAs(), result.error());
-      } else if (samples && result.slice() instanceof FileSlice records) {
-        traffic.deliveries().look(records, nowNanos, clock.wallMs());
-        samples = false;
-      }
+      } else if (deliveries != null && result.bytes() > 0) {
+        double weight = deliveries.nextWeight(result.bytes(), nowNanos);
+        if (weight > 0 && result.slice() instanceof FileSlice records) {
+          deliveries.sample(records, weight, clock.wallMs());
+        }
+}
     }
   }
 

@@ -58,6 +58,7 @@ final class PendingProduce extends Answer {
   private int partitionCount;
 
   private int queued;
+private long records;
   private boolean waiting;
   private boolean reusable;
   private long deadlineNanos;
@@ -80,6 +81,7 @@ final class PendingProduce extends Answer {
     timeoutMs = timeout;
     topicCount = 0;
     partitionCount = 0;
+records = 0;
     reusable = true;
   }
 
@@ -162,6 +164,9 @@ final class PendingProduce extends Answer {
   /// @param appended from [#resultFor], or from a [SlowAppend]
   void onResult(ProducePartition entry, Partition partition, AppendResult appended) {
     entry.set(appended);
+// A refused batch counts as one record.
+long baseOffset = appended.baseOffset();
+records += baseOffset < 0 ? 1 : appended.lastOffset() - baseOffset + 1;
     long awaited = appended.awaitOffset();
     if (awaited == AppendResult.ACKED) {
       return;
@@ -269,6 +274,11 @@ final class PendingProduce extends Answer {
   }
 
   @Override
+protected long producedRecords() {
+return records;
+}
+
+@Override
   protected void encode(Connection out, int throttleMs) {
     ProduceEncoder.write(this, owner().connection(), owner().topics(), out, throttleMs);
     release();

@@ -165,7 +165,7 @@ public final class RequestOffload {
         submit(
             placement,
             request,
-            request.connection().counted(() -> call(moved(request), body, out)));
+            out.queued(request.connection().counted(() -> call(moved(request), body, out))));
       }
     }
 

@@ -41,48 +41,14 @@ import org.apache.kafka.image.loader.SnapshotManifest;
 import org.junit.jupiter.api.Test;
 
 /// Fetch requests that are parsed, applied to their session and read in several slices.
-class LargeFetchTest {
+class LargeFetchTest extends LeaderStage {
 
-  private static final Uuid TOPIC_ID = new Uuid(5, 6);
-  private static final int PORT = 9093;
   private static final short VERSION = 13;
   private static final int PARTITIONS = 1_100;
 
-  private final WireStage stage = new WireStage(1, ApiTable.builder().build());
-  private final Partitions partitions = EmptyBroker.partitions(stage.server);
-  private final Client client;
-  private MetadataImage image = MetadataImage.EMPTY;
-  private Runnable afterHandler = () -> {};
-
   LargeFetchTest() throws IOException {
-    var sessions =
-        new FetchSessions(
-            stage.server.clock(),
-            stage.server.loops().getFirst(),
-            new FetchSessions.Limits(10, new Budget("sessions", Budget.BYTES, 4 << 20), 1),
-            stage.server.entropy().stream("fetch-sessions"));
-    var handler =
-        new FetchHandler(
-            new ClusterTopics(partitions, () -> image),
-            Authorization.ALLOW_ALL,
-            sessions,
-            () -> 1 << 20);
-    WireHandler observed =
-        (connection, header, in) -> {
-          handler.handle(connection, header, in);
-          afterHandler.run();
-        };
-    stage.listen(
-        new ListenerName("RECORDS"),
-        PORT,
-        ApiTable.builder().serveWire(ApiKeys.FETCH, observed).build());
-    client = stage.connect("client", PORT);
-    publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
-    publish(new TopicRecord().setName("orders").setTopicId(TOPIC_ID));
-    publish(
-        IntStream.range(0, PARTITIONS).mapToObj(LargeFetchTest::led).toArray(ApiMessage[]::new));
-    stage.until(() -> partitions.table().partitions().size() == PARTITIONS);
-  }
+ super(PARTITIONS);
+}
 
   @Test
   void anAppendBetweenTwoSlicesEndsTheWait() {
@@ -192,28 +158,4 @@ class LargeFetchTest {
             new AppendResult());
   }
 
-  private static PartitionRecord led(int index) {
-    return new PartitionRecord()
-        .setTopicId(TOPIC_ID)
-        .setPartitionId(index)
-        .setReplicas(List.of(1, 2))
-        .setIsr(List.of(1))
-        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, new Uuid(8, 9)))
-        .setLeader(1)
-        .setLeaderEpoch(0)
-        .setPartitionEpoch(0);
-  }
-
-  private void publish(ApiMessage... records) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    List.of(records).forEach(delta::replay);
-    var provenance = new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);
-    image = delta.apply(provenance);
-    stage
-        .server
-        .loops()
-        .getFirst()
-        .execute(() -> partitions.onImage(delta, image, new SnapshotManifest(provenance, 0)));
-    stage.pass(100);
-  }
 }
