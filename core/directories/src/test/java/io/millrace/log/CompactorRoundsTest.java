@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.compact.CompactionStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -52,6 +53,10 @@ class CompactorRoundsTest {
         / 1_000_000_000L;
   }
 
+  private CompactionStatus status() {
+    return node.directories().compactor().status().get(node.directory(HostedWorld.DATA));
+  }
+
   private boolean isCompacted(TopicPartition partition) {
     return node.log(partition).compactable().compactedBelow() > 0;
   }
@@ -71,10 +76,16 @@ class CompactorRoundsTest {
     assertThat(node.directories().compactor().figures().logs()).isEqualTo(4L * partitions.size());
 
     assertThat(backlogSeconds()).isGreaterThanOrEqualTo(3L * BACKOFF_SECONDS);
+    assertThat(status().uncleanableLogs()).isEqualTo(partitions.size());
+    assertThat(status().uncleanableBytes()).isGreaterThan(100L * partitions.size());
+    assertThat(status().maxDirtyRatio()).isOne();
+    assertThat(status().sinceLastRunNanos()).isBetween(1L, BACKOFF_SECONDS * 1_000_000_000L);
 
     node.disk().faults().capacity(Long.MAX_VALUE);
     node.runFor(2 * BACKOFF_SECONDS);
     assertThat(backlogSeconds()).isZero();
+    assertThat(status().uncleanableLogs()).isZero();
+    assertThat(status().maxDirtyRatio()).isZero();
     assertThat(partitions).allMatch(this::isCompacted);
   }
 }

@@ -11,9 +11,13 @@ import java.io.IOException;
 /// @param end nothing from here on may be touched yet
 /// @param cleanBytes of segments below `dirtyFrom`
 /// @param dirtyBytes of the others
-/// @param overdue whether a record has waited for `max.compaction.lag.ms`
+/// @param overdueMs by how much a record has exceeded `max.compaction.lag.ms`, or 0
 public record CompactionRange(
-    long from, long dirtyFrom, long end, long cleanBytes, long dirtyBytes, boolean overdue) {
+    long from, long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long overdueMs) {
+
+  public boolean overdue() {
+    return overdueMs > 0;
+  }
 
   /// Share of what was never compacted, 0 where there is nothing.
   public double dirtyRatio() {
@@ -42,7 +46,7 @@ public record CompactionRange(
     long end = from;
     long clean = 0;
     long dirty = 0;
-    boolean overdue = false;
+    long overdueMs = 0;
     for (int i = 0; i + 1 < log.segments.count(); i++) {
       Segment segment = log.segments.get(i);
       long limit = log.endOffset(i);
@@ -57,13 +61,16 @@ public record CompactionRange(
       }
       if (isDirty) {
         dirty += segment.size();
-        overdue |= segment.size() > 0 && nowMs - segment.firstTimestamp() > config.maxLagMs();
+        long ageMs = segment.size() > 0 ? nowMs - segment.firstTimestamp() : 0;
+        if (ageMs > config.maxLagMs()) {
+          overdueMs = Math.max(overdueMs, ageMs - config.maxLagMs());
+        }
       } else {
         clean += segment.size();
       }
       end = limit;
     }
-    return new CompactionRange(from, Math.min(dirtyFrom, end), end, clean, dirty, overdue);
+    return new CompactionRange(from, Math.min(dirtyFrom, end), end, clean, dirty, overdueMs);
   }
 
   private static boolean isTooYoung(StoredLog log, Segment segment, long minLagMs, long nowMs)

@@ -35,6 +35,11 @@ public final class ProducerStates implements ProducersView {
     return first < 0 ? -1 : Math.max(first, log.offsets.start());
   }
 
+  /// See [io.millrace.log.producer.ProducerTable#oldestTransactionMs].
+  public long oldestTransactionMs() {
+    return log.producers.oldestTransactionMs();
+  }
+
   /// Transactions decided below the high watermark become stable.
   public void onHighWatermark(long highWatermark) {
     log.producers.onHighWatermark(highWatermark);

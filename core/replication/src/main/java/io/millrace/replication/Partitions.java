@@ -183,6 +183,11 @@ public final class Partitions implements ImageListener {
     return fetchers.answered(broker);
   }
 
+  /// See [ReplicaFetchers#failedPartitions].
+  public int failedFollowers() {
+    return fetchers.failedPartitions();
+  }
+
   /// The round trip to a broker that this one has fetched from; -1 if unknown. Any thread.
   public long roundTripNanosTo(int broker) {
     return fetchers.roundTripNanos(broker);

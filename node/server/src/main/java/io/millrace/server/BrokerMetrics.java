@@ -39,13 +39,17 @@ final class BrokerMetrics {
             quorum.lifecycle()::state,
             sessions,
             new Fetchers(broker.partitions(), world.clock())),
-        new PartitionFigures(broker.partitions(), world.dedicatedWorkers("metrics", 1)),
+        new PartitionFigures(
+            broker.partitions(),
+            world.dedicatedWorkers("metrics", 1),
+            world.clock(),
+            coordinators.transactions().maxTimeoutMs()),
         new HotPartitionFigures(broker.hotPartitions()),
         new CorruptionFigures(
             logs.scrubber().figures(), broker.partitions().repairs(), logs.trash()),
         new JournalMetrics(logs),
         new BackgroundMetrics(logs),
-        new CompactionFigures(logs.compactor().figures()),
+        new CompactionFigures(logs.compactor()),
         BorrowedMetrics.of(coordinators.groups().metrics(), "kafka_server"),
         new TransactionFigures(nodeId, cluster::image, coordinators.transactions(), world.clock()));
   }

@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 /// Renders the MBeans of a node, and those in `queried-mbeans.txt` that it lacks.
 final class JmxReference {
   private static final Map<String, String> SOURCES =
-      Map.of("S", "Strimzi", "D", "Datadog", "K", "Kafka's manual");
+      Map.of("S", "Strimzi", "D", "Datadog", "K", "Kafka's manual", "-", "none");
 
   /// The entries `TYPE NAME` and `TYPE @ATTRIBUTE`, as in the list.
   private final SortedSet<String> present = new TreeSet<>();
@@ -63,6 +63,7 @@ final class JmxReference {
                 -1,
                 1,
                 0,
+                -1,
                 TrafficTotals.NONE,
                 Map.of(),
                 0));

@@ -40,7 +40,7 @@ final class MetricsReference extends MetricSink {
           new Section("Trash", "millrace_(trash|replica_saved)", "operate/trash.md#disk-space"),
           new Section(
               "Disks and background work",
-              "kafka_log_logmanager|millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
+              "kafka_log_log(manager|cleaner)|millrace_(log|disk|journal|scrub|compaction|flush|retention|producer)",
               "operate/resources.md#background-work"),
           new Section(
               "Replication",
@@ -75,7 +75,7 @@ final class MetricsReference extends MetricSink {
           entry("kafka_consumergroup_members|millrace_consumergroup_.*", "consumergroup"),
           entry("kafka_consumer.*", "consumergroup topic partition"),
           entry("kafka_topic_partitions|.*_brokertopicmetrics_(?!.*conversions).*", "topic"),
-          entry("kafka_(topic|log|cluster)_.*|millrace_partition_skew", "topic partition"),
+          entry("kafka_(topic|log_log|cluster)_.*|millrace_partition_skew", "topic partition"),
           entry("millrace_(follower_max_lag|broker_round_trip_seconds)", "broker"),
           entry("millrace_log_directory_.*", "directory"),
           entry("kafka_server_quota_.*", "resource user clientId"),

@@ -459,4 +459,8 @@ public final class TransactionCoordinator implements AutoCloseable {
           return found;
         });
   }
+
+  public int maxTimeoutMs() {
+    return config.transactionMaxTimeoutMs();
+  }
 }

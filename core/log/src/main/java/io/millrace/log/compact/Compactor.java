@@ -72,6 +72,12 @@ public final class Compactor {
     return Objects.requireNonNull(directories.get(directory)).backlogNanos();
   }
 
+  public Map<LogDirectory, CompactionStatus> status() {
+    Map<LogDirectory, CompactionStatus> all = new LinkedHashMap<>();
+    directories.forEach((directory, compactor) -> all.put(directory, compactor.status()));
+    return all;
+  }
+
   /// Checkpoints the compactions that have ended since the last checkpoint. Blocks.
   public void storeProgress(LogDirectory directory) throws IOException {
     Objects.requireNonNull(directories.get(directory)).storeProgress();

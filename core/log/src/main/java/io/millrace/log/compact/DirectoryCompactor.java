@@ -11,10 +11,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +48,19 @@ final class DirectoryCompactor {
       CompactorFigures figures,
       AtomicInteger running) {}
 
-  private record Due(OwnedLog log, double urgency, long bytes) {}
+  private record Due(OwnedLog log, CompactionRange range) {
+
+    /// Overdue logs are the most urgent.
+    double urgency() {
+      return range.dirtyRatio() + (range.overdue() ? 1 : 0);
+    }
+
+    long bytes() {
+      return range.cleanBytes() + range.dirtyBytes();
+    }
+  }
+
+  private record Run(Due due, LogCompaction compaction, long startedNanos) {}
 
   private final LogDirectory directory;
   private final Workers workers;
@@ -64,11 +78,20 @@ final class DirectoryCompactor {
   private int lanes;
   private boolean progressed;
 
+  /// Uncompacted bytes. A log stays until it has made progress, or is neither due nor corrupt.
+  private final Map<OwnedLog, Long> uncleanable = new LinkedHashMap<>();
+
+  private double maxDirtyRatio;
+  private long maxOverdueMs;
+  private long lastRunNanos;
+  private long lastDurationNanos;
+
   DirectoryCompactor(LogDirectory directory, Workers workers, Shared shared) {
     this.directory = directory;
     this.workers = workers;
     this.shared = shared;
     this.storedNanos = shared.clock.nanos();
+    this.lastRunNanos = storedNanos;
   }
 
   void start(EventLoop on) {
@@ -86,6 +109,16 @@ final class DirectoryCompactor {
         : shared.clock.nanos() - dueSinceNanos.firstEntry().getValue();
   }
 
+  synchronized CompactionStatus status() {
+    return new CompactionStatus(
+        maxDirtyRatio,
+        maxOverdueMs,
+        shared.clock.nanos() - lastRunNanos,
+        lastDurationNanos,
+        uncleanable.size(),
+        uncleanable.values().stream().mapToLong(Long::longValue).sum());
+  }
+
   private void after(long nanos, Runnable step) {
     EventLoop on = loop;
     if (on != null && nanos == 0) {
@@ -96,31 +129,37 @@ final class DirectoryCompactor {
   }
 
   private void beginRound() {
+    Map<OwnedLog, Long> corrupt = new LinkedHashMap<>();
     List<Due> due =
         shared.host.candidates(directory).stream()
-            .map(this::assess)
+            .map(log -> assess(log, corrupt::put))
             .filter(Objects::nonNull)
             .sorted(Comparator.comparingDouble(Due::urgency).reversed())
             .toList();
-    for (int extra = enqueue(due) - 1; extra > 0; extra--) {
+    for (int extra = enqueue(due, corrupt) - 1; extra > 0; extra--) {
       after(0, () -> compactNext(false));
     }
     compactNext(true);
   }
 
   /// @return the number of lanes to start
-  private synchronized int enqueue(List<Due> due) {
+  private synchronized int enqueue(List<Due> due, Map<OwnedLog, Long> corrupt) {
     dueSinceNanos.keySet().retainAll(due.stream().map(Due::log).collect(Collectors.toSet()));
     for (Due next : due) {
       dueSinceNanos.putIfAbsent(next.log, shared.clock.nanos());
-      (next.bytes <= SMALL_LOG_BYTES ? small : large).add(next.log);
+      (next.bytes() <= SMALL_LOG_BYTES ? small : large).add(next.log);
     }
+    uncleanable.keySet().retainAll(dueSinceNanos.keySet());
+    uncleanable.putAll(corrupt);
+    maxDirtyRatio = due.stream().mapToDouble(it -> it.range.dirtyRatio()).max().orElse(0);
+    maxOverdueMs = due.stream().mapToLong(it -> it.range.overdueMs()).max().orElse(0);
     progressed = false;
     lanes = Math.clamp(due.size(), 1, LANES);
     return lanes;
   }
 
   private synchronized @Nullable OwnedLog poll(boolean takesLarge) {
+    lastRunNanos = shared.clock.nanos();
     return takesLarge && !large.isEmpty() ? large.poll() : small.poll();
   }
 
@@ -129,9 +168,10 @@ final class DirectoryCompactor {
       // Compaction expires tombstones and stores their deadlines.
       long nowMs = shared.clock.expiryMs();
       // Its settings may have changed during the round.
-      if (nowMs != Clock.UNVERIFIED && assess(log) != null) {
+      if (nowMs != Clock.UNVERIFIED && assess(log, (_, _) -> {}) instanceof Due due) {
         shared.running.incrementAndGet();
-        proceed(log, new LogCompaction(log, shared.host, nowMs, shared.tables), takesLarge);
+        var compaction = new LogCompaction(log, shared.host, nowMs, shared.tables);
+        proceed(new Run(due, compaction, shared.clock.nanos()), takesLarge);
         return;
       }
     }
@@ -147,8 +187,10 @@ final class DirectoryCompactor {
     }
   }
 
-  /// Null unless the log is due. Overdue logs are the most urgent.
-  private @Nullable Due assess(OwnedLog target) {
+  /// Null unless the log is due.
+  ///
+  /// @param onCorrupt gets a corrupt log and its uncompacted bytes
+  private @Nullable Due assess(OwnedLog target, ObjLongConsumer<OwnedLog> onCorrupt) {
     @Nullable Due[] due = new Due[1];
     try {
       target.guarded(log -> {
@@ -157,11 +199,10 @@ final class DirectoryCompactor {
               log.compactable().range(shared.clock.wallMs(), target.owner().highWatermark());
           double ratio = range.dirtyRatio();
           if (range.overdue() || ratio > log.config().compaction().minDirtyRatio()) {
-            due[0] =
-                new Due(
-                    target,
-                    ratio + (range.overdue() ? 1 : 0),
-                    range.cleanBytes() + range.dirtyBytes());
+            due[0] = new Due(target, range);
+          }
+          if (!log.corruption().isEmpty()) {
+            onCorrupt.accept(target, log.size() - range.cleanBytes());
           }
         }
       });
@@ -171,17 +212,19 @@ final class DirectoryCompactor {
     return due[0];
   }
 
-  private void proceed(OwnedLog target, LogCompaction compaction, boolean takesLarge) {
+  private void proceed(Run run, boolean takesLarge) {
     int read = -1;
     try {
-      read = compaction.step(PIECE_BYTES);
+      read = run.compaction.step(PIECE_BYTES);
     } catch (IOException e) {
+      onFailure(run.due);
       shared.host.failed(directory, e);
     } catch (RuntimeException e) {
-      LOG.error("{} cannot be compacted", target.hosted().partition(), e);
+      onFailure(run.due);
+      LOG.error("{} cannot be compacted", run.due.log.hosted().partition(), e);
     }
-    if (compaction.hasProgressed()) {
-      onProgress(target);
+    if (run.compaction.hasProgressed()) {
+      onProgress(run);
     }
     if (shared.clock.nanos() - storedNanos >= CHECKPOINT_NANOS) {
       checkpoint();
@@ -194,14 +237,20 @@ final class DirectoryCompactor {
       shared.figures.onRead(read);
       long pauseNanos =
           (long) (read * 1e9 * shared.running.get() / shared.settings.bytesPerSecond());
-      after(pauseNanos, () -> proceed(target, compaction, takesLarge));
+      after(pauseNanos, () -> proceed(run, takesLarge));
     }
   }
 
-  private synchronized void onProgress(OwnedLog log) {
+  private synchronized void onFailure(Due due) {
+    uncleanable.put(due.log, due.range.dirtyBytes());
+  }
+
+  private synchronized void onProgress(Run run) {
     progressed = true;
     unstored.set(true);
-    dueSinceNanos.remove(log);
+    dueSinceNanos.remove(run.due.log);
+    uncleanable.remove(run.due.log);
+    lastDurationNanos = shared.clock.nanos() - run.startedNanos;
   }
 
   private void checkpoint() {

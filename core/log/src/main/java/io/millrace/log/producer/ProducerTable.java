@@ -352,6 +352,12 @@ public final class ProducerTable {
     return ongoing.isEmpty() ? -1 : ongoing.firstKey();
   }
 
+  /// The timestamp of the last batch of the earliest open transaction; -1 when there is none.
+  public long oldestTransactionMs() {
+    ProducerState state = ongoing.isEmpty() ? null : producer(ongoing.firstEntry().getValue());
+    return state == null ? -1 : state.lastTimestampMs;
+  }
+
   /// First offset that read_committed may not pass: of the earliest transaction that is open, or
   /// decided at or above the high watermark; -1 when there is none.
   public long firstUnstableOffset() {

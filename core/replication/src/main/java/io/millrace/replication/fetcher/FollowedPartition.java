@@ -52,6 +52,9 @@ final class FollowedPartition {
   /// Consecutive failed attempts.
   int failures;
 
+  /// Whether it counts in [FetchMetrics#failedPartitions].
+  boolean failed;
+
   /// Consecutive responses from a leader that may not have the metadata yet.
   int earlyFetches;
 

@@ -162,6 +162,7 @@ final class PartitionResponses {
       FetchedOutcome outcome,
       FetchedPartition fetched,
       ByteBuffer response) {
+    fetcher.setFailed(followed, outcome == FetchedOutcome.REFUSED);
     switch (outcome) {
       case TAKEN -> onAppended(followed, fetched);
       case STALE -> fetcher.restart(followed);

@@ -42,6 +42,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
 
   private final FetcherHost host;
   private final EventLoop loop;
+  private final FetchMetrics metrics;
   private final boolean usesFrames;
   private final LeaderConnection connection;
   private final FetchPipeline pipeline;
@@ -68,6 +69,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       FetcherHost host, int leader, EventLoop loop, FetchMetrics metrics, boolean inSync) {
     this.host = host;
     this.loop = loop;
+    this.metrics = metrics;
     this.usesFrames = inSync && host.settings().usesFrames();
     this.connection = new LeaderConnection(host, leader, loop, metrics, "fetching", this);
     this.pipeline = connection.pipeline();
@@ -142,7 +144,15 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     return partitions.get(followed.key) == followed;
   }
 
+  void setFailed(FollowedPartition followed, boolean failed) {
+    if (followed.failed != failed) {
+      followed.failed = failed;
+      metrics.failedPartitions.addAndGet(failed ? 1 : -1);
+    }
+  }
+
   void remove(FollowedPartition followed) {
+    setFailed(followed, false);
     partitions.remove(followed.key);
     leaveOrdinaryFetch(followed);
     if (followed.framed != null) {

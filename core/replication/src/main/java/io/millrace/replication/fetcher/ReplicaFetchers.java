@@ -179,6 +179,11 @@ public final class ReplicaFetchers {
     return known == null ? 0 : known.responses.sum();
   }
 
+  /// How many followers could not append their leader's last response. Any thread.
+  public int failedPartitions() {
+    return metrics.values().stream().mapToInt(it -> it.failedPartitions.get()).sum();
+  }
+
   /// The round trip to a broker; -1 if unknown. Any thread.
   public long roundTripNanos(int broker) {
     FetchMetrics known = metrics.get(broker);

@@ -42,6 +42,7 @@ final class ReplicaStatus {
         log.config().tier().enabled() ? -1 : log.config().retentionBytes(),
         usable ? log.segmentCount() : 0,
         usable ? log.producers().count() : 0,
+        usable ? log.producers().oldestTransactionMs() : -1,
         replica.traffic().totals(),
         lags,
         usable && replica.role() instanceof FollowerReplica follower ? follower.lag() : 0);

@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param bytes on disk
 /// @param retentionBytes the limit on `bytes`; -1 if there is none, or the topic is tiered
 /// @param producers how many producer ids have state in the log
+/// @param oldestTransactionMs when the earliest open transaction last wrote; -1 if none is open
 /// @param traffic since this broker hosts it
 /// @param followerLags records that each follower lacks, by broker id; those never heard of lack
 ///   all
@@ -40,6 +41,7 @@ public record PartitionStatus(
     long retentionBytes,
     int segments,
     int producers,
+    long oldestTransactionMs,
     TrafficTotals traffic,
     Map<Integer, Long> followerLags,
     long lag) {

@@ -39,13 +39,12 @@ class ReplicaFetcherTest {
   private final VirtualWorld world = VirtualWorld.builder(1).build();
   private final TwoDirectories broker;
   private final ReplicaFetcher fetcher;
+  private final FetchMetrics metrics = new FetchMetrics();
   private int asked;
 
   ReplicaFetcherTest() throws IOException {
     broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
-    fetcher =
-        new ReplicaFetcher(
-            new Host(), LEADER, broker.node.loops().getFirst(), new FetchMetrics(), true);
+    fetcher = new ReplicaFetcher(new Host(), LEADER, broker.node.loops().getFirst(), metrics, true);
   }
 
   @Test
@@ -110,6 +109,32 @@ class ReplicaFetcherTest {
 
     assertThat(outcomes).containsExactly(FetchedOutcome.TAKEN, FetchedOutcome.STALE);
     assertThat(one.partition.logEndOffset()).isOne();
+  }
+
+  @Test
+  void aPartitionCountsAsFailedUntilItAppendsOrIsRemoved() {
+    var leader = new LeaderConnection(new Host(), LEADER, fetcher.loop(), metrics, "test", fetcher);
+    var responses = new PartitionResponses(new Host(), fetcher.loop(), fetcher, leader);
+    FollowedPartition one = followed(broker.partition());
+    ByteBuffer sound =
+        MemoryRecords.withRecords(0, Compression.NONE, EPOCH, new SimpleRecord(new byte[1]))
+            .buffer();
+    ByteBuffer corrupt = ByteBuffer.wrap(sound.array().clone()).put(sound.limit() - 2, (byte) 1);
+    var fetched = new FetchedPartition();
+    fetched.recordsLength = sound.limit();
+    fetched.divergingEpoch = -1;
+    fetched.readOffset = -1;
+    List<Integer> counts = new ArrayList<>();
+
+    for (ByteBuffer response : List.of(corrupt, corrupt, sound, corrupt)) {
+      one.fetchOffset = one.partition.logEndOffset();
+      run(() -> responses.process(one, fetched, response));
+      counts.add(metrics.failedPartitions.get());
+    }
+    run(() -> fetcher.remove(one));
+
+    assertThat(counts).containsExactly(1, 1, 0, 1);
+    assertThat(metrics.failedPartitions).hasValue(0);
   }
 
   /// Its new log start is not on the disk, and will not be.

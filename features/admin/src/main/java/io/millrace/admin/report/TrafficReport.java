@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public record TrafficReport(
     long startedMs, List<Sample> samples, List<TopicReport> topics, @Nullable Requests requests) {
 
-  /// @param produceTimes element `i` counts the records whose Produce request took less than `2^i` µs, and
-  ///   at least half of that
+  /// @param produceTimes element `i` counts the records whose Produce request took less than `2^i`
+  ///   µs, and at least half of that
   /// @param errors error codes in responses to Produce and to consumers' Fetch
   public record Requests(List<Long> produceTimes, long errors) {}
 

@@ -29,6 +29,7 @@ final class BeanTable {
   BeanTable() {
     topics();
     replicas();
+    cleaner();
     metadata();
     network();
     quotas();
@@ -81,11 +82,13 @@ final class BeanTable {
         type,
         INT,
         "PartitionCount LeaderCount UnderReplicatedPartitions UnderMinIsrPartitionCount"
-            + " AtMinIsrPartitionCount OfflineReplicaCount ReassigningPartitions ProducerIdCount");
+            + " AtMinIsrPartitionCount OfflineReplicaCount ReassigningPartitions ProducerIdCount"
+            + " PartitionsWithLateTransactionsCount");
     meters(type, "shrinks", "IsrShrinks");
     meters(type, "expands", "IsrExpands");
     gauges("kafka.server:type=ReplicaFetcherManager", LONG, "MaxLag");
     gauges("kafka.server:type=ReplicaFetcherManager", DOUBLE, "MinFetchRate");
+    gauges("kafka.server:type=ReplicaFetcherManager", INT, "FailedPartitionsCount");
     gauges("kafka.server:type=FetchSessionCache", INT, "NumIncrementalFetchSessions");
     meters("kafka.server:type=FetchSessionCache", "evictions", "IncrementalFetchSessionEvictions");
     gauges("kafka.log:type=LogManager", INT, "OfflineLogDirectoryCount");
@@ -93,6 +96,16 @@ final class BeanTable {
         "millrace_log_directory_online",
         "kafka.log:type=LogManager,name=LogDirectoryOffline",
         online -> 1 - (int) online);
+  }
+
+  private void cleaner() {
+    String manager = "kafka.log:type=LogCleanerManager";
+    gauges(manager, INT, "max-dirty-percent uncleanable-partitions-count");
+    gauges(manager, LONG, "time-since-last-run-ms uncleanable-bytes");
+    String cleaner = "kafka.log:type=LogCleaner";
+    gauges(cleaner, INT, "max-clean-time-secs max-compaction-delay-secs");
+    // A failed compaction ends no thread: its log counts as uncleanable.
+    gauge(family(cleaner, "max-clean-time-secs"), cleaner + ",name=DeadThreadCount", _ -> 0);
   }
 
   private void metadata() {

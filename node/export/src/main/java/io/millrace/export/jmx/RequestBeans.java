@@ -15,15 +15,20 @@ import org.jspecify.annotations.Nullable;
 final class RequestBeans {
   private static final Map<String, Function<ApiTraffic, TimeCounts>> PHASES =
       Map.of(
-          "TotalTimeMs", ApiTraffic::times,
-          "RequestQueueTimeMs", ApiTraffic::queueTimes,
-"ThrottleTimeMs", ApiTraffic::throttleTimes,
-"LocalTimeMs", ApiTraffic::localTimes,
-          "RemoteTimeMs", ApiTraffic::remoteTimes);
+          "TotalTimeMs",
+          ApiTraffic::times,
+          "RequestQueueTimeMs",
+          ApiTraffic::queueTimes,
+          "ThrottleTimeMs",
+          ApiTraffic::throttleTimes,
+          "LocalTimeMs",
+          ApiTraffic::localTimes,
+          "RemoteTimeMs",
+          ApiTraffic::remoteTimes);
 
   /// These count as remote and as local time.
   private static final List<String> EMPTY_PHASES =
-      List.of( "ResponseQueueTimeMs", "ResponseSendTimeMs");
+      List.of("ResponseQueueTimeMs", "ResponseSendTimeMs");
 
   private static final List<String> ALL_TIMES =
       Stream.concat(

@@ -80,9 +80,17 @@ final class ConnectionFigures {
             "Requests that wait for records, replicas or a disk.")
         .sample(loops.waitingProduces(), "delayedOperation", "Produce")
         .sample(loops.waitingFetches(), "delayedOperation", "Fetch");
-    out.single("kafka_network_requestchannel_requestqueuesize", Kind.GAUGE, "Requests that wait for their turn.", loops.queuedRequests());
-out.single("kafka_network_requestchannel_responsequeuesize", Kind.GAUGE, "Responses that wait for earlier ones or for memory.", loops.queuedResponses());
-pauses(out, loops.pauses());
+    out.single(
+        "kafka_network_requestchannel_requestqueuesize",
+        Kind.GAUGE,
+        "Requests that wait for their turn.",
+        loops.queuedRequests());
+    out.single(
+        "kafka_network_requestchannel_responsequeuesize",
+        Kind.GAUGE,
+        "Responses that wait for earlier ones or for memory.",
+        loops.queuedResponses());
+    pauses(out, loops.pauses());
     acceptors(out);
   }
 

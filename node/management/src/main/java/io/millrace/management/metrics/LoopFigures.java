@@ -1,8 +1,8 @@
 package io.millrace.management.metrics;
 
-import io.millrace.network.request.connection.ResponseQueue;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.Pause;
+import io.millrace.network.request.connection.ResponseQueue;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.LoopTraffic;
@@ -20,8 +20,8 @@ final class LoopFigures {
   private int waitingProduces;
   private int waitingFetches;
   private int queuedRequests;
-private int queuedResponses;
-private int missing;
+  private int queuedResponses;
+  private int missing;
 
   private LoopFigures(int loops) {
     missing = loops;
@@ -53,7 +53,7 @@ private int missing;
       queuedRequests += responses.queuedRequests();
       queuedResponses += responses.queuedResponses();
     }
-}
+  }
 
   /// @return whether it was the last one
   private synchronized boolean add(LoopContext loop) {

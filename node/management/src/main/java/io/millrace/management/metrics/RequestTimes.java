@@ -23,8 +23,10 @@ final class RequestTimes {
   /// Phases that are not measured separately.
   private static final Map<String, String> NO_PHASES =
       Map.of(
-          "responsequeuetimems", "Always 0: counts as remote time.",
-"responsesendtimems", "Always 0: sending counts as local time.");
+          "responsequeuetimems",
+          "Always 0: counts as remote time.",
+          "responsesendtimems",
+          "Always 0: sending counts as local time.");
 
   private final Clock clock;
   private final Lookback<LoopTraffic> before;
@@ -62,9 +64,21 @@ final class RequestTimes {
         traffic,
         base,
         ApiTraffic::remoteTimes);
-    phase(out, "requestqueuetimems", "Milliseconds of waiting for a turn.", traffic, base, ApiTraffic::queueTimes);
-phase(out, "throttletimems", "Milliseconds for which a response throttled its client.", traffic, base, ApiTraffic::throttleTimes);
-new TreeMap<>(NO_PHASES)
+    phase(
+        out,
+        "requestqueuetimems",
+        "Milliseconds of waiting for a turn.",
+        traffic,
+        base,
+        ApiTraffic::queueTimes);
+    phase(
+        out,
+        "throttletimems",
+        "Milliseconds for which a response throttled its client.",
+        traffic,
+        base,
+        ApiTraffic::throttleTimes);
+    new TreeMap<>(NO_PHASES)
         .forEach((name, help) ->
             phase(
                 out, name, help, traffic, base, api -> new TimeCounts().withZeros(api.answers())));

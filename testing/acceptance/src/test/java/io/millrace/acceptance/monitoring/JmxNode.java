@@ -90,7 +90,7 @@ final class JmxNode implements AutoCloseable {
         .begin(software);
   }
 
-  /// Records, a rejected batch, an open transaction, a commit and a wrong password.
+  /// Records, a rejected batch, a late transaction, a commit and a wrong password.
   void runLoad() {
     Clients clients = node.awaitAnswer().clients();
     var configs = Map.of("max.message.bytes", "1000", "retention.bytes", "100000");
@@ -116,7 +116,8 @@ final class JmxNode implements AutoCloseable {
     transactional = clients.producer("transactional.id", NAME, "transaction.timeout.ms", 900_000);
     transactional.initTransactions();
     transactional.beginTransaction();
-    get(transactional.send(new ProducerRecord<>(NAME, "open")));
+    long anHourAgoMs = System.currentTimeMillis() - 3_600_000;
+    get(transactional.send(new ProducerRecord<>(NAME, 0, anHourAgoMs, "key", "open")));
     failToAuthenticate();
   }
 

@@ -8,6 +8,9 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,6 +79,38 @@ class JmxTest {
   }
 
   @Test
+  void theReferenceListsEachFamilyOfKafka() throws Exception {
+    List<ObjectName> listed = new ArrayList<>();
+    for (String row : Files.readAllLines(Path.of("../../docs/reference/jmx.md"))) {
+      if (row.matches("\\| `[^`]+:type=.*")) {
+        String[] cells = row.split("\\|", -1);
+        for (String type : codeSpans(cells[1])) {
+          listed.add(new ObjectName(type));
+          for (String name : codeSpans(cells[2])) {
+            listed.add(new ObjectName(type + ",name=" + name));
+          }
+        }
+      }
+    }
+    Set<ObjectName> families = new TreeSet<>();
+    for (ObjectName bean : KAFKA.connection().queryNames(new ObjectName("*kafka*:*"), null)) {
+      String type = bean.getDomain() + ":type=" + bean.getKeyProperty("type");
+      String name = bean.getKeyProperty("name");
+      families.add(new ObjectName(name == null ? type : type + ",name=" + name));
+    }
+
+    assertThat(families)
+        .hasSizeGreaterThan(150)
+        .filteredOn(family -> listed.stream().noneMatch(pattern -> pattern.apply(family)))
+        .as("neither served nor in queried-mbeans.txt")
+        .isEmpty();
+  }
+
+  private static List<String> codeSpans(String markdown) {
+    return Pattern.compile("`([^`]+)`").matcher(markdown).results().map(it -> it.group(1)).toList();
+  }
+
+  @Test
   void countsAreEqualAndTimesPlausible() {
     String topic = "kafka.server<type=BrokerTopicMetrics, name=%s, topic=measured>";
     String partition = ", topic=measured, partition=0>Value";
@@ -95,6 +130,7 @@ class JmxTest {
             "kafka.controller<type=KafkaController, name=ActiveBrokerCount>Value",
             "kafka.coordinator.group<type=GroupMetadataManager, name=NumOffsets>Value",
             "kafka.server<type=KafkaServer, name=BrokerState>Value",
+            "kafka.server<type=ReplicaManager, name=PartitionsWithLateTransactionsCount>Value",
             "kafka.server<type=MetadataLoader, name=CurrentMetadataVersion>Value",
             "kafka.server<type=raft-metrics>current-leader");
     List<String> zero =

@@ -9,14 +9,14 @@ public abstract class Answer {
   private short api;
   private long begunNanos;
   private long startedNanos;
-private long heldNanos;
+  private long heldNanos;
 
   /// Notes whose answer it is, for the figures.
   final void begin(short forApi, long receivedNanos, long dispatchedNanos) {
     api = forApi;
     begunNanos = receivedNanos;
     startedNanos = dispatchedNanos;
-heldNanos = 0;
+    heldNanos = 0;
   }
 
   /// The step in which the request came ends, and there is no answer yet.

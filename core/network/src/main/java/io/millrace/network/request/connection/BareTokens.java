@@ -1,12 +1,12 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.protocol.ApiKeys;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.security.SaslSession;
 import io.millrace.security.SaslSession.Verdict;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// SASL tokens that come and go without requests around them, each behind its length: what version
 /// 0 of SaslHandshake leads to. Belongs to the connection's loop.
@@ -45,7 +45,7 @@ final class BareTokens {
   private void answer(SaslSession session, byte[] token) {
     Token answer = new Token();
     connection.responses().onRequest(ApiKeys.SASL_HANDSHAKE.id);
-connection.responses().add(answer);
+    connection.responses().add(answer);
     session.take(
         token,
         clock,

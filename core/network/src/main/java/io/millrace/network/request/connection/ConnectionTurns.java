@@ -32,16 +32,16 @@ final class ConnectionTurns {
   /// The start of the work that is not recorded yet.
   private long sinceNanos;
 
-private long receivedNanos;
+  private long receivedNanos;
 
-/// The buffered bytes that arrived after [#receivedNanos], while the connection waited.
-private int laterBytes;
+  /// The buffered bytes that arrived after [#receivedNanos], while the connection waited.
+  private int laterBytes;
 
-/// Their mean time of arrival.
-private long laterNanos;
+  /// Their mean time of arrival.
+  private long laterNanos;
 
-/// Buffered at the end of the last receive step.
-private int leftBytes;
+  /// Buffered at the end of the last receive step.
+  private int leftBytes;
 
   ConnectionTurns(WireConnection connection, Clock clock) {
     this.connection = connection;
@@ -56,14 +56,14 @@ private int leftBytes;
     // The time of a queued request counts from its arrival.
     if (!inTurn) {
       receivedNanos = sinceNanos;
-connection.activity().note(sinceNanos);
-    laterBytes = 0;
-} else if (bufferedBytes > leftBytes) {
-int arrived = bufferedBytes - leftBytes;
-double earlierShare = (double) laterBytes / (laterBytes + arrived);
-laterNanos = sinceNanos - (long) (earlierShare * (double) (sinceNanos - laterNanos));
-laterBytes += arrived;
-}
+      connection.activity().note(sinceNanos);
+      laterBytes = 0;
+    } else if (bufferedBytes > leftBytes) {
+      int arrived = bufferedBytes - leftBytes;
+      double earlierShare = (double) laterBytes / (laterBytes + arrived);
+      laterNanos = sinceNanos - (long) (earlierShare * (double) (sinceNanos - laterNanos));
+      laterBytes += arrived;
+    }
   }
 
   /// When the buffered requests were read.
@@ -120,11 +120,11 @@ laterBytes += arrived;
   }
 
   void endReceive(int bufferedBytes) {
-leftBytes = bufferedBytes;
-if (leftBytes <= laterBytes) {
-receivedNanos = leftBytes > 0 ? laterNanos : sinceNanos;
-laterBytes = 0;
-}
+    leftBytes = bufferedBytes;
+    if (leftBytes <= laterBytes) {
+      receivedNanos = leftBytes > 0 ? laterNanos : sinceNanos;
+      laterBytes = 0;
+    }
     if (debtNanos > 0) {
       awaitTurn();
     }

@@ -256,7 +256,8 @@ final class Dispatcher {
       decodeAndHandle(row, handler, request, frame, answer);
     } else {
       workers.execute(
-          answer.queued(connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer))));
+          answer.queued(
+              connection.counted(() -> decodeAndHandle(row, handler, request, frame, answer))));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import java.util.function.Predicate;
 import io.millrace.network.request.message.Overlap;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.runtime.Connection;
@@ -8,6 +7,7 @@ import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.Faults;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,6 @@ public final class ResponseQueue {
 
   private boolean flushQueued;
 
-  
   // The current request. A suspended one adds its response in a later step.
   private short current;
   private long receivedNanos;
@@ -60,7 +59,7 @@ public final class ResponseQueue {
   /// How many responses of this API are not ready.
   public int waiting(short api) {
     return count(answer -> answer.api() == api && !answer.isReady());
-}
+  }
 
   /// How many requests wait for a service loop.
   public int queuedRequests() {
@@ -83,9 +82,9 @@ public final class ResponseQueue {
   /// A request of this API is handled from now on.
   void onRequest(short api) {
     current = api;
-ConnectionTurns turns = owner.turns();
-receivedNanos = turns.receivedNanos();
-startedNanos = turns.startedNanos();
+    ConnectionTurns turns = owner.turns();
+    receivedNanos = turns.receivedNanos();
+    startedNanos = turns.startedNanos();
   }
 
   /// Gives the response to the request that is being handled the next place.
@@ -197,7 +196,12 @@ startedNanos = turns.startedNanos();
       }
       pending.poll();
       LoopTraffic traffic = owner.context().traffic();
-      traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.queueNanos(), answer.localNanos(), answer.producedRecords());
+      traffic.onAnswer(
+          answer.countedAs(),
+          answer.begunNanos(),
+          answer.queueNanos(),
+          answer.localNanos(),
+          answer.producedRecords());
       int throttleMs = owner.throttle().onAnswer(answer);
       if (throttleMs > 0) {
         traffic.onThrottle(answer.countedAs(), throttleMs);

@@ -152,7 +152,7 @@ public final class ApiTraffic {
   /// The part in which the answer waited for records, for replicas, or for the controller.
   public TimeCounts remoteTimes() {
     return withZeros(remote);
-}
+  }
 
   /// The part in which the request waited for its turn, on its connection's loop or a service loop.
   public TimeCounts queueTimes() {

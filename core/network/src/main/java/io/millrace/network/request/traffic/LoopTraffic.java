@@ -23,14 +23,14 @@ public final class LoopTraffic {
 
   private final @Nullable ApiTraffic[] byApi = new ApiTraffic[MAX_API_ID + 2];
   private final DeliveryTimes deliveries = new DeliveryTimes();
- private final TimeCounts produceTimes = new TimeCounts();
+  private final TimeCounts produceTimes = new TimeCounts();
 
   // The answers of the running step.
   private long[] begunNanos = new long[64];
   private long[] localNanos = new long[64];
   private long[] queueNanos = new long[64];
- private long[] recordCounts = new long[64];
- private short[] apis = new short[64];
+  private long[] recordCounts = new long[64];
+  private short[] apis = new short[64];
   private int pending;
 
   private long errors;
@@ -60,17 +60,17 @@ public final class LoopTraffic {
   /// @param local its processing time before it began to wait; 0 if it did not wait
   /// @param records that it has produced
   public void onAnswer(short api, long begun, long queued, long local, long records) {
-if (pending == apis.length) {
+    if (pending == apis.length) {
       begunNanos = Arrays.copyOf(begunNanos, 2 * pending);
       localNanos = Arrays.copyOf(localNanos, 2 * pending);
       queueNanos = Arrays.copyOf(queueNanos, 2 * pending);
-recordCounts = Arrays.copyOf(recordCounts, 2 * pending);
-apis = Arrays.copyOf(apis, 2 * pending);
+      recordCounts = Arrays.copyOf(recordCounts, 2 * pending);
+      apis = Arrays.copyOf(apis, 2 * pending);
     }
     begunNanos[pending] = begun;
     localNanos[pending] = local;
-queueNanos[pending] = queued;
-recordCounts[pending] = records;
+    queueNanos[pending] = queued;
+    recordCounts[pending] = records;
     apis[pending++] = api;
   }
 
@@ -90,7 +90,7 @@ recordCounts[pending] = records;
       if (recordCounts[i] > 0) {
         produceTimes.add(totalNanos / 1_000, recordCounts[i]);
       }
-}
+    }
     pending = 0;
   }
 
@@ -153,6 +153,6 @@ recordCounts[pending] = records;
       }
     }
     deliveries.add(other.deliveries);
-produceTimes.add(other.produceTimes);
+    produceTimes.add(other.produceTimes);
   }
 }

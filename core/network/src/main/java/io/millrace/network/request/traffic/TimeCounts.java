@@ -37,8 +37,8 @@ public final class TimeCounts {
   }
 
   void add(TimeCounts other) {
- used = Math.max(used, other.used);
- for (int i = 0; i < other.used; i++) {
+    used = Math.max(used, other.used);
+    for (int i = 0; i < other.used; i++) {
       cells[i] += other.cells[i];
     }
   }
@@ -46,7 +46,7 @@ public final class TimeCounts {
   /// What has come since `earlier`, which this has grown from.
   public TimeCounts since(TimeCounts earlier) {
     TimeCounts since = new TimeCounts();
- since.used = used;
+    since.used = used;
     for (int i = 0; i < cells.length; i++) {
       since.cells[i] = Math.max(0, cells[i] - earlier.cells[i]);
     }

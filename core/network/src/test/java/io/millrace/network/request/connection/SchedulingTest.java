@@ -1,10 +1,9 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.protocol.ApiMessage;
-import io.millrace.network.request.ApiHandler;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.network.request.wire.WireReader;
@@ -17,6 +16,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,11 +111,11 @@ class SchedulingTest {
 
   @Test
   void theQueueTimeIsWhatClientsWaitForTheirTurn() {
-List<Client> clients = connect(200);
-long startNanos = stage.world.nanos();
-clients.forEach(client -> client.send(reads("shop", 1)));
-stage.until(() -> clients.stream().allMatch(client -> client.frames.size() == 1));
-double waitedMicros = (stage.world.nanos() - startNanos) / 1e3;
+    List<Client> clients = connect(200);
+    long startNanos = stage.world.nanos();
+    clients.forEach(client -> client.send(reads("shop", 1)));
+    stage.until(() -> clients.stream().allMatch(client -> client.frames.size() == 1));
+    double waitedMicros = (stage.world.nanos() - startNanos) / 1e3;
 
     var reported = stage.path.contexts().getFirst().traffic().of(ApiKeys.METADATA);
     assertThat(reported.queueTimes().quantile(1)).isBetween(0.7 * waitedMicros, 1.2 * waitedMicros);
@@ -125,8 +125,10 @@ double waitedMicros = (stage.world.nanos() - startNanos) / 1e3;
   @Test
   void theWaitForAServiceLoopIsQueueTime() {
     List<Runnable> queue = new ArrayList<>();
-    ApiHandler<ApiMessage> handler = (_, _, out) -> queue.add(out.queued(() -> out.respond(new MetadataResponseData())));
-    stage.listen(WireStage.LISTENER, 9093, ApiTable.builder().serve(ApiKeys.METADATA, handler).build());
+    ApiHandler<ApiMessage> handler =
+        (_, _, out) -> queue.add(out.queued(() -> out.respond(new MetadataResponseData())));
+    stage.listen(
+        WireStage.LISTENER, 9093, ApiTable.builder().serve(ApiKeys.METADATA, handler).build());
     stage.connect("client", 9093).send(reads("shop", 1));
     stage.pass(100);
     assertThat(stage.accepted.getFirst().responses().queuedRequests()).isOne();

@@ -61,8 +61,8 @@ class ThrottleTest {
     assertThat(apis.throttles)
         .singleElement()
         .satisfies(ms -> assertThat(ms).isBetween(4_990, 5_000));
-var reported = stage.path.contexts().getFirst().traffic().of(ApiKeys.PRODUCE).throttleTimes();
-assertThat(reported.quantile(0.5)).isBetween(4.5e6, 5.5e6);
+    var reported = stage.path.contexts().getFirst().traffic().of(ApiKeys.PRODUCE).throttleTimes();
+    assertThat(reported.quantile(0.5)).isBetween(4.5e6, 5.5e6);
     stage.pass(4_900);
     assertThat(apis.produces).as("read in the meantime").isEmpty();
     stage.until(() -> apis.produces.size() == 1);

@@ -51,6 +51,11 @@ public final class Fetchers {
             "The lowest rate of fetch responses per second from any leader, over the last minute or"
                 + " two.")
         .sample(least / base.secondsUntil(now), "clientid", "Replica");
+    out.family(
+            "kafka_server_replicafetchermanager_failedpartitionscount",
+            Kind.GAUGE,
+            "Followers that cannot append their leader's records.")
+        .sample(partitions.failedFollowers(), "clientid", "Replica");
     writeLinks(out, answered.keySet());
   }
 

@@ -4,6 +4,7 @@ import io.millrace.management.metrics.MetricDetails;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.state.PartitionStatus;
 import io.millrace.replication.traffic.TrafficBook;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
@@ -20,14 +21,22 @@ public final class PartitionFigures implements MetricSource {
 
   private record Snapshot(PartitionRows rows, TrafficBook.Reading traffic) {}
 
+  /// Kafka's allowance for the coordinator to abort a transaction that has timed out.
+  private static final long ABORT_GRACE_MS = 300_000;
+
   private final Partitions partitions;
   private final Executor reader;
+  private final Clock clock;
+  private final int maxTransactionMs;
   private volatile @Nullable Snapshot latest;
 
   /// @param reader a serial executor that takes the partitions' guards in place of the scraper
-  public PartitionFigures(Partitions partitions, Executor reader) {
+  public PartitionFigures(
+      Partitions partitions, Executor reader, Clock clock, int maxTransactionMs) {
     this.partitions = partitions;
     this.reader = reader;
+    this.clock = clock;
+    this.maxTransactionMs = maxTransactionMs;
   }
 
   @Override
@@ -54,6 +63,12 @@ public final class PartitionFigures implements MetricSource {
     PartitionRows led = all.only(PartitionStatus::leads);
     partitions(out, all, led);
     ends(out, led);
+    long lateBeforeMs = clock.wallMs() - maxTransactionMs - ABORT_GRACE_MS;
+    gauge(
+        out,
+        "partitionswithlatetransactionscount",
+        "Leader partitions with a transaction open 5 minutes beyond transaction.max.timeout.ms.",
+        led.count(it -> it.oldestTransactionMs() >= 0 && it.oldestTransactionMs() < lateBeforeMs));
     if (out instanceof MetricDetails details) {
       all.statuses().forEach(details::onReplica);
     }

@@ -1,9 +1,9 @@
 package io.millrace.server.api.data;
 
-import io.millrace.network.request.traffic.DeliveryTimes;
 import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.traffic.DeliveryTimes;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.session.FetchContext;
@@ -241,7 +241,7 @@ final class DelayedFetch extends Answer {
         if (weight > 0 && result.slice() instanceof FileSlice records) {
           deliveries.sample(records, weight, clock.wallMs());
         }
-}
+      }
     }
   }
 

@@ -58,7 +58,7 @@ final class PendingProduce extends Answer {
   private int partitionCount;
 
   private int queued;
-private long records;
+  private long records;
   private boolean waiting;
   private boolean reusable;
   private long deadlineNanos;
@@ -81,7 +81,7 @@ private long records;
     timeoutMs = timeout;
     topicCount = 0;
     partitionCount = 0;
-records = 0;
+    records = 0;
     reusable = true;
   }
 
@@ -164,9 +164,9 @@ records = 0;
   /// @param appended from [#resultFor], or from a [SlowAppend]
   void onResult(ProducePartition entry, Partition partition, AppendResult appended) {
     entry.set(appended);
-// A refused batch counts as one record.
-long baseOffset = appended.baseOffset();
-records += baseOffset < 0 ? 1 : appended.lastOffset() - baseOffset + 1;
+    // A refused batch counts as one record.
+    long baseOffset = appended.baseOffset();
+    records += baseOffset < 0 ? 1 : appended.lastOffset() - baseOffset + 1;
     long awaited = appended.awaitOffset();
     if (awaited == AppendResult.ACKED) {
       return;
@@ -274,11 +274,11 @@ records += baseOffset < 0 ? 1 : appended.lastOffset() - baseOffset + 1;
   }
 
   @Override
-protected long producedRecords() {
-return records;
-}
+  protected long producedRecords() {
+    return records;
+  }
 
-@Override
+  @Override
   protected void encode(Connection out, int throttleMs) {
     ProduceEncoder.write(this, owner().connection(), owner().topics(), out, throttleMs);
     release();

@@ -3,14 +3,7 @@ package io.millrace.network.request.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOrigin;
-import io.millrace.network.request.connection.WireStage.Client;
-import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.AppendResult;
-import io.millrace.replication.session.FetchSessions;
-import io.millrace.runtime.budget.Budget;
-import io.millrace.security.Authorization;
-import io.millrace.server.api.data.ClusterTopics;
-import io.millrace.server.api.data.FetchHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,26 +11,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.TopicRecord;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ResponseHeader;
-import org.apache.kafka.image.MetadataDelta;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.SnapshotManifest;
 import org.junit.jupiter.api.Test;
 
 /// Fetch requests that are parsed, applied to their session and read in several slices.
@@ -47,8 +30,8 @@ class LargeFetchTest extends LeaderStage {
   private static final int PARTITIONS = 1_100;
 
   LargeFetchTest() throws IOException {
- super(PARTITIONS);
-}
+    super(PARTITIONS);
+  }
 
   @Test
   void anAppendBetweenTwoSlicesEndsTheWait() {
@@ -157,5 +140,4 @@ class LargeFetchTest extends LeaderStage {
             -1,
             new AppendResult());
   }
-
 }

@@ -1,46 +1,28 @@
 package io.millrace.network.request.connection;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.millrace.log.append.AppendOrigin;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
-import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.data.ClusterTopics;
 import io.millrace.server.api.data.FetchHandler;
+import io.millrace.server.api.data.ProduceHandler;
+import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.SnapshotManifest;
-import org.junit.jupiter.api.Test;
-import io.millrace.server.api.data.ProduceHandler;
-import io.millrace.server.api.data.ProduceVerification;
 
 /// A broker that leads the partitions of one topic, and a client for Produce and Fetch.
 abstract class LeaderStage {
@@ -66,27 +48,34 @@ abstract class LeaderStage {
             Authorization.ALLOW_ALL,
             sessions,
             () -> 1 << 20);
-    var produce = new ProduceHandler(new ClusterTopics(partitions, () -> image), Authorization.ALLOW_ALL, new ProduceVerification((_, _, _, _, _, _) -> {}, () -> true, _ -> {}), stage.server.workers());
-stage.listen(
+    var produce =
+        new ProduceHandler(
+            new ClusterTopics(partitions, () -> image),
+            Authorization.ALLOW_ALL,
+            new ProduceVerification((_, _, _, _, _, _) -> {}, () -> true, _ -> {}),
+            stage.server.workers());
+    stage.listen(
         new ListenerName("RECORDS"),
         PORT,
-        ApiTable.builder().serveWire(ApiKeys.FETCH, observed(handler)).serveWire(ApiKeys.PRODUCE, observed(produce)).build());
+        ApiTable.builder()
+            .serveWire(ApiKeys.FETCH, observed(handler))
+            .serveWire(ApiKeys.PRODUCE, observed(produce))
+            .build());
     client = stage.connect("client", PORT);
     publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
     publish(new TopicRecord().setName("orders").setTopicId(TOPIC_ID));
-    publish(
-        IntStream.range(0, count).mapToObj(LeaderStage::led).toArray(ApiMessage[]::new));
+    publish(IntStream.range(0, count).mapToObj(LeaderStage::led).toArray(ApiMessage[]::new));
     stage.until(() -> partitions.table().partitions().size() == count);
   }
 
   private WireHandler observed(WireHandler handler) {
-return (connection, header, in) -> {
-handler.handle(connection, header, in);
-afterHandler.run();
-};
-}
+    return (connection, header, in) -> {
+      handler.handle(connection, header, in);
+      afterHandler.run();
+    };
+  }
 
-private static PartitionRecord led(int index) {
+  private static PartitionRecord led(int index) {
     return new PartitionRecord()
         .setTopicId(TOPIC_ID)
         .setPartitionId(index)

@@ -1,51 +1,29 @@
 package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.millrace.log.append.AppendOrigin;
-import io.millrace.network.request.connection.WireStage.Client;
-import io.millrace.replication.Partitions;
-import io.millrace.replication.partition.AppendResult;
-import io.millrace.replication.session.FetchSessions;
-import io.millrace.runtime.budget.Budget;
-import io.millrace.security.Authorization;
-import io.millrace.server.api.data.ClusterTopics;
-import io.millrace.server.api.data.FetchHandler;
+import io.millrace.network.request.traffic.LoopTraffic;
+import io.millrace.network.request.traffic.TimeCounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.TopicRecord;
-import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ResponseHeader;
-import org.apache.kafka.image.MetadataDelta;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.SnapshotManifest;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.withinPercentage;
-import io.millrace.network.request.traffic.LoopTraffic;
-import io.millrace.network.request.traffic.TimeCounts;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Collections;
 
 /// Compares the node's latencies with those that a client measures for each record.
 class RecordLatencyTest extends LeaderStage {
@@ -82,9 +60,9 @@ class RecordLatencyTest extends LeaderStage {
       int records = i == 100 ? 300 : 1;
       long sentMs = nowMs();
       afterHandler = () -> stage.world.stall(records > 1 ? 1_500_000_000 : 1);
-produce(records);
-response();
-measuredMs.addAll(Collections.nCopies(records, nowMs() - sentMs));
+      produce(records);
+      response();
+      measuredMs.addAll(Collections.nCopies(records, nowMs() - sentMs));
     }
 
     assertAgrees(traffic().produceTimes(), 1_000);
@@ -95,7 +73,9 @@ measuredMs.addAll(Collections.nCopies(records, nowMs() - sentMs));
     assertThat(reported.count()).isCloseTo(measuredMs.size(), withinPercentage(10));
     for (double share : new double[] {0.9, 0.95, 0.99}) {
       double expected = measuredMs.get((int) (share * measuredMs.size())).doubleValue();
-      assertThat(reported.quantile(share) / unitsPerMs).isGreaterThan(500).isCloseTo(expected, withinPercentage(15));
+      assertThat(reported.quantile(share) / unitsPerMs)
+          .isGreaterThan(500)
+          .isCloseTo(expected, withinPercentage(15));
     }
   }
 
@@ -104,23 +84,33 @@ measuredMs.addAll(Collections.nCopies(records, nowMs() - sentMs));
         IntStream.rangeClosed(1 - count, 0)
             .mapToObj(i -> new SimpleRecord(nowMs() + (long) i * INTERVAL_MS, new byte[10]))
             .toArray(SimpleRecord[]::new);
-    var partition = new ProduceRequestData.PartitionProduceData().setRecords(MemoryRecords.withRecords(Compression.NONE, records));
+    var partition =
+        new ProduceRequestData.PartitionProduceData()
+            .setRecords(MemoryRecords.withRecords(Compression.NONE, records));
     var request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(30_000);
-    request.topicData().add(new ProduceRequestData.TopicProduceData().setTopicId(TOPIC_ID).setPartitionData(List.of(partition)));
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setTopicId(TOPIC_ID)
+                .setPartitionData(List.of(partition)));
     client.send(WireStage.frame(ApiKeys.PRODUCE, VERSION, 0, request));
   }
 
   private static byte[] fetchRequest(long offset) {
-    var partition = new FetchRequestData.FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
+    var partition =
+        new FetchRequestData.FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
     var topic = new FetchTopic().setTopicId(TOPIC_ID).setPartitions(List.of(partition));
-    return WireStage.frame(ApiKeys.FETCH, VERSION, 0, new FetchRequestData().setTopics(List.of(topic)));
+    return WireStage.frame(
+        ApiKeys.FETCH, VERSION, 0, new FetchRequestData().setTopics(List.of(topic)));
   }
 
   private void consume() {
     client.send(fetchRequest(measuredMs.size()));
     ByteBuffer frame = response();
     ResponseHeader.parse(frame, ApiKeys.FETCH.responseHeaderVersion(VERSION));
-    var topic = new FetchResponseData(new ByteBufferAccessor(frame), VERSION).responses().getFirst();
+    var topic =
+        new FetchResponseData(new ByteBufferAccessor(frame), VERSION).responses().getFirst();
     var fetched = (MemoryRecords) topic.partitions().getFirst().records();
     fetched.records().forEach(record -> measuredMs.add(nowMs() - record.timestamp()));
   }
