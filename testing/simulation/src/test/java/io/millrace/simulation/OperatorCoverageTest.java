@@ -1,5 +1,7 @@
 package io.millrace.simulation;
 
+import io.millrace.management.audit.UnreviewedChanges;
+import io.millrace.management.review.ConsentCheck;
 import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,15 +29,13 @@ public class OperatorCoverageTest {
   }
 
   /// The changes in a running node's registry, and the Kafka requests that it audits as changes.
-  public static String[] changingOperations() throws ReflectiveOperationException {
+  public static String[] changingOperations() {
     Site site = new LinkedClusters(1, 1, Map.of(), "east").start().site("east");
-    Field audited = Class.forName("io.millrace.management.audit.Changes").getDeclaredField("APIS");
-    audited.setAccessible(true);
     return Stream.concat(
             site.cluster.nodes().getFirst().assembly().operations().registry().operations().stream()
                 .filter(it -> it.kind() == Operation.Kind.CHANGE)
                 .map(Operation::name),
-            ((Set<?>) audited.get(null)).stream().map(api -> Words.of(((ApiKeys) api).name())))
+            Stream.concat(ConsentCheck.APIS.stream(), UnreviewedChanges.APIS.stream()).map(api -> Words.of(api.name())))
         .toArray(String[]::new);
   }
 }

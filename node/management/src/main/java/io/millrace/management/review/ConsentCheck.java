@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Kafka's error codes.
 public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
 
-  static final Set<ApiKeys> APIS =
+  public static final Set<ApiKeys> APIS =
       Set.of(
           ApiKeys.ALTER_CONFIGS,
           ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
