@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.command.SimCommand;
@@ -47,6 +48,19 @@ class ManualCommandsTest {
       }
     }
     assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void theFileForSeveralNodesPassesTheCheck(@TempDir Path directory) throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/operate/configuration.md"));
+    String properties = page.split("```properties")[1].split("```")[0].replaceAll("\\bh(\\d):", "127.0.0.$1:");
+    Path file = Files.writeString(directory.resolve("node.properties"), properties);
+
+    CommandRun check =
+        CommandRun.of("start", "-c", file.toString(), "--check", "--set", "log.dirs=" + directory.resolve("data"),
+            "--no-initial-controllers", "--cluster-id", CommandRun.of("random-uuid").out().strip());
+
+    assertThat(check.status()).as(check.err()).isZero();
   }
 
   @ParameterizedTest
