@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.command.SimCommand;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -53,12 +53,21 @@ class ManualCommandsTest {
   @Test
   void theFileForSeveralNodesPassesTheCheck(@TempDir Path directory) throws IOException {
     String page = Files.readString(ROOT.resolve("docs/operate/configuration.md"));
-    String properties = page.split("```properties")[1].split("```")[0].replaceAll("\\bh(\\d):", "127.0.0.$1:");
+    String properties =
+        page.split("```properties")[1].split("```")[0].replaceAll("\\bh(\\d):", "127.0.0.$1:");
     Path file = Files.writeString(directory.resolve("node.properties"), properties);
 
     CommandRun check =
-        CommandRun.of("start", "-c", file.toString(), "--check", "--set", "log.dirs=" + directory.resolve("data"),
-            "--no-initial-controllers", "--cluster-id", CommandRun.of("random-uuid").out().strip());
+        CommandRun.of(
+            "start",
+            "-c",
+            file.toString(),
+            "--check",
+            "--set",
+            "log.dirs=" + directory.resolve("data"),
+            "--no-initial-controllers",
+            "--cluster-id",
+            CommandRun.of("random-uuid").out().strip());
 
     assertThat(check.status()).as(check.err()).isZero();
   }

@@ -1,20 +1,17 @@
 package io.millrace.simulation;
 
-import io.millrace.management.audit.UnreviewedChanges;
-import io.millrace.management.review.ConsentCheck;
 import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation;
+import io.millrace.management.audit.UnreviewedChanges;
+import io.millrace.management.review.ConsentCheck;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.operator.Command;
 import io.millrace.simulation.scenario.Words;
-import java.lang.reflect.Field;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /// A new changing operation needs a [Command].
@@ -35,7 +32,8 @@ public class OperatorCoverageTest {
             site.cluster.nodes().getFirst().assembly().operations().registry().operations().stream()
                 .filter(it -> it.kind() == Operation.Kind.CHANGE)
                 .map(Operation::name),
-            Stream.concat(ConsentCheck.APIS.stream(), UnreviewedChanges.APIS.stream()).map(api -> Words.of(api.name())))
+            Stream.concat(ConsentCheck.APIS.stream(), UnreviewedChanges.APIS.stream())
+                .map(api -> Words.of(api.name())))
         .toArray(String[]::new);
   }
 }

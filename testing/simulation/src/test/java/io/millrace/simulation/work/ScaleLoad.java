@@ -31,7 +31,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /// producer has a connection, and state in the partition that the measured requests write to.
 final class ScaleLoad {
 
-  private static final int SAMPLES = 40;
+  /// A round of heartbeats spans several samples, and must fit into the discarded tenth.
+  private static final int SAMPLES = 120;
+
   private static final int CONCURRENT_CLIENTS = 100;
   private static final int PARTITIONS_PER_TOPIC = 2_000;
 
