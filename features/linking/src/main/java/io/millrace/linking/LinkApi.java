@@ -27,6 +27,7 @@ import io.millrace.linking.operation.StatusReader;
 import io.millrace.linking.operation.WayBackCheck;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.peer.RestoreDetector;
 import io.millrace.linking.state.BrokerOperations;
@@ -137,6 +138,13 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         DeadLetterAuthors.READ,
         (context, request) ->
             completedFuture(DeadLetterAuthors.read(host.image(), context, request)));
+    read(
+        HeldOffsets.VIEWS,
+        (context, _) ->
+            completedFuture(
+                HeldOffsets.localViews(host).stream()
+                    .filter(group -> context.sees(ResourceType.GROUP, group))
+                    .toList()));
     read(GroupSurvey.READ, (_, request) -> GroupSurvey.read(host, request));
     read(
         GroupOwners.ADOPT,

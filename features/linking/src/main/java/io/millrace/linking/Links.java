@@ -134,6 +134,7 @@ public final class Links {
         delta.topicsDelta() != null
             || delta.clusterDelta() != null
             || LinkStore.isChanged(delta, Link.TABLE)
+            || LinkStore.isChanged(delta, Link.ORPHANS_TABLE)
             || LinkStore.isChanged(delta, LinkConstraints.LEASED_TABLE)
             || LinkStore.isChanged(delta, LinkedTopic.TABLE);
     if (relevant

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.scene.ActiveActiveScenes;
 import io.millrace.simulation.scene.ClosedCutScenes;
 import io.millrace.simulation.scene.DeletedLinkScenes;
 import io.millrace.simulation.scene.DeletedSwitchScenes;
@@ -14,6 +15,7 @@ import io.millrace.simulation.scene.LinkStorageScenes;
 import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
+import io.millrace.simulation.scene.RegionPrograms;
 import io.millrace.simulation.scene.ReviewScenes;
 import io.millrace.simulation.scene.SwitchOffsetScenes;
 import io.millrace.simulation.scene.SwitchScenes;
@@ -33,6 +35,8 @@ class LinkScenesTest {
   @TestFactory
   Stream<DynamicTest> scenes() {
     return SharedLoader.scenes(
+        ActiveActiveScenes.class,
+        RegionPrograms.class,
         ClosedCutScenes.class,
         LeaseScenes.class,
         LedgerScenes.class,

@@ -73,6 +73,15 @@ public final class ClientOptions {
   private Profile profiled = new Profile("", "", Map.of());
   private volatile UnaryOperator<CommandFailure> explanation = UnaryOperator.identity();
 
+  /// For a command that connects to several clusters.
+  public static ClientOptions ofProfile(String profile, int timeoutSeconds) {
+    var options = new ClientOptions();
+    options.profile = profile;
+    options.timeoutSeconds = timeoutSeconds;
+    options.resolve();
+    return options;
+  }
+
   /// Properties for a client of Kafka's, once at least one bootstrap server accepts a connection: a
   /// client of Kafka's would retry for its whole timeout where nobody listens.
   ///

@@ -18,6 +18,8 @@ public final class LinkCommands {
     return CommandGroup.of("link", "Mirror another cluster's topics, and fail over to the mirror.")
         .addSubcommand(new LinkCreate(console))
         .addSubcommand(new LinkStatusCommand(console))
+        .addSubcommand(new LinkMesh(console))
+        .addSubcommand(new LinkRegions(console))
         .addSubcommand(
             "pause",
             transition(console, LinkOperations.PAUSE, "Stop copying until the link is resumed."))

@@ -109,6 +109,7 @@ final class LinkCreate extends LinkChange<LinkSpec> {
         quotas,
         replicationFactor,
         witness,
-        leaseMs);
+        leaseMs,
+        List.of());
   }
 }

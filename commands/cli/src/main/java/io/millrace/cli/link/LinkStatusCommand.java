@@ -90,7 +90,7 @@ final class LinkStatusCommand extends LinkCommand {
             + Counts.of(topic.partitionCount(), "partition")
             + (topic.failure() == null
                 ? lag(link, topic.lag(), topic.rpoMs())
-                : "  FAILED: " + topic.failure()));
+                : (topic.isDeletedAtSource() ? "  " : "  FAILED: ") + topic.failure()));
     if (partitions) {
       for (var it : topic.partitions()) {
         print(

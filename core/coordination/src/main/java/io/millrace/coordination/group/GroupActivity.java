@@ -2,6 +2,7 @@ package io.millrace.coordination.group;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -17,13 +18,24 @@ import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 /// @param assignmentEpoch of a share group; 0 for other groups
 /// @param commits the committed offsets that are not copies
 /// @param copies the other offsets; empty unless the group has members
+/// @param assignedTopics the topics that its members consume
+/// @param copiedTopics the topics of which it has copies
 public record GroupActivity(
     String id,
     String protocol,
     int members,
     int assignmentEpoch,
     List<ClientCommit> commits,
-    List<ClientCommit> copies) {
+    List<ClientCommit> copies,
+    List<String> assignedTopics,
+    List<String> copiedTopics) {
+
+  /// Earlier releases send no topics.
+  public GroupActivity {
+    assignedTopics = Objects.requireNonNullElse(assignedTopics, List.of());
+    copiedTopics = Objects.requireNonNullElse(copiedTopics, List.of());
+  }
+
   public static final String SHARE = "share";
 
   /// @param leaderEpoch -1 if the client sent none, as in a reset
@@ -39,7 +51,24 @@ public record GroupActivity(
         members,
         assignmentEpoch,
         commits.stream().filter(it -> topics.contains(it.partition.topic())).toList(),
-        copies.stream().filter(it -> topics.contains(it.partition.topic())).toList());
+        copies.stream().filter(it -> topics.contains(it.partition.topic())).toList(),
+        assignedTopics.stream().filter(topics::contains).toList(),
+        copiedTopics.stream().filter(topics::contains).toList());
+  }
+
+  /// After [#within]: disregards the present and past members that consume only other topics.
+  public GroupActivity withoutOtherMembers() {
+    return protocol.equals(SHARE) || !assignedTopics.isEmpty()
+        ? this
+        : new GroupActivity(
+            id,
+            commits.isEmpty() ? "" : protocol,
+            0,
+            assignmentEpoch,
+            commits,
+            copies,
+            assignedTopics,
+            copiedTopics);
   }
 
   /// On the shard's loop. Includes changes that are not replicated yet.
@@ -48,7 +77,9 @@ public record GroupActivity(
     for (ListedGroup group : shard.listGroups(List.of(), List.of(), Long.MAX_VALUE)) {
       String id = group.groupId();
       boolean share = GroupType.parse(group.groupType()) == GroupType.SHARE;
-      int members = Assignments.of(shard, group, Long.MAX_VALUE).size();
+      var assignments = Assignments.of(shard, group, Long.MAX_VALUE);
+      int members = assignments.size();
+      List<ClientCommit> copied = share ? List.of() : commits(shard, id, copies, true);
       groups.add(
           new GroupActivity(
               id,
@@ -61,7 +92,13 @@ public record GroupActivity(
                       .assignmentEpoch()
                   : 0,
               share ? List.of() : commits(shard, id, copies, false),
-              share || members == 0 ? List.of() : commits(shard, id, copies, true)));
+              members == 0 ? List.of() : copied,
+              assignments.stream()
+                  .flatMap(it -> it.assigned().stream())
+                  .map(TopicPartition::topic)
+                  .distinct()
+                  .toList(),
+              copied.stream().map(it -> it.partition.topic()).distinct().toList()));
     }
     return groups;
   }

@@ -9,6 +9,7 @@ import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
 import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.coordination.share.ShareLag;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.SideTopics;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -127,7 +128,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         Plugin.wrapInstance(
             new PatternFilter(
                 authorizer.map(Plugin::get).orElse(null),
-                topic -> SideTopics.contains(newest, topic)),
+                (client, topic) ->
+                    SideTopics.contains(newest, topic)
+                        || LinkedTopic.isHiddenFrom(client, newest, topic)),
             null,
             "");
     RuntimeSettings settings =

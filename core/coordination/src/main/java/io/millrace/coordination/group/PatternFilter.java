@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// calls its authorizer for that purpose only, and has no other extension point.
 ///
 /// @param acls null if the cluster has no authorizer
-/// @param excluded the topics that must be subscribed to by name
-record PatternFilter(@Nullable Authorizer acls, Predicate<String> excluded) implements Authorizer {
+/// @param excluded by client id, the topics that must be subscribed to by name
+record PatternFilter(@Nullable Authorizer acls, BiPredicate<String, String> excluded)
+    implements Authorizer {
   @Override
   public List<AuthorizationResult> authorize(
       AuthorizableRequestContext context, List<Action> actions) {
@@ -33,7 +34,7 @@ record PatternFilter(@Nullable Authorizer acls, Predicate<String> excluded) impl
                 ? Collections.nCopies(actions.size(), AuthorizationResult.ALLOWED)
                 : acls.authorize(context, actions));
     for (int i = 0; i < actions.size(); i++) {
-      if (excluded.test(actions.get(i).resourcePattern().name())) {
+      if (excluded.test(context.clientId(), actions.get(i).resourcePattern().name())) {
         results.set(i, AuthorizationResult.DENIED);
       }
     }

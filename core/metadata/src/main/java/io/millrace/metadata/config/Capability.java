@@ -24,6 +24,7 @@ public enum Capability {
   QUEUE_SETTINGS("This share group setting"),
   REGIONS("A region setting"),
   LINKS("A cluster link"),
+  LINK_MESH("A mesh of links", false),
   CONSENT("change.consent.required"),
   TIER_STORE("Tiering to tier.store", false),
   INITIAL_OFFSETS("Starting groups at offset 0 of added partitions"),

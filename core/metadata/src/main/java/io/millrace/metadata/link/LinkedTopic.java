@@ -18,6 +18,9 @@ public record LinkedTopic(
   /// By topic name. An entry outlives its topic.
   public static final String TABLE = "topics";
 
+  /// The subscription patterns of clients whose id begins with this match only writable topics.
+  public static final String WORKER_CLIENT_ID = "region-worker";
+
   public enum Mode {
     /// Only the link appends.
     MIRROR,
@@ -42,6 +45,13 @@ public record LinkedTopic(
     return LinkStore.table(image, TABLE).keySet().stream()
         .anyMatch(
             name -> of(image, name) instanceof LinkedTopic topic && topic.mode != Mode.WRITABLE);
+  }
+
+  public static boolean isHiddenFrom(@Nullable String clientId, MetadataImage image, String topic) {
+    return clientId != null
+        && clientId.startsWith(WORKER_CLIENT_ID)
+        && of(image, topic) instanceof LinkedTopic linked
+        && linked.mode != Mode.WRITABLE;
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {

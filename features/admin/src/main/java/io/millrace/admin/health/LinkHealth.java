@@ -29,13 +29,23 @@ public final class LinkHealth {
   /// The texts name no topic, because health is also shown to users who may not describe them all.
   public static List<Problem> problems(LinkStatus link) {
     List<Problem> problems = new ArrayList<>();
-    long failed = link.topics().stream().filter(topic -> topic.failure() != null).count();
+    long failed =
+        link.topics().stream()
+            .filter(topic -> topic.failure() != null && !topic.isDeletedAtSource())
+            .count();
     if (failed > 0) {
       problems.add(
           problem(
               link,
               ProblemKind.LINK_FAILING,
               "has stopped mirroring " + Counts.of(failed, "topic"),
+              "status"));
+    } else if (link.problems().stream().anyMatch(it -> it.contains(LinkStatus.CAN_SKIP))) {
+      problems.add(
+          problem(
+              link,
+              ProblemKind.LINK_FAILING,
+              "has copied offsets with which groups can skip records",
               "status"));
     } else if (!link.problems().isEmpty()) {
       problems.add(
@@ -100,7 +110,7 @@ public final class LinkHealth {
 
   private static @Nullable Problem lagging(LinkStatus link) {
     Long rpoMs = link.rpoMs();
-    if (link.topics().isEmpty()) {
+    if (link.topics().stream().allMatch(LinkStatus.LinkedTopicStatus::isDeletedAtSource)) {
       return problem(link, ProblemKind.LINK_LAGGING, "mirrors no topic", "status");
     }
     if (rpoMs == null) {

@@ -102,16 +102,17 @@ public record LinkReport(
         switches.stream().map(it -> it.filter(topics)).toList());
   }
 
-  /// Adds the part of the other cluster.
-  public LinkReport and(LinkReport other) {
+  /// Adds the parts of the other clusters.
+  public LinkReport and(List<LinkReport> others) {
+    List<LinkReport> parts = concat(List.of(this), others);
     return new LinkReport(
         name,
-        complete && other.complete,
-        concat(pending, other.pending).stream().distinct().toList(),
-        count(List.of(tails, other.tails)),
-        concat(tails, other.tails),
-        concat(gaps, other.gaps),
-        concat(switches, other.switches));
+        parts.stream().allMatch(LinkReport::complete),
+        parts.stream().flatMap(it -> it.pending.stream()).distinct().toList(),
+        count(parts.stream().map(LinkReport::tails).toList()),
+        parts.stream().flatMap(it -> it.tails.stream()).toList(),
+        parts.stream().flatMap(it -> it.gaps.stream()).toList(),
+        parts.stream().flatMap(it -> it.switches.stream()).toList());
   }
 
   public LinkReport withPending(List<String> reasons) {

@@ -1,7 +1,9 @@
 package io.millrace.admin.link;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.admin.text.Glob;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///   brokers
 /// @param witness the remote of a third cluster; if set, writes need a lease
 /// @param leaseMs the duration of the lease; by default 15 seconds
+/// @param regions the remotes of all clusters of a mesh, which share this link and follow its
+///   primary. The selected groups are then workers. Empty for a link between two clusters
 public record LinkSpec(
     String name,
     String remote,
@@ -28,13 +32,44 @@ public record LinkSpec(
     @Nullable Boolean quotas,
     @Nullable Integer replicationFactor,
     @Nullable String witness,
-    @Nullable Integer leaseMs) {
+    @Nullable Integer leaseMs,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> regions) {
+
+  /// Earlier releases neither send nor accept regions.
+  public LinkSpec {
+    regions = Objects.requireNonNullElse(regions, List.of());
+  }
+
+  private static final String LOAD_TOPICS = "millrace-load-";
+  private static final String PROBE_GROUPS = "millrace-probe-";
 
   /// A link for these topics and all groups.
   public static LinkSpec of(String name, String remote, List<String> topics) {
     return new LinkSpec(
         name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null,
-        null, null);
+        null, null, List.of());
+  }
+
+  /// The link of a mesh for the topics `HOME.*`.
+  ///
+  /// @param owner the region that accepts their writes now
+  public static LinkSpec inMesh(
+      String home, String owner, List<String> regions, List<String> workers) {
+    return new LinkSpec(
+        home,
+        owner,
+        List.of(home + ".*"),
+        List.of(),
+        workers.stream().sorted().toList(),
+        workers.isEmpty() ? List.of("*") : List.of(),
+        List.of(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        regions.stream().sorted().toList());
   }
 
   public boolean selectsTopic(String sourceName) {
@@ -42,11 +77,19 @@ public record LinkSpec(
         Topic.isInternal(sourceName)
             || ((sourceName.startsWith("__") || sourceName.endsWith(LinkReport.SIDE_TOPIC_SUFFIX))
                 && !topicsInclude.contains(sourceName));
-    return !internal && selects(topicsInclude, topicsExclude, sourceName);
+    return !internal
+        && !isTemporary(LOAD_TOPICS, topicsInclude, sourceName)
+        && selects(topicsInclude, topicsExclude, sourceName);
   }
 
   public boolean selectsGroup(String group) {
-    return selects(groupsInclude, groupsExclude, group);
+    return !isTemporary(PROBE_GROUPS, groupsInclude, group)
+        && selects(groupsInclude, groupsExclude, group);
+  }
+
+  /// The resources of `load` and `probe` are selected only by a filter that has their prefix.
+  private static boolean isTemporary(String prefix, List<String> include, String name) {
+    return name.startsWith(prefix) && include.stream().noneMatch(it -> it.startsWith(prefix));
   }
 
   private static boolean selects(List<String> include, List<String> exclude, String name) {
@@ -71,7 +114,8 @@ public record LinkSpec(
         quotas,
         replicationFactor,
         witness,
-        leaseMs);
+        leaseMs,
+        regions);
   }
 
   public LinkSpec withLease(String witnessRemote, int durationMs) {
@@ -88,6 +132,7 @@ public record LinkSpec(
         quotas,
         replicationFactor,
         witnessRemote,
-        durationMs);
+        durationMs,
+        regions);
   }
 }

@@ -41,8 +41,15 @@ public record LinkStatus(
 
   public static final String WHOLE_TRANSACTIONS = "whole transactions";
 
+  /// The failure of a topic that needs no attention.
+  public static final String SOURCE_DELETED =
+      "The source topic was deleted. The mirror keeps its data.";
+
   /// Followed by a colon and the reason.
   public static final String PER_PARTITION = "per partition";
+
+  /// Part of the problem of a two-way link that has copied offsets.
+  public static final String CAN_SKIP = "Groups can skip records.";
 
   /// Part of each problem that reports a second primary.
   public static final String TWO_PRIMARIES = "Two clusters are primaries.";
@@ -65,7 +72,11 @@ public record LinkStatus(
       @Nullable String failure,
       @Nullable Long lag,
       @Nullable Long rpoMs,
-      List<LinkedPartitionStatus> partitions) {}
+      List<LinkedPartitionStatus> partitions) {
+    public boolean isDeletedAtSource() {
+      return SOURCE_DELETED.equals(failure);
+    }
+  }
 
   /// @param endOffset the high watermark in this cluster
   /// @param switchOffset the first offset that this cluster wrote after it became the primary; null

@@ -109,6 +109,7 @@ public final class LinkCoordinator {
     for (String table :
         List.of(
             CaughtUpTimes.TABLE,
+            Link.ORPHANS_TABLE,
             SideTopics.TABLE,
             GroupOwners.ADOPTIONS_TABLE,
             Promotions.TABLE,

@@ -16,6 +16,7 @@ import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.GroupSettingsSync;
 import io.millrace.linking.sync.GroupSync;
+import io.millrace.linking.sync.Orphans;
 import io.millrace.linking.sync.QuotaSync;
 import io.millrace.linking.sync.SourceChecks;
 import io.millrace.linking.sync.SourceGroups;
@@ -50,7 +51,7 @@ final class LinkDriver {
 
   /// A planned switch waits while one of these fails. An outdated retention would delete records.
   private static final List<String> REQUIRED_STEPS =
-      List.of("topics", "partitions", "settings", "group settings", "acls", "quotas");
+      List.of("topics", "topic list", "partitions", "settings", "group settings", "acls", "quotas");
 
   private final LinkHost host;
   private final Link link;
@@ -99,6 +100,9 @@ final class LinkDriver {
     }
     LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
     host.after(0, this::run);
+    if (link.isMesh() && link.state().acceptsWrites()) {
+      host.after(0, () -> updateFollowers(new MeshFollowers(host, link, switchover)));
+    }
     if (link.state() == LinkState.MIRRORING && !link.remoteSupportsLinks()) {
       host.after(0, this::checkRemoteSupport);
     }
@@ -145,6 +149,7 @@ final class LinkDriver {
     }
     if (link.state().fetches() || link.state() == LinkState.PAUSED) {
       all.addAll(checks.problems());
+      all.addAll(groups.problems());
       all.addAll(new AclSync(host, link).describeRevoked());
     }
     return new LinkProgress(
@@ -169,6 +174,20 @@ final class LinkDriver {
             host.after(
                 urgent ? TRANSITION_INTERVAL_MS : host.settings().syncIntervalMs(), this::run);
           });
+    }
+  }
+
+  /// Independent of [#run], which may be waiting for the former primary.
+  private void updateFollowers(MeshFollowers followers) {
+    if (!stopped) {
+      attempt(
+              "followers",
+              () ->
+                  new TopicModes(host, link).areApplied()
+                      ? followers.update()
+                      : completedFuture(null))
+          .thenRun(
+              () -> host.after(host.settings().syncIntervalMs(), () -> updateFollowers(followers)));
     }
   }
 
@@ -239,6 +258,7 @@ final class LinkDriver {
                   CompletableFuture.allOf(
                       attempt("share groups", () -> groups.syncShareGroups(link, source, false)),
                       attempt("group permissions", () -> groups.checkPermissions(link, source)),
+                      attempt("topic list", () -> new Orphans(host, link).update(selected)),
                       attempt("partitions", () -> topics.addPartitions(selected)),
                       attempt(
                           "groups", () -> groups.sync(link, source, Objects.requireNonNull(gate))),

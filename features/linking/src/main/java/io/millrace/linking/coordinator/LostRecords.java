@@ -1,11 +1,13 @@
 package io.millrace.linking.coordinator;
 
 import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /// Reports mirrored records that the source no longer has. Unlike a failover's tail, no operator
@@ -15,6 +17,7 @@ public record LostRecords(LinkHost host, Link link) {
   public long count() {
     return SideTopicSaver.saved(host.image(), link.name()).stream()
         .filter(this::wasMirrored)
+        .filter(tail -> !precedesSwitch(tail))
         .mapToLong(tail -> tail.records() - tail.unverifiedRecords())
         .sum();
   }
@@ -35,5 +38,18 @@ public record LostRecords(LinkHost host, Link link) {
     return LinkedTopic.of(host.image(), tail.topic()) instanceof LinkedTopic topic
         && tail.recordsByLeaderEpoch().keySet().stream()
             .anyMatch(epoch -> epoch >= topic.sinceLeaderEpoch());
+  }
+
+  /// A third cluster of a mesh may have mirrored more than the one that took over.
+  private boolean precedesSwitch(SavedTail tail) {
+    var id = new TopicPartition(tail.topic(), tail.partition());
+    return link.isMesh()
+        && host.ledger(link).switches().stream()
+            .filter(it -> it.from() == LinkState.DEMOTED)
+            .flatMap(it -> it.partitions().stream())
+            .anyMatch(end ->
+                end.partition().equals(id)
+                    && end.sourceEndOffset() instanceof Long offset
+                    && tail.fromOffset() <= offset);
   }
 }

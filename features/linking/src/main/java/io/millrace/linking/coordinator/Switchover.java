@@ -15,6 +15,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.peer.MeshPeers;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.LeaderEpochSteps;
@@ -181,8 +182,7 @@ final class Switchover {
 
   /// FAILING_OVER.
   CompletableFuture<?> failOver() {
-    return lease
-        .takeOver()
+    return (link.isMesh() ? new MeshPeers(host, link).excludeOtherFailovers() : lease.takeOver())
         .thenCompose(condition ->
             condition.isPresent()
                 ? completedFuture(condition)
@@ -207,7 +207,7 @@ final class Switchover {
 
   /// The former primary finds its divergence only in partitions that exist here with a higher
   /// epoch.
-  private CompletableFuture<?> cover(NoticeResult result) {
+  CompletableFuture<?> cover(NoticeResult result) {
     List<TopicGrowth.Target> targets = new ArrayList<>();
     List<LinkUpdate> updates = new ArrayList<>();
     result
@@ -287,6 +287,16 @@ final class Switchover {
       boolean changesRole =
           Objects.requireNonNull(topics.get(id.topic())).isMirror()
               != (link.state() == LinkState.DEMOTED);
+      if (!changesRole
+          && link.isMesh()
+          && link.state() == LinkState.DEMOTED
+          && logs.get(id.topicPartition()) instanceof LinkedPartitionStatus mirror) {
+        // A mirror may end before the switch without having lost records.
+        PartitionEnd end = entry.apply(mirror);
+        ends.add(
+            new PartitionEnd(end.partition(), null, end.sourceEndOffset(), end.lastLeaderEpoch()));
+        continue;
+      }
       ends.add(
           changesRole && logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
               ? entry.apply(log)

@@ -34,6 +34,9 @@ public record Ledger(MetadataImage image, Link link) {
   /// [SwitchOffsets] as [LongValues], by `LINK SEQUENCE`.
   private static final String SWITCHES = "switches";
 
+  /// The group offsets of a two-way link that take effect at the next switch.
+  public static final String HELD_OFFSETS = "held-offsets";
+
   private static final int MAX_ENTRIES = 1_000;
   private static final int MAX_SWITCHES = 10;
 
@@ -102,6 +105,7 @@ public record Ledger(MetadataImage image, Link link) {
           LedgerEntry before = entries.get(index - 1);
           return (before.state() == LinkState.FAILING_OVER
                   || before.state() == LinkState.FAILED_OVER)
+              && entries.get(index).cause() != Cause.REMOTE
               && !before.remote().hasSameHistory(entries.get(index).remote());
         });
   }
@@ -204,6 +208,7 @@ public record Ledger(MetadataImage image, Link link) {
             Gaps.TABLE,
             Gaps.RECOPIES,
             Gaps.STARTED,
+            HELD_OFFSETS,
             SourceFacts.TABLE,
             RemoteCommit.TABLE)
         .flatMap(table ->

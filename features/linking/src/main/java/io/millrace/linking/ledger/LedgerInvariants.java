@@ -14,6 +14,10 @@ public final class LedgerInvariants {
   private LedgerInvariants() {}
 
   static void checkTransition(LedgerEntry last, LedgerEntry next) {
+    boolean yieldsToThird =
+        next.cause() == Cause.REMOTE
+            && next.state().hasYielded()
+            && !last.remote().isSameCluster(next.remote());
     Invariant.check(
         next.epoch() >= last.epoch()
             && next.decision() >= last.decision()
@@ -21,7 +25,9 @@ public final class LedgerInvariants {
         "the clocks of a link never go back");
     if (last.state().claimsPrimary() && !next.state().claimsPrimary()) {
       Invariant.check(
-          next.cause() == Cause.REMOTE && next.state().hasYielded() && next.epoch() > last.epoch(),
+          next.cause() == Cause.REMOTE
+              && next.state().hasYielded()
+              && (next.epoch() > last.epoch() || (yieldsToThird && !last.state().acceptsWrites())),
           "a primary yields only to a later claim, and stops writing before it mirrors");
     }
     if (!last.state().acceptsWrites() && next.state().acceptsWrites()) {
@@ -30,7 +36,9 @@ public final class LedgerInvariants {
           "writes begin only when a switch is complete or cancelled");
     }
     Invariant.check(
-        last.remote().hasSameHistory(next.remote()) || next.cause() == Cause.RESUME,
+        last.remote().hasSameHistory(next.remote())
+            || next.cause() == Cause.RESUME
+            || yieldsToThird,
         "only an operator accepts another history of the remote cluster");
   }
 

@@ -15,6 +15,9 @@ public sealed interface LinkEvent {
   /// @param losses the kinds of the losses that await acknowledgement
   record Resume(@Nullable ClusterIdentity found, List<Risk.Kind> losses) implements LinkEvent {}
 
+  /// Changes only the definition.
+  record Redefine() implements LinkEvent {}
+
   record Promote() implements LinkEvent {}
 
   /// @param remoteIsOutdated whether the remote cluster has lost the last switch, and accepts
@@ -27,6 +30,9 @@ public sealed interface LinkEvent {
 
   /// Notices may be repeated, delayed, or cross each other.
   record Notified(Claim sender) implements LinkEvent {}
+
+  /// A notice from a cluster of a mesh that is not the link's remote one.
+  record NotifiedByThird(Claim sender, ClusterIdentity receiver) implements LinkEvent {}
 
   /// The coordinator has finished the work of a transitional state.
   record Completed() implements LinkEvent {}

@@ -58,7 +58,7 @@ public final class Transitions {
   private ClusterIdentity remote;
 
   private Review review = Review.SAFE;
-  private boolean recordsConsent;
+  private boolean forcesEntry;
 
   private Transitions(LedgerEntry last, Inputs inputs) {
     this.last = last;
@@ -95,14 +95,21 @@ public final class Transitions {
     return switch (event) {
       case LinkEvent.Pause _ -> next.pause();
       case LinkEvent.Resume resume -> next.resume(resume);
+      case LinkEvent.Redefine _ -> next.redefine();
       case LinkEvent.Promote _ -> next.startSwitch(PROMOTING, Cause.PROMOTE);
       case LinkEvent.Reverse reverse -> next.reverse(reverse);
       case LinkEvent.Failover failover ->
           last.state().claimsPrimary() ? next.confirm(failover) : next.failOver(failover);
       case LinkEvent.Notified(Claim sender) -> next.follow(sender);
+      case LinkEvent.NotifiedByThird notice -> next.followThird(notice);
       case LinkEvent.Completed _ -> next.complete();
       case LinkEvent.Identified(ClusterIdentity found) -> next.identify(found);
     };
+  }
+
+  private Transition redefine() {
+    forcesEntry = true;
+    return result(Cause.CREATE);
   }
 
   private Transition pause() {
@@ -129,14 +136,14 @@ public final class Transitions {
       }
       remote = found;
     }
-    recordsConsent =
+    forcesEntry =
         event.losses().stream().map(Risk.Kind::toString).anyMatch(inputs.accepted::contains);
     if (state.isSwitching() && inputs.controlsRemote) {
       state = CANCELLING;
       epoch++;
     } else if (state.isSwitching() || state == PAUSED) {
       state = MIRRORING;
-    } else if (!state.fetches() && !recordsConsent && remote.equals(last.remote())) {
+    } else if (!state.fetches() && !forcesEntry && remote.equals(last.remote())) {
       return wrongState("resumed");
     }
     return result(Cause.RESUME);
@@ -156,7 +163,7 @@ public final class Transitions {
       epoch++;
       recordDecision();
     } else if (state == target) {
-      recordsConsent = !last.accepted().containsAll(inputs.accepted);
+      forcesEntry = !last.accepted().containsAll(inputs.accepted);
     } else if (!state.acceptsWrites()) {
       return wrongState("switched");
     }
@@ -184,7 +191,7 @@ public final class Transitions {
   /// cluster is known to have no competing claim.
   private Transition confirm(LinkEvent.Failover event) {
     Claim other = event.remote();
-    recordsConsent = state == FAILING_OVER && !last.accepted().containsAll(inputs.accepted);
+    forcesEntry = state == FAILING_OVER && !last.accepted().containsAll(inputs.accepted);
     if (!inputs.controlsRemote || (other != null && !competes(other))) {
       return result(Cause.FAILOVER);
     }
@@ -252,6 +259,45 @@ public final class Transitions {
     seen = Math.max(seen, sender.decision());
     decision = Math.max(decision, sender.seen());
     remote = remote.completedBy(sender.cluster());
+    return result(Cause.REMOTE);
+  }
+
+  /// The sender becomes the remote cluster if this one yields to it.
+  private Transition followThird(LinkEvent.NotifiedByThird notice) {
+    Claim sender = notice.sender();
+    boolean later = sender.epoch() > epoch && sender.seen() >= decision;
+    if (sender.state() == CANCELLING
+        || (sender.state() == FAILING_OVER
+            && (later || !(state.claimsPrimary() || state.isSwitching())))) {
+      return result(Cause.REMOTE);
+    }
+    boolean yields;
+    if (sender.state() == FAILING_OVER) {
+      yields =
+          state.isSwitching()
+              || (state == FAILING_OVER
+                  && sender.cluster().qualifiedId().compareTo(notice.receiver().qualifiedId()) < 0);
+    } else if (sender.state() == FAILED_OVER) {
+      yields = state.acceptsWrites() ? later : sender.epoch() > Math.min(epoch, seen);
+    } else {
+      yields = sender.state() == REVERSING && state.acceptsWrites() && later;
+    }
+    if (!yields) {
+      return state.acceptsWrites()
+          ? keepRole(sender)
+          : refuse(
+              "In another region the link is "
+                  + state
+                  + " in epoch "
+                  + epoch
+                  + ", which takes precedence.");
+    }
+    state = sender.state() == FAILED_OVER ? DEMOTED : FENCED;
+    epoch = Math.max(epoch, sender.epoch());
+    // A failover that has not completed may still yield to another.
+    seen = Math.max(seen, sender.state() == FAILING_OVER ? 0 : sender.decision());
+    decision = Math.max(decision, sender.seen());
+    remote = sender.cluster();
     return result(Cause.REMOTE);
   }
 
@@ -335,7 +381,7 @@ public final class Transitions {
   }
 
   private Transition result(Cause cause) {
-    if (!recordsConsent
+    if (!forcesEntry
         && new Claim(remote, state, epoch, decision, seen).equals(Claim.of(last.remote(), last))) {
       return new Transition(last, review);
     }

@@ -64,7 +64,8 @@ public final class LinkMirror {
 
   /// Follows the metadata.
   public void update(Link current, List<Partition> partitions) {
-    if (!current.remoteClusterId().equals(link.remoteClusterId())) {
+    if (!current.remoteClusterId().equals(link.remoteClusterId())
+        || (current.isMesh() && !current.spec().remote().equals(link.spec().remote()))) {
       source = null;
       mirrored = Map.of();
     }
@@ -73,7 +74,9 @@ public final class LinkMirror {
     Map<Partition, MirrorPartition> next = new LinkedHashMap<>();
     Map<String, LinkedTopic> topics = link.topics(host.image());
     for (Partition partition : partitions) {
-      if (topics.get(partition.id().topic()) instanceof LinkedTopic topic && topic.isMirror()) {
+      if (topics.get(partition.id().topic()) instanceof LinkedTopic topic
+          && topic.isMirror()
+          && !Link.isOrphan(host.image(), topic)) {
         next.put(
             partition,
             Objects.requireNonNullElseGet(
@@ -147,7 +150,11 @@ public final class LinkMirror {
                   .whenComplete((metadata, failure) -> {
                     if (failure != null) {
                       metadataError = Requests.reason(failure);
-                    } else if (metadata.clusterId().equals(link.remoteClusterId())) {
+                    } else if (metadata.clusterId().equals(link.remoteClusterId())
+                        && (!link.isMesh()
+                            || metadata
+                                .identity()
+                                .isSameCluster(host.ledger(link).last().remote()))) {
                       source = metadata;
                       assign();
                     }

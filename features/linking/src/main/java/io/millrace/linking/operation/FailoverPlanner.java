@@ -15,6 +15,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.Lease;
 import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.Transitions;
+import io.millrace.linking.peer.MeshPeers;
 import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.peer.OtherPrimaries;
 import io.millrace.linking.state.BrokerOperations;
@@ -151,6 +152,20 @@ record FailoverPlanner(LinkHost host, OperationContext context, List<String> acc
             .toList());
     return new OtherPrimaries(host, link)
         .thirdClusters()
+        .thenCombine(
+            new MeshPeers(host, link).thirdClusters(),
+            (primaries, regions) -> {
+              if (!regions.complete()) {
+                draft.add(
+                    Review.of(
+                        Risk.of(
+                                Risk.Kind.TWO_WRITERS,
+                                "link " + link.name(),
+                                "Another region has not responded, and may have failed over too.")
+                            .requiringConsent()));
+              }
+              return primaries;
+            })
         .thenCombine(
             host.within(SYNC_TIMEOUT_MS, new SyncReview(host, link)::beforeFailover),
             (primaries, ofSync) -> {

@@ -138,7 +138,7 @@ record FailoverRisks(
                       + " is already a primary of these topics, and stays one. Link to it instead.")
               .requiringConsent());
     }
-    if (primaries.isEmpty() && !source.otherMirrors().isEmpty()) {
+    if (primaries.isEmpty() && !link.isMesh() && !source.otherMirrors().isEmpty()) {
       risks.add(
           risk(
               Risk.Kind.TWO_WRITERS,

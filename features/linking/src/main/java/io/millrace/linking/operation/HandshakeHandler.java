@@ -31,7 +31,7 @@ public record HandshakeHandler(LinkHost host) {
     Map<String, LedgerEntry> withCaller = new TreeMap<>();
     for (Link link : links.values()) {
       LedgerEntry last = new Ledger(image, link).last();
-      if (last.remote().isSameCluster(request.caller())) {
+      if (link.isMesh() || last.remote().isSameCluster(request.caller())) {
         withCaller.put(link.name(), last);
       }
       if (link.state().claimsPrimary() && link.prefix().isEmpty()) {
@@ -64,6 +64,7 @@ public record HandshakeHandler(LinkHost host) {
     return new PeerInfo(
         link == null ? 0 : link.epoch(),
         link != null
+            && !link.isMesh()
             && (link.controlsRemote() || !request.hasPrefix())
             && !(withCaller.containsKey(link.name()) && link.state().acceptsWrites()),
         !request.tierStore().isEmpty() && request.tierStore().equals(host.settings().tierStore()),

@@ -119,7 +119,8 @@ public final class LinkAccess {
         spec.quotas(),
         spec.replicationFactor(),
         spec.witness(),
-        spec.leaseMs());
+        spec.leaseMs(),
+        spec.regions());
   }
 
   private List<String> filters(ResourceType type, List<String> filters) {

@@ -39,6 +39,13 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     var access = new LinkAccess(context, spec);
     access.requireCopy();
     if (Link.find(host.image(), spec.name()) instanceof Link existing) {
+      if (existing.isMesh()
+          && spec.regions().size() > 1
+          && spec.equals(
+              LinkSpec.inMesh(spec.name(), spec.remote(), spec.regions(), spec.groupsInclude()))
+          && spec.topicsInclude().equals(existing.spec().topicsInclude())) {
+        return completedFuture(redefine(existing, spec.withRemote(existing.spec().remote())));
+      }
       require(
           existing.spec().equals(spec),
           "The link '"
@@ -48,6 +55,22 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     }
     requireSupport(host);
     return new Preflight(host, spec).plan(access);
+  }
+
+  /// A mesh changes its workers and regions in place, because its primary cannot create the link
+  /// again.
+  private LinkPlan redefine(Link link, LinkSpec spec) {
+    var draft = new Draft(host, link.withSpec(spec));
+    if (!spec.equals(link.spec())) {
+      draft.decide(new LinkEvent.Redefine(), accepted);
+      draft.step(
+          "Set the regions to "
+              + spec.regions()
+              + " and the workers to "
+              + spec.groupsInclude()
+              + ".");
+    }
+    return draft.plan();
   }
 
   static void requireSupport(LinkHost host) {
@@ -143,6 +166,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
   }
 
   public CompletableFuture<LinkPlan> promote(Link link) {
+    require(!link.isMesh(), "A link of a mesh cannot be promoted. Use reverse.");
     return planSwitch(link, new LinkEvent.Promote())
         .exceptionallyCompose(failure ->
             ErrorResponses.unwrap(failure) instanceof ClusterAuthorizationException
@@ -201,9 +225,9 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
             })
         .thenCompose(selection -> {
           require(
-              selection.failures().isEmpty(),
+              selection.conflicts().isEmpty(),
               "The source no longer has these topics: "
-                  + Preflight.abbreviate(selection.failures().keySet())
+                  + Preflight.abbreviate(selection.conflicts())
                   + ". Delete their mirrors, or use failover.");
           draft.step(
               link.controlsRemote()

@@ -60,6 +60,9 @@ public record LinkWriter(LinkHost host) {
       return Requests.forAll(adoptions(image, plan, entry), host::update)
           .thenCompose(_ -> store(link, entry));
     }
+    if (entry.cause() == Cause.CREATE) {
+      return store(current.withSpec(plan.link()), entry);
+    }
     List<LinkUpdate> acknowledged = new ArrayList<>();
     if (entry.cause() == Cause.RESUME && entry.accepts(Risk.Kind.LOSES_RECORDS)) {
       acknowledged.addAll(new Gaps(image, current).acknowledge());

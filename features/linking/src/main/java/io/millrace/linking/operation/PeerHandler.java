@@ -62,8 +62,10 @@ public record PeerHandler(LinkHost host) {
         sender.state() == remote.state() && sender.cluster().clusterId().equals(notice.clusterId()),
         "Malformed notice.");
     Link current = Link.find(image, remote.name());
+    boolean inMesh = current != null && current.isMesh() && remote.isMesh();
     require(
         current == null
+            || inMesh
             || (current.remoteClusterId().equals(notice.clusterId()) && current.prefix().isEmpty()),
         "In cluster "
             + host.clusterId()
@@ -73,8 +75,23 @@ public record PeerHandler(LinkHost host) {
     LinkChanges.requireSupport(host);
     LedgerEntry last =
         current == null ? Transitions.origin(sender.cluster()) : new Ledger(image, current).last();
-    LedgerEntry entry = host.decide(remote, last, new LinkEvent.Notified(sender), List.of()).next();
-    Link next = definition(current, notice, entry);
+    // The rules for third clusters also decide between concurrent failovers.
+    boolean third =
+        remote.isMesh()
+            && (sender.state() == LinkState.FAILING_OVER
+                || !last.remote().isSameCluster(sender.cluster())
+                || (sender.state() == LinkState.FAILED_OVER
+                    && last.state() == LinkState.FENCED
+                    && sender.epoch() > last.seen()));
+    LinkEvent event =
+        third
+            ? new LinkEvent.NotifiedByThird(sender, host.identity())
+            : new LinkEvent.Notified(sender);
+    LedgerEntry entry = host.decide(remote, last, event, List.of()).next();
+    if (third && entry.equals(last)) {
+      return completedFuture(new NoticeResult(Map.of(), null));
+    }
+    Link next = definition(third ? null : current, notice, entry);
     List<LinkUpdate> adoptions =
         next.state().acceptsWrites() ? List.of() : adoptions(image, notice);
     if (notice.dryRun()) {

@@ -27,6 +27,7 @@ import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.SyncReview;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
+import io.millrace.metadata.config.Capability;
 import io.millrace.network.request.ErrorResponses;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -117,6 +118,19 @@ record Preflight(LinkHost host, LinkSpec spec) {
                 "The filter "
                     + RequestParser.quote(filter)
                     + " must be a topic name, in which * matches any text. It is not a regular expression."));
+    if (!spec.regions().isEmpty()) {
+      host.broker()
+          .quorum()
+          .refusal(Capability.LINK_MESH)
+          .ifPresent(reason -> require(false, reason));
+      require(
+          prefix.isEmpty() && spec.witness() == null, "A mesh has neither prefixes nor a witness.");
+      require(
+          spec.regions().size() > 1
+              && Set.copyOf(spec.regions()).size() == spec.regions().size()
+              && spec.regions().contains(spec.remote()),
+          "A mesh has two or more distinct regions, which include the link's remote.");
+    }
     int brokers = host.image().cluster().brokers().size();
     require(
         !(spec.replicationFactor() instanceof Integer factor) || (factor >= 1 && factor <= brokers),

@@ -16,6 +16,7 @@ import io.millrace.linking.lease.Lease;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.RemoteCommit;
+import io.millrace.linking.peer.MeshPeers;
 import io.millrace.linking.peer.RestoreDetector;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
@@ -60,20 +62,27 @@ public record ReportReader(LinkHost host) {
     }
     Link link = Link.require(host.image(), request.name());
     var access = new LinkAccess(context, link.spec());
+    Function<Throwable, LinkReport> missing =
+        failure ->
+            LinkReport.of(
+                link.name(),
+                List.of(
+                    "The remote cluster's part is missing, so the loss is unknown. "
+                        + access.message(Requests.reason(failure))));
     return local(context, request, context::seesTopic)
         .thenCombine(
             remote(context, link)
                 .thenCombine(
                     new RestoreDetector(host).compare(link),
                     (report, found) -> report.withPending(found.problems(link)))
-                .exceptionally(failure ->
-                    LinkReport.of(
-                        link.name(),
-                        List.of(
-                            "The remote cluster's part is missing, so the loss is unknown. "
-                                + access.message(Requests.reason(failure))))),
-            (local, remote) ->
-                withUnknownLosses(link, local.and(remote.filter(context::seesTopic))));
+                .exceptionally(missing)
+                .thenCombine(
+                    new MeshPeers(host, link).reports().exceptionally(missing.andThen(List::of)),
+                    (remote, thirds) ->
+                        Stream.concat(Stream.of(remote), thirds.stream())
+                            .map(part -> part.filter(context::seesTopic))
+                            .toList()),
+            (local, others) -> withUnknownLosses(link, local.and(others)));
   }
 
   /// A former primary that has lost known records may have lost later ones too.
@@ -139,6 +148,7 @@ public record ReportReader(LinkHost host) {
   public CompletableFuture<LinkReport> local(OperationContext context, ReportRequest request) {
     Preflight.require(
         !(Link.find(host.image(), request.name()) instanceof Link link)
+            || link.isMesh()
             || link.remoteClusterId().equals(request.clusterId()),
         "In cluster " + host.clusterId() + " the name belongs to another link.");
     return local(context, new LinkName(request.name()), _ -> false);

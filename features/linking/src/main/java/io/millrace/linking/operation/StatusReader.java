@@ -201,7 +201,9 @@ public record StatusReader(LinkHost host) {
         (error, name) -> affected.computeIfAbsent(error, _ -> new ArrayList<>()).add(name);
     for (LinkedTopicStatus topic : topics) {
       if (topic.failure() instanceof String failure) {
-        add.accept(failure, topic.topic());
+        if (!topic.isDeletedAtSource()) {
+          add.accept(failure, topic.topic());
+        }
         continue;
       }
       if (topic.partitions().size() < topic.partitionCount()) {

@@ -55,6 +55,12 @@ record SwitchWarnings(LinkHost host, Link link) {
                 warnings.addAll(compactedTopics());
               }
 
+              if (!selection.failures().isEmpty()) {
+                warnings.add(
+                    "These topics were deleted at the source, and become writable here unless you delete them: "
+                        + Preflight.abbreviate(selection.failures().keySet())
+                        + ".");
+              }
               if (!denied.isEmpty()) {
                 warnings.add(
                     "The copied ACLs also deny WRITE in this cluster to "

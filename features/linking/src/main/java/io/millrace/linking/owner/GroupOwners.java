@@ -86,11 +86,21 @@ public record GroupOwners(LinkHost host, Link link) {
     }
     Set<String> adopted = topics(true);
     boolean formerPrimary = link.isFormerPrimary(host.image());
-    return group -> {
+    boolean twoWay = new HeldOffsets(host, link).isEnabled();
+    return activity -> {
+      if (isWorker(activity)) {
+        return Ownership.INITIAL;
+      }
+      GroupActivity group = twoWay ? activity.withoutOtherMembers() : activity;
       Ownership stored = get(group.id());
       return stored.observe(
           stored.owner() == Owner.LINK ? group.within(adopted) : group, formerPrimary);
     };
+  }
+
+  /// A worker's offsets are always those of the topic's primary.
+  private boolean isWorker(GroupActivity group) {
+    return link.isMesh() && !group.protocol().equals(GroupActivity.SHARE);
   }
 
   /// Records the changes that clients have caused. Does not need the source.
@@ -126,7 +136,7 @@ public record GroupOwners(LinkHost host, Link link) {
           Map<String, Ownership> next = new TreeMap<>();
           for (GroupActivity group : survey.groups()) {
             String id = group.id();
-            if (demoted || !group.within(pending).commits().isEmpty()) {
+            if (!isWorker(group) && (demoted || !group.within(pending).commits().isEmpty())) {
               boolean known = atSource.contains(id);
               next.put(
                   id, demoted || known ? get(id).adopt(group, known) : get(id).to(Owner.LOCAL));

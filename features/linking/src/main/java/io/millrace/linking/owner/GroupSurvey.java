@@ -33,6 +33,7 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
   public static CompletableFuture<GroupSurvey> read(LinkHost host, LinkName request) {
     Link link = Link.require(host.image(), request.name());
     Set<String> topics = link.topics(host.image()).keySet();
+    boolean twoWay = new HeldOffsets(host, link).isEnabled();
     Map<Integer, Integer> led = Leaders.coordinators(host.image());
     led.values().removeIf(leader -> leader != host.broker().nodeId());
     return Requests.forAll(
@@ -48,6 +49,7 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
                                 groups.stream()
                                     .filter(group -> link.selectsGroup(group.id()))
                                     .map(group -> group.within(topics))
+                                    .map(group -> twoWay ? group.withoutOtherMembers() : group)
                                     .toList()),
                         host.loop())
                     .exceptionally(_ -> merge(List.of())))

@@ -95,7 +95,10 @@ public final class LinkObserver {
                   LinkStatus.TWO_PRIMARIES
                       + " Cluster "
                       + cluster
-                      + " is also a primary of these topics. Choose one history: in the other cluster, export the new records, and delete the link and its topics."));
+                      + " is also a primary of these topics. "
+                      + (link.isMesh()
+                          ? "In the region whose records must stay, repeat the failover with --accept loses-records."
+                          : "Choose one history: in the other cluster, export the new records, and delete the link and its topics.")));
     }
     if (unmirroredOffsets > 0) {
       problems.add(

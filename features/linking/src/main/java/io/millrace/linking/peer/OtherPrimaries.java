@@ -13,19 +13,33 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.Handshake;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Asks the other clusters whether they have taken the primary role for a link's topics.
 public record OtherPrimaries(LinkHost host, Link link) {
   private static final int PEER_TIMEOUT_MS = 2_000;
   private static final int THIRD_TIMEOUT_MS = 1_000;
 
-  /// The position of the link's own remote cluster. Empty if it does not respond.
+  /// The position of a competing primary in the link's mesh, or else of its remote cluster. Empty
+  /// if that does not respond.
   public CompletableFuture<Optional<Claim>> peer(LedgerEntry last) {
+    return remote(last)
+        .thenCombine(
+            new MeshPeers(host, link).thirdClusters(),
+            (remote, thirds) ->
+                Stream.concat(remote.stream(), thirds.claims())
+                    .filter(it -> it.state().claimsPrimary())
+                    .max(Comparator.comparingInt(Claim::epoch))
+                    .or(() -> remote));
+  }
+
+  private CompletableFuture<Optional<Claim>> remote(LedgerEntry last) {
     return host.within(
         PEER_TIMEOUT_MS,
         () ->

@@ -36,6 +36,9 @@ public record Link(
   /// The link epoch of this cluster's last demotion, by link name.
   public static final String DEMOTIONS_TABLE = "demotions";
 
+  /// By topic id: a mirror's `sinceLeaderEpoch` when its source topic was found to be deleted.
+  public static final String ORPHANS_TABLE = "orphans";
+
   public static final String NAME_PATTERN = "[\\w.-]{1,100}";
 
   public static List<Link> all(MetadataImage image) {
@@ -77,6 +80,10 @@ public record Link(
   /// the source topic remains another region's own.
   public boolean controlsRemote() {
     return remoteSupportsLinks && prefix().isEmpty();
+  }
+
+  public boolean isMesh() {
+    return !spec.regions().isEmpty();
   }
 
   /// The link in the state of this entry.
@@ -124,8 +131,17 @@ public record Link(
             .anyMatch(topic -> topic.isFormerPrimary() || topic.mode() == LinkedTopic.Mode.FENCED);
   }
 
+  /// Whether this is the mirror of a topic that its source has deleted.
+  public static boolean isOrphan(MetadataImage image, LinkedTopic topic) {
+    return LinkStore.get(image, ORPHANS_TABLE, topic.topicId().toString()) instanceof String epoch
+        && Integer.parseInt(epoch) == topic.sinceLeaderEpoch();
+  }
+
+  /// Without orphans, which count for neither the lag nor a switch.
   public List<TopicIdPartition> partitions(MetadataImage image) {
-    return topics(image).keySet().stream()
+    return topics(image).values().stream()
+        .filter(topic -> !isOrphan(image, topic))
+        .map(LinkedTopic::topicId)
         .map(image.topics()::getTopic)
         .flatMap(topic ->
             IntStream.range(0, topic.partitions().size())

@@ -8,6 +8,7 @@ import io.millrace.coordination.group.GroupActivity.ClientCommit;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.owner.Ownership;
 import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
@@ -60,7 +61,9 @@ record GroupRisks(LinkHost host, Link link) {
           var observer = new GroupOwners(host, link).observer();
           for (GroupActivity group : survey.groups()) {
             Owner owner = observer.apply(group).owner();
-            if (owner != Owner.LINK && !group.commits().isEmpty()) {
+            // In a two-way link, a view is meant to keep its own offsets.
+            boolean view = owner == Owner.LOCAL && new HeldOffsets(host, link).isEnabled();
+            if (owner != Owner.LINK && !view && !group.commits().isEmpty()) {
               risks.add(
                   describe(group, owner, commit -> sourceOffset.applyAsLong(group.id(), commit)));
             }

@@ -9,6 +9,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.ActiveGroups;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
@@ -49,6 +50,7 @@ public final class GroupSync {
 
   private final LinkHost host;
   private final ShareGroupSync shares;
+  private final RegionalGroups regional;
   private final ActiveGroups active = new ActiveGroups();
 
   /// A cache that avoids repeated writes. [GroupOwners] decides which groups may be written.
@@ -57,9 +59,12 @@ public final class GroupSync {
   private final SortedSet<String> skipped = new TreeSet<>();
   private final GroupPermissions permissions = new GroupPermissions();
   private Set<String> denied = Set.of();
+  private boolean twoWay;
+  private List<String> heldGroups = List.of();
 
   public GroupSync(LinkHost host) {
     this.host = host;
+    this.regional = new RegionalGroups(host);
     this.shares = new ShareGroupSync(host);
   }
 
@@ -76,6 +81,7 @@ public final class GroupSync {
   public void onRewind(Map<TopicPartition, Long> limits) {
     shares.onRewind(limits);
     active.onRewind(limits);
+    copied.keySet().removeIf(key -> twoWay && limits.containsKey(key.partition));
     copied.replaceAll((key, last) ->
         limits.get(key.partition) instanceof Long limit && last.offset > limit
             ? new Copied(limit, "", last.nanos)
@@ -91,17 +97,28 @@ public final class GroupSync {
     return Stream.concat(shares.denied().stream(), denied.stream()).toList();
   }
 
+  public List<String> problems() {
+    return regional.problems();
+  }
+
   public List<String> describeSkipped() {
     List<String> lines = new ArrayList<>(permissions.warnings());
     denied()
         .forEach(group ->
             lines.add(
                 "Group " + group + " is not copied: the link lacks DESCRIBE on it at the source."));
+    heldGroups.forEach(group ->
+        lines.add(
+            "Group "
+                + group
+                + " is not copied: its kind is unknown, so it repeats the records if it reads the mirror. Otherwise a switch gives it the source's offsets."));
     Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->
             "Group "
                 + group
-                + " is not copied: it has consumed or was reset in this cluster. Delete it here to copy it again.")
+                + (twoWay
+                    ? " is not copied: it has consumed a mirror, so each region keeps its own offsets."
+                    : " is not copied: it has consumed or was reset in this cluster. Delete it here to copy it again."))
         .forEach(lines::add);
     return lines;
   }
@@ -115,13 +132,29 @@ public final class GroupSync {
         .thenCompose(offsets ->
             new GroupOwners(host, link)
                 .onMoved(active.deferred().stream().map(GroupOffset::group).distinct().toList())
-                .thenCompose(_ -> store(link, offsets)));
+                .thenCompose(_ -> twoWay ? hold(link, offsets) : store(link, offsets)));
+  }
+
+  private CompletableFuture<Boolean> hold(Link link, List<GroupOffset> offsets) {
+    return new HeldOffsets(host, link)
+        .hold(offsets)
+        .thenCompose(held -> {
+          List<String> advanced = new ArrayList<>();
+          for (GroupOffset it : held) {
+            if (copied.put(new Key(it), new Copied(it.offset(), it.metadata(), host.nanos()))
+                    instanceof Copied last
+                && last.offset != it.offset()) {
+              advanced.add(it.group());
+            }
+          }
+          return new GroupOwners(host, link).onMoved(advanced).thenApply(_ -> true);
+        });
   }
 
   /// A log that may still be truncated does not bound an offset, so that is not kept for a
   /// failover.
   private CompletableFuture<List<GroupOffset>> admit(Link link, List<GroupOffset> offsets) {
-    return offsets.stream().noneMatch(it -> active.contains(it.group()))
+    return offsets.stream().noneMatch(it -> twoWay || active.contains(it.group()))
         ? completedFuture(offsets)
         : host.brokers()
             .partitions(link)
@@ -144,37 +177,77 @@ public final class GroupSync {
 
   /// The last step of a failover, with the offsets of its closed cut.
   public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
+    var held = new HeldOffsets(host, link);
     return CompletableFuture.allOf(
             new GroupOwners(host, link).refresh(), new DeadLetterTopics(host, link).createMissing())
-        .thenCompose(_ -> store(link, active.deferred()))
-        .thenCompose(_ -> store(link, offsets));
+        .thenCompose(_ -> store(link, held.all()))
+        .thenCompose(heldStored ->
+            store(link, active.deferred())
+                .thenCompose(_ ->
+                    store(link, offsets.stream().filter(it -> !held.isView(it.group())).toList()))
+                .thenApply(stored -> stored && heldStored));
   }
 
   private CompletableFuture<List<GroupOffset>> fetch(
       Link link, RemoteMetadata source, boolean last) {
     Set<String> unauthorized = new TreeSet<>();
+    var held = new HeldOffsets(host, link);
+    var owners = new GroupOwners(host, link);
     return new SourceGroups(host, link, source)
         .fetch(last, unauthorized)
+        .thenCombine(held.detect(), (offsets, _) -> offsets)
         .thenCompose(offsets -> {
           denied = unauthorized;
-          var owners = new GroupOwners(host, link);
-          Set<String> groups = offsets.stream().map(GroupOffset::group).collect(Collectors.toSet());
+          if (twoWay != held.isEnabled()) {
+            twoWay = !twoWay;
+            copied.clear();
+          }
+          Set<String> groups = groupsOf(offsets);
           return owners
               .refresh()
               .thenCompose(survey -> {
-                forgetDeleted(survey);
-                active.observe(survey, survey.coversAll(host.image()), host.nanos());
-                return owners.maybeAdopt(survey, groups);
+                observe(link, survey);
+                return owners
+                    .maybeAdopt(survey, groups)
+                    .thenCompose(_ ->
+                        link.isMesh()
+                            ? RegionalGroups.withRemovals(
+                                new SourceGroups(host, link, source), offsets, survey)
+                            : completedFuture(offsets));
               })
-              .thenApply(_ -> {
-                skipped.clear();
-                owners.localGroups().stream().filter(groups::contains).forEach(skipped::add);
+              .thenCompose(all -> twoWay ? held.refresh(all) : completedFuture(all))
+              .thenApply(all -> {
+                Set<String> local = Set.copyOf(owners.localGroups());
                 List<GroupOffset> owned =
-                    offsets.stream().filter(it -> !skipped.contains(it.group())).toList();
+                    all.stream().filter(it -> !local.contains(it.group())).toList();
+                skipped.clear();
+                skipped.addAll(groups);
+                skipped.removeAll(groupsOf(owned));
+                heldGroups = twoWay ? groupsOf(owned).stream().sorted().toList() : List.of();
                 copied.keySet().retainAll(owned.stream().map(Key::new).collect(Collectors.toSet()));
                 return owned;
               });
         });
+  }
+
+  private static Set<String> groupsOf(List<GroupOffset> offsets) {
+    return offsets.stream().map(GroupOffset::group).collect(Collectors.toSet());
+  }
+
+  private void observe(Link link, GroupSurvey survey) {
+    regional.observe(link, survey);
+    if (!twoWay) {
+      forgetDeleted(survey);
+    }
+    if (link.isMesh()) {
+      // A worker's commit at a mirror is replaced.
+      survey
+          .groups()
+          .forEach(group ->
+              group.commits().forEach(it -> copied.remove(new Key(group.id(), it.partition()))));
+    } else {
+      active.observe(survey, survey.coversAll(host.image()), host.nanos());
+    }
   }
 
   /// A group that was deleted here is copied again, even if it is idle at the source.
@@ -244,7 +317,7 @@ public final class GroupSync {
         Math.min(offset.offset(), log.endOffset()),
         offset.offset() > log.endOffset() ? -1 : offset.leaderEpoch(),
         offset.metadata(),
-        copied.get(new Key(offset)) instanceof Copied last ? last.offset : -1);
+        !twoWay && copied.get(new Key(offset)) instanceof Copied last ? last.offset : -1);
   }
 
   private CompletableFuture<?> send(TopicImage shards, OffsetImport request) {

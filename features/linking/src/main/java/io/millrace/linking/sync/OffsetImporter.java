@@ -74,7 +74,7 @@ public record OffsetImporter(LinkHost host) {
             || !observer.apply(group.within(topics)).isCopied()) {
           refused.add(group.id());
           offsets.clear();
-        } else if (!group.within(topics).commits().isEmpty()) {
+        } else if (!request.link().isMesh() && !group.within(topics).commits().isEmpty()) {
           // Consumers that have not moved yet keep their progress while the source has none.
           offsets.removeIf(offset -> offset.previous() == offset.offset());
         }

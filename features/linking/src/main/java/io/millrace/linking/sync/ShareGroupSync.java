@@ -174,6 +174,8 @@ final class ShareGroupSync {
                         local.members().size(),
                         local.assignmentEpoch(),
                         List.of(),
+                        List.of(),
+                        List.of(),
                         List.of());
                 var owners = new GroupOwners(host, link);
                 if (runsInBothClusters(activity, starts) && owners.get(group).isCopied()) {

@@ -1,5 +1,7 @@
 package io.millrace.linking.sync;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -24,6 +26,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -78,6 +82,30 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
     return Requests.forAll(
         source.brokers().values(),
         broker -> list.apply(broker).thenCompose(groups -> read(broker, kind, groups, onGroup)));
+  }
+
+  /// Asks the group's coordinator, because the list omits the groups of one that is unavailable.
+  CompletableFuture<Boolean> hasNoOffsets(String group) {
+    return host.remote(link)
+        .send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)))
+        .thenCompose(response -> {
+          var found = ((FindCoordinatorResponseData) response).coordinators().getFirst();
+          if (found.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+            return completedFuture(false);
+          }
+          Requests.check(
+              source.brokers().containsKey(found.nodeId())
+                  ? found.errorCode()
+                  : Errors.COORDINATOR_NOT_AVAILABLE.code(),
+              "find the coordinator of group " + group);
+          Set<String> denied = new TreeSet<>();
+          return committed(
+                  broker ->
+                      completedFuture(broker.id() == found.nodeId() ? List.of(group) : List.of()),
+                  Kind.COMMITTED,
+                  denied)
+              .thenApply(offsets -> offsets.isEmpty() && denied.isEmpty());
+        });
   }
 
   /// By source name.

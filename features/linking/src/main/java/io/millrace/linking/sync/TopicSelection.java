@@ -1,5 +1,6 @@
 package io.millrace.linking.sync;
 
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkStore;
@@ -44,6 +45,10 @@ public record TopicSelection(
     current.forEach((name, linked) -> {
       if (source.topics().get(linked.topicId()) instanceof MetadataResponseTopic topic) {
         selection.mirrored.put(name, topic);
+      } else if (Link.isOrphan(image, linked)
+          && source.topics().values().stream()
+              .noneMatch(it -> name.equals(link.prefix() + it.name()))) {
+        selection.failures.put(name, LinkStatus.SOURCE_DELETED);
       } else {
         selection.failures.put(
             name,
@@ -111,6 +116,13 @@ public record TopicSelection(
   public List<String> describeSkipped() {
     return skipped.entrySet().stream()
         .map(entry -> "Topic " + entry.getKey() + " is not mirrored: " + entry.getValue() + ".")
+        .toList();
+  }
+
+  /// The failed topics that the source has re-created, or may be hiding.
+  public List<String> conflicts() {
+    return failures.keySet().stream()
+        .filter(name -> !LinkStatus.SOURCE_DELETED.equals(failures.get(name)))
         .toList();
   }
 }

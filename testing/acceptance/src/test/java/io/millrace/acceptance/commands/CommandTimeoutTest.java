@@ -87,7 +87,10 @@ class CommandTimeoutTest {
   private static final List<String> LOCAL_COMMANDS =
       List.of("cluster start", "cluster restart", "cluster stop");
 
-  private static final Commands PROCESS = new Commands("");
+  private static final List<String> MESH_COMMANDS = List.of("link mesh a b", "link regions a b");
+
+  private static final Commands PROCESS =
+      new Commands(Map.of("XDG_CONFIG_HOME", Suite.scratchDirectory("profiles").toString()));
 
   @AfterAll
   static void stop() {
@@ -97,7 +100,9 @@ class CommandTimeoutTest {
   @Test
   void everyCommandWithATimeoutIsListed() {
     List<String> listed =
-        Stream.of(COMMANDS, WORKER_COMMANDS, LOCAL_COMMANDS).flatMap(List::stream).toList();
+        Stream.of(COMMANDS, WORKER_COMMANDS, LOCAL_COMMANDS, MESH_COMMANDS)
+            .flatMap(List::stream)
+            .toList();
 
     assertThat(Names.options(Names.commands()))
         .filteredOn(option -> option.endsWith(" --timeout"))
@@ -143,6 +148,12 @@ class CommandTimeoutTest {
   void aPortThatNeverAnswers() throws IOException {
     try (var silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
       assertAllFail(runAll("127.0.0.1:" + silent.getLocalPort()));
+      for (String name : List.of("a", "b")) {
+        PROCESS
+            .run(List.of("profile", "set", name, "-b", "127.0.0.1:" + silent.getLocalPort()), "")
+            .expectSuccess();
+      }
+      assertAllFail(run(MESH_COMMANDS, line -> line + " --timeout 3"));
     }
   }
 

@@ -38,6 +38,10 @@ public final class Commands implements AutoCloseable {
   ///
   /// @param bootstrap the cluster that is meant where a command names none
   public Commands(String bootstrap) {
+    this(bootstrap.isEmpty() ? Map.of() : Map.of("MILLRACE_BOOTSTRAP", bootstrap));
+  }
+
+  public Commands(Map<String, String> environment) {
     String programs =
         ManyCommands.class.getProtectionDomain().getCodeSource().getLocation().getPath();
     Path libraries = Millrace.libraries();
@@ -54,9 +58,7 @@ public final class Commands implements AutoCloseable {
                 programs + File.pathSeparator + libraries.resolve("*"),
                 ManyCommands.class.getName())
             .redirectError(Suite.scratch().resolve(Suite.unique("commands") + ".err").toFile());
-    if (!bootstrap.isEmpty()) {
-      builder.environment().put("MILLRACE_BOOTSTRAP", bootstrap);
-    }
+    builder.environment().putAll(environment);
     try {
       process = builder.start();
     } catch (IOException e) {

@@ -82,7 +82,8 @@ public final class ManagementCommands {
             program.has("alter-client-quotas"),
             null,
             null,
-            null);
+            null,
+            List.of());
     return program.topology() == Topology.LEASE ? spec.withLease(Topology.WITNESS, LEASE_MS) : spec;
   }
 

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.health.LinkHealth;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -119,6 +121,21 @@ public final class MirrorScenes {
 
     new SiteAdmin(pair.clusters, pair.west).deleteTopic("orders");
     pair.awaitEqual(ORDERS);
+  }
+
+  public static void deletedAndTemporaryTopicsAffectNoOthers() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    List.of("payments", "millrace-load-1")
+        .forEach(name -> pair.east.createTopic(name, 1, Map.of()));
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    pair.runSeconds(10);
+
+    LinkStatus status = pair.status(pair.west);
+    assertThat(status.topics()).map(it -> it.topic()).containsExactly("orders", "payments");
+    assertThat(LinkHealth.problems(status)).isEmpty();
+    assertThat(status.atomicity()).isEqualTo(LinkStatus.WHOLE_TRANSACTIONS);
+    pair.reverseTo(pair.west);
+    assertThat(pair.west.values(ORDERS)).containsExactly("a");
   }
 
   public static void linksWithPrefixesFormNoLoop() {

@@ -1,6 +1,7 @@
 package io.millrace.server.api.metadata;
 
 import io.millrace.config.ConfigView;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.SideTopics;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.RebootstrapRule;
@@ -221,7 +222,10 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
         new PartitionEncoder(image.cluster(), request.listenerName().value(), request.version());
     for (String name : names) {
       TopicImage topic = image.topics().getTopic(name);
-      if (topic == null || topic.partitions().isEmpty()) {
+      if (topic == null
+          || topic.partitions().isEmpty()
+          || (LinkedTopic.isHiddenFrom(request.header().clientId(), image, name)
+              && mayMatchPatterns(request, question))) {
         continue;
       }
       if (!SideTopics.contains(image, name) || !mayMatchPatterns(request, question)) {

@@ -1,0 +1,129 @@
+package io.millrace.linking.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.coordination.group.GroupActivity;
+import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.owner.HeldOffsets;
+import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.BrokerOperations.GroupOffset;
+import io.millrace.linking.state.Link;
+import io.millrace.metadata.link.LinkedTopic;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+
+/// Finds the groups that may skip or repeat records when several regions accept writes.
+final class RegionalGroups {
+  /// Workers leave a topic within this time after a switch.
+  private static final long MOVE_NANOS = 30_000_000_000L;
+
+  private static final int MAX_NAMES = 10;
+
+  private final LinkHost host;
+  private final Map<String, Long> onMirrorSinceNanos = new TreeMap<>();
+  private final List<String> problems = new ArrayList<>();
+
+  RegionalGroups(LinkHost host) {
+    this.host = host;
+  }
+
+  List<String> problems() {
+    return problems;
+  }
+
+  void observe(Link link, GroupSurvey survey) {
+    problems.clear();
+    var held = new HeldOffsets(host, link);
+    if (link.isMesh()) {
+      List<String> onMirror = ids(survey, group -> !group.assignedTopics().isEmpty());
+      onMirrorSinceNanos.keySet().retainAll(Set.copyOf(onMirror));
+      onMirror.forEach(group -> onMirrorSinceNanos.putIfAbsent(group, host.nanos()));
+      report(
+          onMirror.stream()
+              .filter(
+                  group -> host.nanos() - onMirrorSinceNanos.getOrDefault(group, 0L) > MOVE_NANOS)
+              .toList(),
+          "These workers consume mirrors, so two regions process the same records: ",
+          "Subscribe by pattern, with a client.id that begins with "
+              + LinkedTopic.WORKER_CLIENT_ID
+              + ".");
+    } else if (held.isEnabled()) {
+      if (link.state() == LinkState.MIRRORING && !link.isFormerPrimary(host.image())) {
+        report(
+            ids(survey, group -> !group.copiedTopics().isEmpty()),
+            LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
+            "Delete their offsets of the mirrors in this cluster; a switch still sets them.");
+      }
+      if (held.isFull()) {
+        problems.add(
+            "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh.");
+      }
+    }
+  }
+
+  /// Removes the offsets that workers have here but not at the primary, such as those of a
+  /// transaction that a failover has undone.
+  static CompletableFuture<List<GroupOffset>> withRemovals(
+      SourceGroups source, List<GroupOffset> atSource, GroupSurvey survey) {
+    Map<String, Set<TopicPartition>> known =
+        atSource.stream()
+            .collect(
+                Collectors.groupingBy(
+                    GroupOffset::group,
+                    Collectors.mapping(GroupOffset::partition, Collectors.toSet())));
+    List<TopicIdPartition> partitions = source.link().partitions(source.host().image());
+    List<GroupOffset> all = new ArrayList<>(atSource);
+    return Requests.forAll(
+            survey.groups(),
+            group -> {
+              Set<String> topics = new HashSet<>(group.copiedTopics());
+              group.commits().forEach(it -> topics.add(it.partition().topic()));
+              Set<TopicPartition> kept = known.getOrDefault(group.id(), Set.of());
+              List<GroupOffset> removals =
+                  partitions.stream()
+                      .filter(id ->
+                          topics.contains(id.topic())
+                              && source.source().topics().containsKey(id.topicId())
+                              && !kept.contains(id.topicPartition()))
+                      .map(id -> new GroupOffset(group.id(), id.topicPartition(), -1, -1, "", -1))
+                      .toList();
+              CompletableFuture<Boolean> certain =
+                  kept.isEmpty() && !removals.isEmpty()
+                      ? source.hasNoOffsets(group.id())
+                      : completedFuture(true);
+              return certain.thenAccept(yes -> all.addAll(yes ? removals : List.of()));
+            })
+        .thenApply(_ -> all);
+  }
+
+  private static List<String> ids(GroupSurvey survey, Predicate<GroupActivity> condition) {
+    return survey.groups().stream().filter(condition).map(GroupActivity::id).toList();
+  }
+
+  private void report(List<String> groups, String problem, String remedy) {
+    if (!groups.isEmpty()) {
+      problems.add(
+          groups.stream()
+              .limit(MAX_NAMES)
+              .map(RequestParser::quote)
+              .collect(
+                  Collectors.joining(
+                      ", ",
+                      problem,
+                      (groups.size() > MAX_NAMES ? " and others. " : ". ") + remedy)));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.admin.link.LinkOperations.FAILOVER;
+import static io.millrace.admin.link.LinkOperations.REVERSE;
+import static io.millrace.simulation.scene.ActiveRegions.orders;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/// Every region writes, and mirrors the others.
+public final class ActiveActiveScenes {
+  private ActiveActiveScenes() {}
+
+  public static void prefixedLinksMoveNoViewAndReportEarlierCopies() {
+    var pair = new LinkPair(1);
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    var west = new SiteAdmin(pair.clusters, pair.west);
+    pair.clusters.sites().forEach(site -> site.createTopic("orders", 1, Map.of()));
+    pair.write(pair.east, "a");
+    east.commit("early", LinkPair.ORDERS, 1);
+    pair.west.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=east&remote=east&prefix=east."));
+    pair.await(() -> west.committed("early") == 1);
+    pair.east.apply(
+        LinkOperations.CREATE,
+        RequestParser.parse(LinkSpec.class, "name=west&remote=west&prefix=west."));
+    pair.awaitProblem(pair.west, LinkStatus.CAN_SKIP);
+
+    east.commit("search", LinkPair.ORDERS, 1);
+    west.deleteGroup("early");
+    pair.runSeconds(4);
+
+    assertThat(List.of(west.committed("search"), west.committed("early"))).containsOnly(-1L);
+    assertThat(pair.status(pair.west).problems()).isEmpty();
+    assertThat(pair.status(pair.west).skipped()).anyMatch(it -> it.contains("kind is unknown"));
+  }
+
+  public static void twoPlainLinksMoveAWorkerWithItsTopicButNoView() {
+    var it =
+        new ActiveRegions(2, "eu", "us")
+            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    for (Site site : List.of(eu, us)) {
+      site.produce(orders(site), "a", "b", "c", "d");
+      it.admin(site).commit("billing", orders(site), 2);
+      it.admin(site).joinAndLeave("billing");
+    }
+    it.runSeconds(1);
+    List.of(eu, us).forEach(home -> it.admin(eu).commit("search", orders(home), 4));
+    it.runSeconds(5);
+    it.clusters.isolate(eu);
+    us.leader(orders(us)).kill();
+    it.runSeconds(1);
+    it.clusters.start();
+    it.runSeconds(2);
+
+    assertThat(us.read(FAILOVER, new LinkName("eu")).warnings().toString())
+        .doesNotContainIgnoringCase("delete the group");
+    it.move(FAILOVER, eu, us);
+    assertThat(it.committed(us, "billing", eu)).isEqualTo(2);
+    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+
+    it.admin(us).commit("billing", orders(eu), 3);
+    it.admin(us).commit("search", orders(eu), 1);
+    it.converge(eu);
+    SiteMember.join(eu, "billing", 0);
+    it.move(REVERSE, eu, eu);
+    assertThat(it.committed(eu, "billing", eu)).isEqualTo(3);
+    assertThat(it.committed(eu, "search", eu)).isEqualTo(4);
+  }
+
+  public static void aThirdRegionSavesTheRecordsThatTheNewOwnerLacks() {
+    var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    Site ap = it.clusters.site("ap");
+    it.write(eu, eu, "everywhere");
+    it.runSeconds(2);
+    it.clusters.cut(eu, us);
+    it.write(eu, eu, "in ap");
+    it.admin(eu).commit("billing", orders(eu), 2);
+    it.await(() -> it.committed(ap, "billing", eu) == 2);
+    it.admin(ap).commit("search", orders(eu), 2);
+    it.clusters.isolate(eu);
+    it.write(eu, eu, "in eu");
+
+    long start = it.clusters.world.nanos();
+    it.move(FAILOVER, eu, us);
+    assertThat(it.clusters.world.nanos() - start).isLessThan(2 * LinkedClusters.SECOND);
+    it.write(us, eu, "new");
+    it.await(() -> ap.values(orders(eu)).equals(List.of("everywhere", "new")));
+    assertThat(it.committed(ap, "search", eu)).isOne();
+    assertThat(ap.values(new TopicPartition("eu.orders.diverged", 0))).containsExactly("in ap");
+
+    it.move(REVERSE, eu, ap);
+    assertThat(it.converge(eu).records()).isEqualTo(2);
+    it.move(REVERSE, eu, eu);
+    assertThat(it.converge(eu).records()).isEqualTo(2);
+    assertThat(it.committed(eu, "billing", eu)).isEqualTo(-1);
+  }
+
+  public static void onlyOneOfTwoConcurrentFailoversCompletes() {
+    var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    Site ap = it.clusters.site("ap");
+    it.clusters.isolate(eu);
+    // Each plan gives up on its search for other primaries.
+    it.clusters.roundTrip(us, ap, 600);
+    List.of(us, ap).forEach(site -> site.apply(FAILOVER, new LinkName("eu")));
+    for (int step = 0; step < 150; step++) {
+      it.clusters.world.runFor(100 * LinkedClusters.MS);
+      assertThat(it.owns(us, eu) && it.owns(ap, eu)).isFalse();
+    }
+    it.clusters.roundTrip(us, ap, 30);
+    it.converge(eu);
+    assertThat(it.owns(eu, eu)).isFalse();
+  }
+
+  public static void separatedRegionsFailOverOnlyWithConsentAndKeepBothHistories() {
+    var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    Site ap = it.clusters.site("ap");
+    for (Site site : List.of(us, ap)) {
+      it.clusters.isolate(site);
+      LinkPair.applyWithConsent(site, FAILOVER, new LinkName("eu"), "two-writers");
+      it.write(site, eu, site.name);
+    }
+    it.clusters.heal();
+    it.runSeconds(15);
+    assertThat(it.links(us).toString()).contains(LinkStatus.TWO_PRIMARIES);
+    assertThat(us.values(orders(eu))).containsExactly("us");
+
+    LinkPair.applyWithConsent(ap, FAILOVER, new LinkName("eu"), "loses-records");
+    assertThat(it.converge(eu).records()).isOne();
+    assertThat(eu.values(orders(eu))).containsExactly("ap");
+  }
+}
