@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,23 @@ record Config(Properties properties) {
     return Objects.requireNonNull(properties.getProperty(key), "missing setting: " + key);
   }
 
+  /// Whether every region takes orders.
+  boolean isActiveActive() {
+    return properties.containsKey("regions");
+  }
+
+  /// The topic of this database's outbox.
+  String ownEvents() {
+    return isActiveActive() ? get("region") + ".events" : Event.TOPIC;
+  }
+
+  /// A regular expression for the event topics of all regions.
+  String allEvents() {
+    return isActiveActive()
+        ? "(" + String.join("|", get("regions").split("[, ]+")) + ")[.]events"
+        : Pattern.quote(Event.TOPIC);
+  }
+
   /// The settings under a prefix, without it.
   Properties section(String name) {
     var section = new Properties();
@@ -37,7 +55,21 @@ record Config(Properties properties) {
   /// @param cluster `kafka` or `standby`
   /// @param group null to assign partitions manually
   KafkaConsumer<String, String> consumer(String cluster, @Nullable String group) {
-    Properties consumer = section(cluster);
+    return consumer(section(cluster), group);
+  }
+
+  /// A consumer whose patterns match only the topics that this region owns.
+  KafkaConsumer<String, String> worker(String group) {
+    Properties worker = section("kafka");
+    worker.put("client.id", "region-worker-" + group);
+    return consumer(worker, group);
+  }
+
+  private KafkaConsumer<String, String> consumer(Properties consumer, @Nullable String group) {
+    if (isActiveActive()) {
+      consumer.put("metadata.max.age.ms", "1000");
+      consumer.put("heartbeat.interval.ms", "1000");
+    }
     if (group != null) {
       consumer.put("group.id", group);
       // A static member takes its partitions back after a crash, without waiting for a time-out.

@@ -3,6 +3,7 @@ package com.example.commerce;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Copies orders and product totals to OpenSearch. Offsets are committed after the write, so a
 /// crash repeats records. Document versions make that harmless.
@@ -17,14 +18,18 @@ record Indexer(Config config) implements Service {
   public void run() throws IOException, InterruptedException {
     var search = new OpenSearch(config);
     try (var consumer = config.consumer("kafka", "commerce-indexer")) {
-      consumer.subscribe(List.of(Event.TOPIC, Totals.TOPIC));
+      consumer.subscribe(Pattern.compile(config.allEvents() + "|" + Pattern.quote(Totals.TOPIC)));
       while (true) {
         var records = consumer.poll(POLL_TIMEOUT);
         List<OpenSearch.Document> documents = new ArrayList<>();
-        for (var record : records.records(Event.TOPIC)) {
+        for (var record : records) {
+          if (record.topic().equals(Totals.TOPIC)) {
+            continue;
+          }
           Event event = Json.read(record.value(), Event.class);
           if (event.hasOrder()) {
-            documents.add(order(event));
+            // Each region's database numbers its own orders.
+            documents.add(order(config.isActiveActive() ? record.topic() + "-" : "", event));
           }
         }
         for (var record : records.records(Totals.TOPIC)) {
@@ -40,7 +45,7 @@ record Indexer(Config config) implements Service {
     }
   }
 
-  private static OpenSearch.Document order(Event event) {
+  private static OpenSearch.Document order(String idPrefix, Event event) {
     var order =
         new Order(
             event.sku(),
@@ -50,6 +55,6 @@ record Indexer(Config config) implements Service {
             event.timeMs(),
             System.currentTimeMillis() - event.timeMs());
     return new OpenSearch.Document(
-        "orders", String.valueOf(event.orderId()), event.createsOrder() ? 1 : 2, order);
+        "orders", idPrefix + event.orderId(), event.createsOrder() ? 1 : 2, order);
   }
 }

@@ -11,7 +11,7 @@ public final class Main {
   public static void main(String[] args) throws Exception {
     if (args.length < 2) {
       System.err.println("usage: CONFIG (setup | audit [SECONDS] | SERVICE...)");
-      System.err.println("services: checkout totals indexer notifier pruner");
+      System.err.println("services: checkout totals indexer notifier pruner billing");
       System.exit(2);
     }
     Config config = Config.load(Path.of(args[0]));
@@ -35,6 +35,7 @@ public final class Main {
       case "checkout" -> new Customers(config);
       case "totals" -> new TotalsApp(config);
       case "indexer" -> new Indexer(config);
+      case "billing" -> new Billing(config);
       case "notifier" -> new Notifier(config);
       case "pruner" -> new OutboxPruner(config);
       default -> throw new IllegalArgumentException("unknown service: " + name);

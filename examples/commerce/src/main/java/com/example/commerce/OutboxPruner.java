@@ -17,7 +17,7 @@ record OutboxPruner(Config config) implements Service {
   public void run() throws SQLException, InterruptedException {
     try (var database = new Database(config);
         var consumer = config.consumer("standby", "commerce-pruner")) {
-      consumer.subscribe(List.of(Event.TOPIC));
+      consumer.subscribe(List.of(config.ownEvents()));
       while (true) {
         List<String> ids = new ArrayList<>();
         consumer

@@ -29,7 +29,10 @@ final class Setup {
         Admin standby = Admin.create(config.section("standby"))) {
       // The link creates the standby's copy. The standby computes its totals from the first event
       // on.
-      createTopic(active, Event.TOPIC, Map.of("retention.ms", "-1"));
+      createTopic(active, config.ownEvents(), Map.of("retention.ms", "-1"));
+      if (config.isActiveActive()) {
+        createTopic(active, Billing.invoicesOf(config.ownEvents()), Map.of());
+      }
       for (Admin region : List.of(active, standby)) {
         createTopic(region, Totals.TOPIC, Map.of("cleanup.policy", "compact"));
         configureNotifier(region);
