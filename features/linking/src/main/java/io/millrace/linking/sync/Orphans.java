@@ -3,6 +3,7 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Records the mirrors whose source topics were deleted. A source also omits the topics that the
 /// link may not describe, so each is requested by name. A topic that returns is mirrored again.
+///
+/// A former primary that has not been compared may have unreported records, so it stays failed.
 public record Orphans(LinkHost host, Link link) {
   public CompletableFuture<?> update(TopicSelection selection) {
     List<LinkUpdate> updates = new ArrayList<>();
@@ -30,7 +33,9 @@ public record Orphans(LinkHost host, Link link) {
           boolean recorded = Link.isOrphan(host.image(), topic);
           if (recorded && selection.mirrored().containsKey(name)) {
             updates.add(put(topic, null));
-          } else if (!recorded && selection.failures().containsKey(name)) {
+          } else if (!recorded
+              && selection.failures().containsKey(name)
+              && !new Gaps(host.image(), link).isHealing(topic)) {
             missing.put(name.substring(link.prefix().length()), topic);
           }
         });

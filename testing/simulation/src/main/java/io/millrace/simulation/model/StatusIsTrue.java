@@ -140,7 +140,9 @@ final class StatusIsTrue {
     boolean warned = mirror.warnsOfLinks();
     for (LinkStatus.LinkedTopicStatus topic : link.topics()) {
       String name = Topology.sharedName(topic.topic());
-      if (!end.program.topicNames().contains(name)) {
+      if (!end.program.topicNames().contains(name)
+          || (topic.isDeletedAtSource()
+              && source.logs().keySet().stream().noneMatch(it -> it.topic().equals(name)))) {
         continue;
       }
       Stream<TopicPartition> partitions =
