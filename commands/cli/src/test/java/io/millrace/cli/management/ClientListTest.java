@@ -43,7 +43,7 @@ class ClientListTest {
       assertThat(node.run("millrace client list --sort age").err()).contains("allowed: time");
       assertThat(node.run("millrace top --once --interval 1").out())
           .contains("CLIENTS", "checkout-*");
-      assertThat(node.get("clients?q=CHECK").findValuesAsText("clientId"))
+      assertThat(node.get("clients?q=CHECKOUT").findValuesAsText("clientId"))
           .containsExactly("checkout-*");
       assertThat(node.get("overview").get("changesKnown").asBoolean())
           .as("without an audit log")
