@@ -7,7 +7,8 @@ import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.RunLog;
 import io.millrace.benchmark.row.LoadRow;
-import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.row.RowSpec;
+import io.millrace.benchmark.row.RowSpec.Trait;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.ShortTurns;
 import io.millrace.benchmark.row.Trial;
@@ -56,13 +57,13 @@ final class Comparison {
     this.runs = options.runs();
   }
 
-  Report run(List<Row> rows) throws IOException {
+  Report run(List<RowSpec> rows) throws IOException {
     List<Report.Row> results = new ArrayList<>();
-    for (Row row : rows) {
+    for (RowSpec row : rows) {
       results.add(run(row));
     }
-    for (Row row : rows) {
-      row.afterAll();
+    for (RowSpec row : rows) {
+      row.runner().afterAll();
     }
     return new Report(
         Conditions.of(field.brokers(), options, runs),
@@ -70,8 +71,8 @@ final class Comparison {
         results);
   }
 
-  private Report.Row run(Row row) throws IOException {
-    if (!row.hasFloor() || options.noFloor || options.checksRelease() || alternates(row)) {
+  private Report.Row run(RowSpec row) throws IOException {
+    if (!row.has(Trait.FLOOR) || options.noFloor || options.checksRelease() || alternates(row)) {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
@@ -84,12 +85,12 @@ final class Comparison {
     }
   }
 
-  private List<RunLog> run(Row row, List<BrokerUnderTest> brokers) throws IOException {
+  private List<RunLog> run(RowSpec row, List<BrokerUnderTest> brokers) throws IOException {
     List<Seat> seats =
         brokers.stream()
             .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
             .toList();
-    if (row.takesTurns() || alternates(row)) {
+    if (!row.has(Trait.SEQUENTIAL) || alternates(row)) {
       play(row, seats);
     } else {
       for (Seat seat : seats) {
@@ -100,8 +101,8 @@ final class Comparison {
   }
 
   /// Whether two builds take turns in the row.
-  private boolean alternates(Row row) {
-    return field.hasTwoBuilds() && row.isIdleBetweenRuns();
+  private boolean alternates(RowSpec row) {
+    return field.hasTwoBuilds() && !row.has(Trait.BUSY_BETWEEN_RUNS);
   }
 
   /// A broker and its runs of one row.
@@ -117,35 +118,35 @@ final class Comparison {
   }
 
   /// The row as a load whose runs two builds share, or null.
-  private @Nullable LoadRow shared(Row row) {
-    return field.hasTwoBuilds() && row instanceof LoadRow load ? load : null;
+  private @Nullable LoadRow shared(RowSpec row) {
+    return field.hasTwoBuilds() && row.runner() instanceof LoadRow load ? load : null;
   }
 
-  private void play(Row row, List<Seat> seats) throws IOException {
+  private void play(RowSpec row, List<Seat> seats) throws IOException {
     LoadRow shared = shared(row);
     if (shared != null) {
-      prepareTogether(shared, seats);
+      prepareTogether(row, seats);
     }
     for (Seat seat : seats) {
       stage(row, seat.broker());
       if (shared == null) {
-        attempt(row, List.of(seat), () -> row.prepare(trial(seat.broker())));
+        attempt(row, List.of(seat), () -> row.runner().prepare(trial(row, seat.broker())));
       }
-      if (row.warms() && !seat.hasFailed()) {
+      if (!row.has(Trait.NO_WARM_UP) && !seat.hasFailed()) {
         attempt(
             row,
             List.of(seat),
-            () -> new WarmUp(options.maxWarmUpSeconds()).run(row, () -> trial(seat.broker())));
+            () -> new WarmUp(options.maxWarmUpSeconds()).run(row.runner(), () -> trial(row, seat.broker())));
       }
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
-    int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.mostRuns());
+    int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.maxRuns());
     for (int round = 1; round <= 2 * wanted && wanting(seats, wanted); round++) {
       List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;
       if (shared != null && seats.stream().noneMatch(Seat::hasFailed)) {
-        measureTogether(shared, order, label);
+        measureTogether(row, shared, order, label);
         continue;
       }
       for (Seat seat : order) {
@@ -165,28 +166,28 @@ final class Comparison {
 
   /// A broker that is filled before the other gets other pages of memory, which can be slower to
   /// send.
-  private void prepareTogether(LoadRow row, List<Seat> seats) throws IOException {
+  private void prepareTogether(RowSpec row, List<Seat> seats) throws IOException {
     stage(row, seats.getFirst().broker());
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Seat seat : seats) {
-        Trial trial = trial(seat.broker());
-        threads.execute(() -> attempt(row, List.of(seat), () -> row.prepare(trial)));
+        Trial trial = trial(row, seat.broker());
+        threads.execute(() -> attempt(row, List.of(seat), () -> row.runner().prepare(trial)));
       }
     }
   }
 
-  private void measure(Row row, Seat seat, String round) throws IOException {
+  private void measure(RowSpec row, Seat seat, String round) throws IOException {
     stage(row, seat.broker());
     attempt(
         row,
         List.of(seat),
         () -> {
           seat.broker().settle();
-          note(row, seat, row.run(trial(seat.broker())), round);
+          note(row, seat, row.runner().run(trial(row, seat.broker())), round);
         });
   }
 
-  private void measureTogether(LoadRow row, List<Seat> seats, String round) throws IOException {
+  private void measureTogether(RowSpec row, LoadRow load, List<Seat> seats, String round) throws IOException {
     stage(row, seats.getFirst().broker());
     attempt(
         row,
@@ -196,7 +197,7 @@ final class Comparison {
             seat.broker().settle();
           }
           List<Measurement> measured =
-              ShortTurns.run(row, seats.stream().map(seat -> trial(seat.broker())).toList());
+              ShortTurns.run(load, seats.stream().map(seat -> trial(row, seat.broker())).toList());
           for (int i = 0; i < seats.size(); i++) {
             note(row, seats.get(i), measured.get(i), round);
           }
@@ -204,7 +205,7 @@ final class Comparison {
   }
 
   /// A step that fails ends the row for all who take part in it.
-  private void attempt(Row row, List<Seat> seats, Step step) {
+  private void attempt(RowSpec row, List<Seat> seats, Step step) {
     try {
       step.run();
     } catch (IOException | RuntimeException e) {
@@ -212,10 +213,10 @@ final class Comparison {
     }
   }
 
-  private void finish(Row row, BrokerUnderTest broker) throws IOException {
+  private void finish(RowSpec row, BrokerUnderTest broker) throws IOException {
     stage(row, broker);
     try {
-      row.finish(trial(broker));
+      row.runner().finish(trial(row, broker));
     } catch (LoadException | IOException | UncheckedIOException e) {
       System.err.printf(
           "bench: %s on %s left something behind: %s%n", row.name(), broker.name(), e);
@@ -223,9 +224,9 @@ final class Comparison {
   }
 
   /// Puts on the stage whom the row needs: everybody, or one broker alone.
-  private void stage(Row row, BrokerUnderTest broker) throws IOException {
+  private void stage(RowSpec row, BrokerUnderTest broker) throws IOException {
     for (BrokerUnderTest each : field.brokers()) {
-      if (!row.alone()) {
+      if (!row.has(Trait.ALONE)) {
         each.ensureRunning();
       } else if (each != broker && each.isRunning()) {
         each.settle();
@@ -234,16 +235,16 @@ final class Comparison {
     }
   }
 
-  private Trial trial(BrokerUnderTest broker) {
+  private Trial trial(RowSpec row, BrokerUnderTest broker) {
     List<Long> others =
         field.brokers().stream()
             .filter(each -> each != broker && each.isRunning())
             .map(BrokerUnderTest::pid)
             .toList();
-    return new Trial(broker, others, scale, ++number);
+    return new Trial(row.name(), broker, others, scale, ++number);
   }
 
-  private void failed(Row row, BrokerUnderTest broker, RunLog log, Throwable e) {
+  private void failed(RowSpec row, BrokerUnderTest broker, RunLog log, Throwable e) {
     String reason = e.getCause() == null ? e.getMessage() : e.getMessage() + ": " + e.getCause();
     log.fail(String.valueOf(reason));
     System.err.printf("bench: %-13s %-9s FAILED: %s%n", row.name(), broker.name(), reason);
@@ -254,7 +255,7 @@ final class Comparison {
     }
   }
 
-  private void note(Row row, Seat seat, Measurement run, String round) {
+  private void note(RowSpec row, Seat seat, Measurement run, String round) {
     seat.log().add(run);
     StringBuilder text = new StringBuilder();
     run.values()
@@ -271,6 +272,6 @@ final class Comparison {
         text,
         PERCENT * run.foreign(),
         run.noisy(options.maxNoisePercent / PERCENT) ? " (noisy, does not count)" : "",
-        row.tellsRuns() ? "; " + run.checked() : "");
+        row.has(Trait.PRINTS_RUNS) ? "; " + run.checked() : "");
   }
 }

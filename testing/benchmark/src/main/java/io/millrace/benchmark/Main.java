@@ -9,7 +9,8 @@ import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
-import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.row.RowSpec;
+import io.millrace.benchmark.row.RowSpec.Trait;
 import io.millrace.benchmark.sizing.SizingReport;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -89,7 +90,7 @@ public final class Main implements Callable<Integer> {
     if (options.publish != null && options.rows.isEmpty() && options.sets.isEmpty()) {
       options.sets.add(RowSet.PUBLISHED);
     }
-    List<Row> rows = options.checksRelease() ? checkedRows() : chosen();
+    List<RowSpec> rows = options.checksRelease() ? checkedRows() : chosen();
     if (options.list) {
       rows.forEach(row -> System.out.printf("%-14s %s%n", row.name(), row.title()));
       return 0;
@@ -153,9 +154,9 @@ public final class Main implements Callable<Integer> {
   }
 
   /// `--rows` and `--set` narrow them, for example to repeat an inconclusive row.
-  private List<Row> checkedRows() {
+  private List<RowSpec> checkedRows() {
     boolean all = options.rows.isEmpty() && options.sets.isEmpty();
-    List<Row> rows =
+    List<RowSpec> rows =
         (all ? Rows.all() : chosen())
             .stream().filter(row -> ReleaseCheck.rows().contains(row.name())).toList();
     if (rows.isEmpty()) {
@@ -200,8 +201,8 @@ public final class Main implements Callable<Integer> {
     }
   }
 
-  private List<Row> chosen() {
-    List<Row> all = Rows.all();
+  private List<RowSpec> chosen() {
+    List<RowSpec> all = Rows.all();
     for (String name : options.rows) {
       if (all.stream().noneMatch(row -> row.name().startsWith(name))) {
         throw new ParameterException(
@@ -211,12 +212,12 @@ public final class Main implements Callable<Integer> {
     return all.stream().filter(this::isChosen).toList();
   }
 
-  private boolean isChosen(Row row) {
+  private boolean isChosen(RowSpec row) {
     if (options.sets.stream().anyMatch(set -> set.rowNames().contains(row.name()))) {
       return true;
     }
     return options.rows.isEmpty() && options.sets.isEmpty()
-        ? options.list || !row.onlyByName()
+        ? options.list || !row.has(Trait.BY_NAME)
         : options.rows.stream().anyMatch(name -> row.name().startsWith(name));
   }
 }

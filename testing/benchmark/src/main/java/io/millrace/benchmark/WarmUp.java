@@ -53,7 +53,7 @@ final class WarmUp {
       if (run.values().get(Metric.JIT_PERCENT) instanceof Double percent) {
         System.err.printf(
             "bench: %-13s %-9s warm-up, %.0f s: JIT compilation takes %.0f %% of its CPU%n",
-            row.name(), trial.broker().name(), elapsedSeconds, percent);
+            trial.row(), trial.broker().name(), elapsedSeconds, percent);
       }
     }
   }

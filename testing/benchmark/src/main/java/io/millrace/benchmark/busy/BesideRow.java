@@ -17,30 +17,14 @@ public final class BesideRow implements Row {
   private final Row load;
   private final Neighbours.Arrival arrival;
 
-  /// @param load gives its name and title to this row
   public BesideRow(Row load, Neighbours.Arrival arrival) {
     this.load = load;
     this.arrival = arrival;
   }
 
   @Override
-  public String name() {
-    return load.name();
-  }
-
-  @Override
-  public String title() {
-    return load.title();
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic theirs = Topic.create(trial, name() + "-theirs", ProduceRow.PARTITIONS);
+    Topic theirs = Topic.create(trial, trial.row() + "-theirs", ProduceRow.PARTITIONS);
     Measurement both;
     try (Neighbours neighbours = arrival.at(trial, theirs)) {
       long begin = System.nanoTime();

@@ -41,29 +41,9 @@ public final class CompactionRow implements Row {
   private static final long POLL_NANOS = 100_000_000;
 
   @Override
-  public String name() {
-    return "compaction";
-  }
-
-  @Override
-  public String title() {
-    return "1,000 dirty partitions of 100 records: from the first compacted one to the last";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     Topic topic =
-        Topic.create(trial, name(), PARTITIONS, Map.of("segment.ms", String.valueOf(SEGMENT_MS)));
+        Topic.create(trial, trial.row(), PARTITIONS, Map.of("segment.ms", String.valueOf(SEGMENT_MS)));
     Map<String, Object> config =
         Map.of(
             "bootstrap.servers", topic.address().getHostString() + ":" + topic.address().getPort());

@@ -24,37 +24,11 @@ public final class FullNodeRow implements Row {
   private static final int SIZE = 10;
 
   @Override
-  public String name() {
-    return "many-partitions";
-  }
-
-  @Override
-  public String title() {
-    return "100,000 partitions (10,000 with --quick) with a record each: memory, and restart after"
-        + " kill -9 until every one serves";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     trial.broker().stop();
-    try (BrokerCluster own = trial.broker().cluster(name() + "-" + trial.number(), 1)) {
+    try (BrokerCluster own = trial.broker().cluster(trial.row() + "-" + trial.number(), 1)) {
       own.node(1).start();
-      return measure(new Trial(own.node(1), List.of(), trial.scale(), trial.number()));
+      return measure(trial.on(own.node(1)));
     }
   }
 
@@ -63,7 +37,7 @@ public final class FullNodeRow implements Row {
     List<Filled> topics = new ArrayList<>();
     int partitions = SIZE * trial.scale().clusterPartitions() / TOPICS;
     for (int i = 0; i < TOPICS; i++) {
-      topics.add(Filled.withOneEach(trial, Topic.create(trial, name() + i, partitions)));
+      topics.add(Filled.withOneEach(trial, Topic.create(trial, trial.row() + i, partitions)));
     }
     Usage filled = trial.stop(filling);
     trial.broker().kill();

@@ -19,27 +19,6 @@ public record HostingRow(int partitions) implements Row {
   private static final int CREATIONS = 200;
 
   @Override
-  public String name() {
-    return "hosting-" + partitions / 1_000 + "k";
-  }
-
-  @Override
-  public String title() {
-    return partitions
-        + " empty partitions in topics of ten: CPU while idle, and per creation of a topic";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     List<Topic> topics = new ArrayList<>();
     create(trial, partitions / PARTITIONS_PER_TOPIC, PARTITIONS_PER_TOPIC, topics);
@@ -64,7 +43,7 @@ public record HostingRow(int partitions) implements Row {
 
   private void create(Trial trial, int count, int size, List<Topic> into) throws IOException {
     for (int i = 0; i < count; i++) {
-      into.add(Topic.create(trial, name() + "-" + into.size(), size));
+      into.add(Topic.create(trial, trial.row() + "-" + into.size(), size));
     }
   }
 }

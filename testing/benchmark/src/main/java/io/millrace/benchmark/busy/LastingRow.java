@@ -35,34 +35,8 @@ public final class LastingRow implements Row {
       Map.of("retention.bytes", String.valueOf(1 << 30));
 
   @Override
-  public String name() {
-    return "steady";
-  }
-
-  @Override
-  public String title() {
-    return "30 minutes (30 s with --quick) of 100 B a request at 70 % of what the broker takes:"
-        + " from due to the consumer, in the last sixth";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS, RETENTION);
+    Topic topic = Topic.create(trial, trial.row(), ProduceRow.PARTITIONS, RETENTION);
     Ledger acknowledged = new Ledger(topic.partitions());
     Ledger read = new Ledger(topic.partitions());
     List<Outcome> parts = new ArrayList<>();

@@ -22,12 +22,12 @@ public enum Blow {
   }
 
   /// As the names of rows end.
-  String label() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /// In words.
-  String what() {
+  public String what() {
     return what;
   }
 }

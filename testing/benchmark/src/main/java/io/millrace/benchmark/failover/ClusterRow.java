@@ -21,7 +21,7 @@ public abstract class ClusterRow implements Row {
   @Override
   public void prepare(Trial trial) throws IOException {
     trial.broker().stop();
-    BrokerCluster cluster = form(trial.broker());
+    BrokerCluster cluster = form(trial.broker(), trial.row());
     clusters.put(trial.broker(), cluster);
     if (cluster.pids().isEmpty()) {
       cluster.begin();
@@ -29,8 +29,8 @@ public abstract class ClusterRow implements Row {
   }
 
   /// A cluster of the broker's make. [#prepare] starts it unless it is running.
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    return make.cluster(name(), NODES);
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    return make.cluster(name, NODES);
   }
 
   protected final BrokerCluster cluster(Trial trial) {
@@ -64,42 +64,15 @@ public abstract class ClusterRow implements Row {
   public void finish(Trial trial) throws IOException {
     BrokerCluster cluster = clusters.remove(trial.broker());
     if (cluster != null) {
-      release(cluster);
+      release(cluster, trial.row());
     }
   }
 
   /// Called when the row no longer needs a cluster from [#form].
-  protected void release(BrokerCluster cluster) throws IOException {
+  protected void release(BrokerCluster cluster, String name) throws IOException {
     try (cluster) {
       cluster.requireSound();
     }
     cluster.deleteData();
-  }
-
-  @Override
-  public final boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public final boolean alone() {
-    return true;
-  }
-
-  @Override
-  public final boolean takesTurns() {
-    return false;
-  }
-
-  /// The first blow finds cold code everywhere.
-  @Override
-  public boolean warms() {
-    return true;
-  }
-
-  /// What lay in a gap is of interest for each.
-  @Override
-  public final boolean tellsRuns() {
-    return true;
   }
 }

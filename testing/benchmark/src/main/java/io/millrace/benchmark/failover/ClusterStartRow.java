@@ -46,25 +46,6 @@ public final class ClusterStartRow extends ClusterRow {
   }
 
   @Override
-  public String name() {
-    return clean ? "cluster-start" : "cluster-start-killed";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes with 10,000 partitions x 3 replicas (1,000 with --quick), a record in each, "
-        + (clean ? "stopped" : "killed with SIGKILL")
-        + " together and started together: until all are led (metadata complete), until all replicas"
-        + " are in sync (time); CPU of the three nodes";
-  }
-
-  /// Every start is a first one.
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
     BrokerCluster cluster = cluster(trial);

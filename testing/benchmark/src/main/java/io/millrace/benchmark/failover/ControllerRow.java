@@ -21,17 +21,6 @@ public final class ControllerRow extends ClusterRow {
   private int runs;
 
   @Override
-  public String name() {
-    return "failover-metadata";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, the active controller has no partition and gets SIGKILL: longest time"
-        + " between two changes of a topic's settings";
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     String topic = "metadata-" + runs++;

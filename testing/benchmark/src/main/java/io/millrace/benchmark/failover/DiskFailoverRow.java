@@ -23,26 +23,14 @@ public final class DiskFailoverRow extends ClusterRow {
     this.full = full;
   }
 
-  @Override
-  public String name() {
-    return full ? "disk-full" : "disk-hanging";
-  }
-
-  @Override
   public String title() {
     return "as failover-broker, but the broker's disk %s; the longest write pause, up to %d s"
         .formatted(full ? "is suddenly full" : "hangs in write", LIMIT.toSeconds());
   }
 
-  /// Millrace waits longer after each relapse of a disk.
   @Override
-  public int mostRuns() {
-    return 3;
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    return new FaultyDisk(make).install(super.form(make));
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    return new FaultyDisk(make).install(super.form(make, name));
   }
 
   @Override

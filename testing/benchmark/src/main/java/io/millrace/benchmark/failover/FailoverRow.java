@@ -21,37 +21,14 @@ public final class FailoverRow extends ClusterRow {
   private final boolean secured;
   private final Map<BrokerUnderTest, Stage> stages = new HashMap<>();
 
-  public FailoverRow(Blow blow) {
-    this(blow, false);
-  }
-
-  private FailoverRow(Blow blow, boolean secured) {
+  public FailoverRow(Blow blow, boolean secured) {
     this.blow = blow;
     this.secured = secured;
   }
 
-  /// The same blow to nodes that secure their connections to each other.
-  public static FailoverRow secured(Blow blow) {
-    return new FailoverRow(blow, true);
-  }
-
   @Override
-  public String name() {
-    return (secured ? "secure-" : "") + "failover-" + blow.label();
-  }
-
-  @Override
-  public String title() {
-    return "three nodes"
-        + (secured ? " with mutual TLS and SCRAM between themselves" : "")
-        + ", 3 partitions x 3 replicas, 100 records/s each with acks=all: "
-        + blow.what()
-        + "; longest time between two acknowledgements of any partition";
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    return secured ? SecuredLinks.cluster(make, name(), NODES) : super.form(make);
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    return secured ? SecuredLinks.cluster(make, name, NODES) : super.form(make, name);
   }
 
   @Override

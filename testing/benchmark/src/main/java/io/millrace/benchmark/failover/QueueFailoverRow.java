@@ -25,16 +25,6 @@ public final class QueueFailoverRow extends ClusterRow {
   private static final Duration CALM = Duration.ofSeconds(2);
 
   @Override
-  public String name() {
-    return "queue-failover";
-  }
-
-  @Override
-  public String title() {
-    return "a Java share consumer, 100 records/s: the leader, which is not the active controller, gets SIGKILL";
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     String name = "jobs-" + Uuid.randomUuid();

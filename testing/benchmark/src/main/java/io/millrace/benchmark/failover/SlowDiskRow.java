@@ -29,18 +29,8 @@ public final class SlowDiskRow extends ClusterRow {
   private static final int RECORDS = 1_000;
 
   @Override
-  public String name() {
-    return "disk-slow";
-  }
-
-  @Override
-  public String title() {
-    return "one node, two disks: 250 records/s to one, beside writes that take 100 ms on the other";
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    return new FaultyDisk(make).install(make.cluster(name(), 1, "log.dirs=${logs},${logs}-slow\n"));
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    return new FaultyDisk(make).install(make.cluster(name, 1, "log.dirs=${logs},${logs}-slow\n"));
   }
 
   @Override

@@ -35,17 +35,6 @@ public final class TakeoverRow extends ClusterRow {
   private final Map<BrokerUnderTest, Scene> scenes = new HashMap<>();
 
   @Override
-  public String name() {
-    return "failover-many";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, one leads 2,000 partitions x 3 replicas (500 with --quick) and gets"
-        + " SIGKILL: until others lead all of them";
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
     Topology topology = new Topology(cluster(trial).bootstrap(), TOPIC);

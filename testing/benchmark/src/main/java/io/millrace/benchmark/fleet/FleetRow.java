@@ -56,12 +56,6 @@ public final class FleetRow extends ClusterRow {
     return searches ? RATE : PACED_RATE;
   }
 
-  @Override
-  public String name() {
-    return (tls ? "secure-" : "") + (searches ? "" : "paced-") + "fleet";
-  }
-
-  @Override
   public String title() {
     return "three nodes, %s: %s x 3 replicas; %s records/s unless stated"
         .formatted(
@@ -71,25 +65,14 @@ public final class FleetRow extends ClusterRow {
   }
 
   @Override
-  public boolean hasFloor() {
-    return true;
-  }
-
-  /// Waiting consumers repeat their fetches.
-  @Override
-  public boolean isIdleBetweenRuns() {
-    return false;
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest broker) throws IOException {
-    return tls ? TlsCluster.of(broker, name(), NODES) : super.form(broker);
+  protected BrokerCluster form(BrokerUnderTest broker, String name) throws IOException {
+    return tls ? TlsCluster.of(broker, name, NODES) : super.form(broker, name);
   }
 
   @Override
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
-    loads.put(trial.broker(), FleetLoad.connect(cluster(trial), shape, name()));
+    loads.put(trial.broker(), FleetLoad.connect(cluster(trial), shape, trial.row()));
   }
 
   @Override
@@ -155,7 +138,7 @@ public final class FleetRow extends ClusterRow {
   }
 
   private Step note(Trial trial, Step step) {
-    System.err.printf("bench: %-13s %-9s %s%n", name(), trial.broker().name(), step.description());
+    System.err.printf("bench: %-13s %-9s %s%n", trial.row(), trial.broker().name(), step.description());
     return step;
   }
 

@@ -12,33 +12,10 @@ import java.util.function.Supplier;
 /// The production load on nodes that have just started, JIT compilation included.
 public final class ColdStartRow implements Row {
   @Override
-  public String name() {
-    return "cold-start";
-  }
-
-  @Override
-  public String title() {
-    return "the first seconds of the production load on new nodes, JIT compilation included";
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
-  public Measurement run(Trial trial) throws IOException {
-    var row = new KeyedRow(name() + "-" + trial.number(), KeyedLoad.PRODUCTION);
+  public Measurement run(Trial parent) throws IOException {
+    String name = parent.row() + "-" + parent.number();
+    var trial = new Trial(name, parent.broker(), parent.others(), parent.scale(), parent.number());
+    var row = new KeyedRow(KeyedLoad.PRODUCTION);
     try {
       row.prepare(trial);
       try (LoadRow.Load load = row.open(trial)) {

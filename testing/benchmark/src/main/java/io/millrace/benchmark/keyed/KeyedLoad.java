@@ -38,7 +38,7 @@ public record KeyedLoad(
     return assignment;
   }
 
-  String description() {
+  public String description() {
     return String.format(
         Locale.ROOT,
         "three nodes, %s, acks=all, idempotent: %,d keyed records/s of %,d B, %d partitions x %s, %s, %s",

@@ -19,33 +19,20 @@ import java.util.function.Supplier;
 
 /// Measures the CPU time of all brokers and the end-to-end latency under a [KeyedLoad].
 public class KeyedRow extends ClusterRow implements LoadRow {
-  private final String name;
   private final KeyedLoad load;
   private final Map<BrokerUnderTest, KeyedClients> clients = new ConcurrentHashMap<>();
 
-  public KeyedRow(String name, KeyedLoad load) {
-    this.name = name;
+  public KeyedRow(KeyedLoad load) {
     this.load = load;
   }
 
-  @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
   public String title() {
     return load.description();
   }
 
   @Override
-  public boolean hasFloor() {
-    return load.replicas() == NODES && load.clients() == 1;
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest broker) throws IOException {
-    return load.tls() ? TlsCluster.of(broker, name, NODES) : super.form(broker);
+  protected BrokerCluster form(BrokerUnderTest broker, String name) throws IOException {
+    return load.tls() ? TlsCluster.of(broker, name, NODES) : super.form(broker, name);
   }
 
   @Override
@@ -53,7 +40,7 @@ public class KeyedRow extends ClusterRow implements LoadRow {
     super.prepare(trial);
     var started =
         new KeyedClients(
-            cluster(trial), name, load, !trial.broker().name().equals(FloorBroker.NAME));
+            cluster(trial), trial.row(), load, !trial.broker().name().equals(FloorBroker.NAME));
     clients.put(trial.broker(), started);
     started.awaitAssignment();
   }

@@ -15,7 +15,7 @@ public final class LoopBalanceRow extends KeyedRow {
   private static final int LOOPS = CORES - 1;
 
   public LoopBalanceRow() {
-    super("loop-balance", KeyedLoad.PRODUCTION.withClients(CORES));
+    super(KeyedLoad.PRODUCTION.withClients(CORES));
   }
 
   @Override
@@ -24,8 +24,8 @@ public final class LoopBalanceRow extends KeyedRow {
   }
 
   @Override
-  protected BrokerCluster form(BrokerUnderTest broker) throws IOException {
-    BrokerCluster cluster = super.form(broker);
+  protected BrokerCluster form(BrokerUnderTest broker, String name) throws IOException {
+    BrokerCluster cluster = super.form(broker, name);
     cluster.setApparentCores(CORES);
     return cluster;
   }

@@ -24,7 +24,7 @@ public final class ProductionRow extends KeyedRow {
   }
 
   public ProductionRow() {
-    super("production", KeyedLoad.PRODUCTION);
+    super(KeyedLoad.PRODUCTION);
   }
 
   @Override

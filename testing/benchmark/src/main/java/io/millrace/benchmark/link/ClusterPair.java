@@ -56,7 +56,7 @@ final class ClusterPair implements AutoCloseable {
             + (delay == null ? cluster.bootstrap() : delay.bootstrap())
             + "\n";
     mirror = parent.broker().cluster("mirror-" + parent.number(), 1, remote).node(1);
-    trial = new Trial(source, List.of(), parent.scale(), parent.number());
+    trial = parent.on(source);
     admin = Admin.create(Map.of("bootstrap.servers", bootstrap(mirror)));
     links = new LinkClient(new ManagementClient(admin, (int) TIMEOUT.toMillis()));
   }

@@ -43,10 +43,7 @@ public final class LinkCpuRow extends LinkRow {
       """;
 
   public LinkCpuRow() {
-    super(
-        "link-cpu",
-        Duration.ZERO,
-        "copy records of 1 KiB in 6 partitions to another cluster, by a link or by Kafka's MirrorMaker 2: CPU of all processes");
+    super(Duration.ZERO);
   }
 
   @Override
@@ -61,7 +58,7 @@ public final class LinkCpuRow extends LinkRow {
       return runMirrorMaker(pair, bytes);
     }
     pair.copy(pair.backlog("warm", PARTITIONS, bytes));
-    Filled backlog = pair.backlog(name(), PARTITIONS, bytes);
+    Filled backlog = pair.backlog(pair.trial.row(), PARTITIONS, bytes);
     ClusterMeter meter = pair.meter();
     pair.copy(backlog);
     return result(meter.stop(), bytes, pair.verify(backlog));
@@ -69,7 +66,7 @@ public final class LinkCpuRow extends LinkRow {
 
   private Measurement runMirrorMaker(ClusterPair pair, long bytes) throws IOException {
     Filled warm = Filled.with(pair.trial, "warm", PARTITIONS, bytes);
-    Topic topic = Topic.create(pair.trial, name(), PARTITIONS);
+    Topic topic = Topic.create(pair.trial, pair.trial.row(), PARTITIONS);
     Futures.get(
         pair.admin
             .createTopics(

@@ -23,15 +23,12 @@ public final class LinkFailoverRow extends LinkRow {
   private static final int PARTITIONS = 1_000;
 
   public LinkFailoverRow() {
-    super(
-        "link-failover",
-        Duration.ZERO,
-        "fail over 1,000 partitions: from the request until each has acknowledged a write");
+    super(Duration.ZERO);
   }
 
   @Override
   Measurement run(ClusterPair pair) throws IOException {
-    Topic topic = Topic.create(pair.trial, name(), PARTITIONS);
+    Topic topic = Topic.create(pair.trial, pair.trial.row(), PARTITIONS);
     Filled filled = Filled.withOneEach(pair.trial, topic);
     pair.link(topic);
     String checked = pair.verify(filled);

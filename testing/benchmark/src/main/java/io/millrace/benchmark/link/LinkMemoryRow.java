@@ -24,10 +24,7 @@ public final class LinkMemoryRow extends LinkRow {
   private static final int TOPICS = 10;
 
   public LinkMemoryRow() {
-    super(
-        "link-memory",
-        Duration.ZERO,
-        "a node with 10,000 mirrored partitions (1,000 with --quick), one record each");
+    super(Duration.ZERO);
   }
 
   @Override
@@ -38,12 +35,12 @@ public final class LinkMemoryRow extends LinkRow {
           Filled.withOneEach(
               pair.trial,
               Topic.create(
-                  pair.trial, name() + i, pair.trial.scale().clusterPartitions() / TOPICS)));
+                  pair.trial, pair.trial.row() + i, pair.trial.scale().clusterPartitions() / TOPICS)));
     }
     double ordinary = settledMegabytes(pair, pair.source);
-    pair.links.apply(LinkOperations.CREATE, LinkSpec.of(name(), "source", List.of()));
+    pair.links.apply(LinkOperations.CREATE, LinkSpec.of(pair.trial.row(), "source", List.of()));
     pair.links.await(
-        name(),
+        pair.trial.row(),
         ClusterPair.TIMEOUT,
         it -> it.topics().size() == TOPICS && Objects.equals(it.lag(), 0L));
     ClusterMeter meter = pair.meter();

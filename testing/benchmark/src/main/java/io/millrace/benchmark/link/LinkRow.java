@@ -13,14 +13,10 @@ import java.util.EnumMap;
 abstract class LinkRow implements Row {
   static final Duration DISTANT = Duration.ofMillis(120);
 
-  private final String name;
-  private final String title;
   private final Duration roundTrip;
 
-  LinkRow(String name, Duration roundTrip, String title) {
-    this.name = name;
+  LinkRow(Duration roundTrip) {
     this.roundTrip = roundTrip;
-    this.title = title;
   }
 
   boolean runsOnKafka() {
@@ -44,30 +40,5 @@ abstract class LinkRow implements Row {
       pair.mirror.start();
       return run(pair);
     }
-  }
-
-  @Override
-  public final String name() {
-    return name;
-  }
-
-  @Override
-  public final String title() {
-    return title;
-  }
-
-  @Override
-  public final boolean alone() {
-    return true;
-  }
-
-  @Override
-  public final boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public final int mostRuns() {
-    return 3;
   }
 }

@@ -24,22 +24,18 @@ public final class LinkRpoRow extends LinkRow {
   private final boolean transactional;
 
   public LinkRpoRow(boolean transactional) {
-    super(
-        transactional ? "link-rpo-txn" : "link-rpo",
-        DISTANT,
-        "rpo_ms of a link with a round trip of 120 ms, at up to 200 "
-            + (transactional ? "transactions/s" : "records/s"));
+    super(DISTANT);
     this.transactional = transactional;
   }
 
   @Override
   Measurement run(ClusterPair pair) throws IOException {
-    Topic topic = Topic.create(pair.trial, name(), 1);
+    Topic topic = Topic.create(pair.trial, pair.trial.row(), 1);
     pair.link(topic);
     Map<String, Object> config =
         new HashMap<>(
             Map.of("bootstrap.servers", ClusterPair.bootstrap(pair.source), "linger.ms", 0));
-    config.put("transactional.id", transactional ? name() : null);
+    config.put("transactional.id", transactional ? pair.trial.row() : null);
     try (var producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       if (transactional) {

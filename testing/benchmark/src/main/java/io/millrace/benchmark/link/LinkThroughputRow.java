@@ -21,14 +21,14 @@ import java.util.concurrent.FutureTask;
 /// One partition's backlog over a long round trip, beside a plain stream through the same proxy.
 public final class LinkThroughputRow extends LinkRow {
   public LinkThroughputRow() {
-    super("link-distant", DISTANT, "copy one partition through a link with a round trip of 120 ms");
+    super(DISTANT);
   }
 
   @Override
   Measurement run(ClusterPair pair) throws IOException {
     long bytes = pair.trial.scale().bulkBytes() / 2;
     double streamSeconds = streamSeconds(bytes);
-    Filled backlog = pair.backlog(name(), 1, bytes);
+    Filled backlog = pair.backlog(pair.trial.row(), 1, bytes);
     ClusterMeter meter = pair.meter();
     pair.copy(backlog);
     Usage usage = meter.stop();

@@ -16,7 +16,6 @@ import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,18 +40,16 @@ public final class QueueRow extends ClusterRow {
 
   /// What the workers do.
   public enum Mode {
-    WORK(16, 500, "16 workers on one partition accept records of 100 B, up to 500 per fetch"),
-    SINGLE(16, 1, "16 workers on one partition accept one record per fetch"),
-    WAITING(1_000, 500, "1,000 workers in 5 share groups wait for records");
+    WORK(16, 500),
+    SINGLE(16, 1),
+    WAITING(1_000, 500);
 
     private final int workers;
     private final int maxRecords;
-    private final String title;
 
-    Mode(int workers, int maxRecords, String title) {
+    Mode(int workers, int maxRecords) {
       this.workers = workers;
       this.maxRecords = maxRecords;
-      this.title = title;
     }
   }
 
@@ -64,18 +61,8 @@ public final class QueueRow extends ClusterRow {
   }
 
   @Override
-  public String name() {
-    return "queue-" + mode.name().toLowerCase(Locale.ROOT);
-  }
-
-  @Override
-  public String title() {
-    return mode.title + ", fetch.max.bytes of 1 MiB";
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    return make.cluster(name(), 1);
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    return make.cluster(name, 1);
   }
 
   private long records(Trial trial) {
@@ -90,12 +77,12 @@ public final class QueueRow extends ClusterRow {
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
     BrokerCluster cluster = cluster(trial);
-    try (Topology topology = new Topology(cluster.bootstrap(), name())) {
+    try (Topology topology = new Topology(cluster.bootstrap(), trial.row())) {
       topology.awaitNodes(1);
     }
     Topic topic =
         Topic.create(
-            new Trial(cluster.node(1), List.of(), trial.scale(), trial.number()), name(), 1);
+            trial.on(cluster.node(1)), trial.row(), 1);
     topics.put(trial.broker(), topic);
     try (var producer =
         new KafkaProducer<>(

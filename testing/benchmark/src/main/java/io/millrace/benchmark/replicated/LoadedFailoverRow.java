@@ -23,21 +23,9 @@ public final class LoadedFailoverRow extends ClusterRow {
   private static final long BEFORE_MS = 6_000;
 
   @Override
-  public String name() {
-    return "failover-loaded";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, 6 partitions x 3 replicas, a Java producer as fast as it goes, acks=all: a"
-        + " broker that is not the active controller gets SIGKILL; longest time between two"
-        + " acknowledgements of any partition";
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
-    String topic = name() + "-" + trial.number();
+    String topic = trial.row() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
       topology.awaitNodes(NODES);
       topology.createTopic(ReplicatedRow.replicas());

@@ -41,19 +41,8 @@ public final class RegionsRow extends ClusterRow {
   private final Map<BrokerUnderTest, DelayedLinks> links = new ConcurrentHashMap<>();
 
   @Override
-  public String name() {
-    return "regions";
-  }
-
-  @Override
-  public String title() {
-    return "three brokers with a round trip of 120 ms, 1 partition x 3 replicas, acks=all:"
-        + " throughput of 4 Java producers with batches of 1 MB, then latency at 19 records/s";
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest make) throws IOException {
-    BrokerCluster cluster = super.form(make);
+  protected BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
+    BrokerCluster cluster = super.form(make, name);
     links.put(make, new DelayedLinks(cluster, ROUND_TRIP));
     return cluster;
   }
@@ -61,7 +50,7 @@ public final class RegionsRow extends ClusterRow {
   @Override
   public Measurement run(Trial trial) {
     BrokerCluster cluster = cluster(trial);
-    String topic = name() + "-" + trial.number();
+    String topic = trial.row() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
       topology.awaitNodes(NODES);
       topology.createTopic(ReplicatedRow.replicas(1));

@@ -47,32 +47,10 @@ public final class ReplicatedRow extends ClusterRow implements LoadRow {
   }
 
   @Override
-  public String name() {
-    return pace == Pace.BULK ? "replicated-bulk" : "replicated-latency";
-  }
-
-  @Override
-  public String title() {
-    String load =
-        pace == Pace.BULK
-            ? "a Java producer of records of 1 KiB in batches of up to 64 KiB"
-            : "a Java producer of 2,000 records/s of 1 KiB without linger and a consumer, from due"
-                + " to its arrival there";
-    return "three nodes, 6 partitions x 3 replicas, acks=all, idempotent: "
-        + load
-        + "; CPU of all brokers together, memory of the largest";
-  }
-
-  @Override
-  public boolean hasFloor() {
-    return pace == Pace.BULK;
-  }
-
-  @Override
   public Load open(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     cluster.settle();
-    String topic = name() + "-" + trial.number();
+    String topic = trial.row() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
       topology.awaitNodes(NODES);
       topology.createTopic(replicas());

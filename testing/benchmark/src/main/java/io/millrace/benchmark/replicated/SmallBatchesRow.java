@@ -38,22 +38,10 @@ public final class SmallBatchesRow extends ClusterRow {
   }
 
   @Override
-  public String name() {
-    return durable ? "replicated-durable" : "replicated-small";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, 64 partitions x 3 replicas, acks=all"
-        + (durable ? ", flush.messages=1" : "")
-        + ": one record of 100 B a request, 64 connections, 1 in flight";
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     cluster.settle();
-    String name = name() + "-" + trial.number();
+    String name = trial.row() + "-" + trial.number();
     try (Topology topology = new Topology(cluster.bootstrap(), name)) {
       topology.awaitNodes(NODES);
       topology.createTopic(ReplicatedRow.replicas(PRODUCERS), durable ? Topic.DURABLE : Map.of());

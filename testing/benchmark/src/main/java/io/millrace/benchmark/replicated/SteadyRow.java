@@ -32,28 +32,6 @@ public final class SteadyRow extends ClusterRow {
   private static final int DIGITS = 2;
 
   @Override
-  public String name() {
-    return "replicated-hour";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, 6 partitions x 3 replicas, acks=all, idempotent: a Java producer as fast as"
-        + " it goes and a consumer, for an hour (a minute with --quick): elections of the quorum"
-        + " and of partitions, and what it cost";
-  }
-
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
     long records = 0;
@@ -61,14 +39,14 @@ public final class SteadyRow extends ClusterRow {
     List<String> named = new ArrayList<>();
     int rounds = 0;
     int epoch;
-    try (Topology quorum = new Topology(cluster.bootstrap(), name())) {
+    try (Topology quorum = new Topology(cluster.bootstrap(), trial.row())) {
       quorum.awaitNodes(NODES);
       epoch = quorum.quorumEpoch();
     }
     ClusterMeter meter = meter(cluster);
     long begin = System.nanoTime();
     while (System.nanoTime() - begin < trial.scale().steadySeconds() * 1e9) {
-      String topic = name() + "-" + ++rounds;
+      String topic = trial.row() + "-" + ++rounds;
       try (Topology topology = new Topology(cluster.bootstrap(), topic)) {
         topology.createTopic(ReplicatedRow.replicas());
         ReplicatedRow.awaitWhole(topology);

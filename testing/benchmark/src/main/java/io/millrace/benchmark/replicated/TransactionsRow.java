@@ -29,22 +29,9 @@ public final class TransactionsRow extends ClusterRow {
   }
 
   @Override
-  public String name() {
-    return kind == Kind.SMALL ? "transactions-small" : "transactions-pipeline";
-  }
-
-  @Override
-  public String title() {
-    return "three nodes, 3 partitions x 3 replicas, orders of 200 B: "
-        + (kind == Kind.SMALL
-            ? "one producer commits one order per partition in each transaction"
-            : "read-process-write with up to 5,000 orders and their offsets in each transaction");
-  }
-
-  @Override
   public Measurement run(Trial trial) {
     BrokerCluster cluster = cluster(trial);
-    String output = createTopic(cluster, name() + "-" + trial.number());
+    String output = createTopic(cluster, trial.row() + "-" + trial.number());
     double seconds = trial.scale().seconds();
     try (var orders = new TransactionalOrders(cluster.bootstrap(), output)) {
       if (kind == Kind.SMALL) {

@@ -18,7 +18,6 @@ import io.millrace.benchmark.row.Trial;
 import io.millrace.toolkit.load.client.LoadShape;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -45,43 +44,17 @@ public final class RollingRestartRow extends ClusterRow {
   }
 
   @Override
-  public String name() {
-    return "rolling-restart-" + loadName();
-  }
-
-  private String loadName() {
-    return kind.name().toLowerCase(Locale.ROOT);
-  }
-
-  @Override
-  public String title() {
-    return "three nodes restart in turn under the clients of "
-        + loadName()
-        + "; settled counts from the last node's return";
-  }
-
-  @Override
-  public boolean isIdleBetweenRuns() {
-    return false;
-  }
-
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
-  protected BrokerCluster form(BrokerUnderTest broker) throws IOException {
-    return kind == Load.PRODUCTION ? TlsCluster.of(broker, name(), NODES) : super.form(broker);
+  protected BrokerCluster form(BrokerUnderTest broker, String name) throws IOException {
+    return kind == Load.PRODUCTION ? TlsCluster.of(broker, name, NODES) : super.form(broker, name);
   }
 
   @Override
   public void prepare(Trial trial) throws IOException {
     super.prepare(trial);
     if (kind == Load.FLEET) {
-      loads.put(trial.broker(), FleetLoad.connect(cluster(trial), LoadShape.FLEET, name()));
+      loads.put(trial.broker(), FleetLoad.connect(cluster(trial), LoadShape.FLEET, trial.row()));
     } else {
-      var clients = new KeyedClients(cluster(trial), name(), KeyedLoad.PRODUCTION, true);
+      var clients = new KeyedClients(cluster(trial), trial.row(), KeyedLoad.PRODUCTION, true);
       loads.put(trial.broker(), clients);
       clients.awaitAssignment();
     }

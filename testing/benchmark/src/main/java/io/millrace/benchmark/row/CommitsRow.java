@@ -33,32 +33,10 @@ public final class CommitsRow implements Row {
   private record Committed(Topic topic, OffsetsGroup group, long last) {}
 
   @Override
-  public String name() {
-    return "commits";
-  }
-
-  @Override
-  public String title() {
-    return "clean restart with 10 million committed offsets (1 million with --quick) in one"
-        + " partition of __consumer_offsets, until the group's offsets are answered";
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  /// Each reads ten million commits again.
-  @Override
-  public int mostRuns() {
-    return 2;
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     trial.broker().ensureRunning();
-    Topic topic = Topic.create(trial, name(), PARTITIONS);
-    OffsetsGroup group = new OffsetsGroup(trial.broker().address(), name() + "-" + trial.number());
+    Topic topic = Topic.create(trial, trial.row(), PARTITIONS);
+    OffsetsGroup group = new OffsetsGroup(trial.broker().address(), trial.row() + "-" + trial.number());
     group.awaitCoordinator();
     group.keepHistory();
     long last = trial.scale().commits() / PARTITIONS;

@@ -22,25 +22,10 @@ public final class FetchRow implements LoadRow {
   private final Map<BrokerUnderTest, Filled> filled = new ConcurrentHashMap<>();
 
   @Override
-  public String name() {
-    return "fetch";
-  }
-
-  @Override
-  public String title() {
-    return "fetch from page cache, 6 connections, answers of 1 MiB, records of 1 KiB";
-  }
-
-  @Override
-  public boolean hasFloor() {
-    return true;
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     filled.put(
         trial.broker(),
-        Filled.with(trial, name(), ProduceRow.PARTITIONS, trial.scale().bulkBytes()));
+        Filled.with(trial, trial.row(), ProduceRow.PARTITIONS, trial.scale().bulkBytes()));
   }
 
   @Override

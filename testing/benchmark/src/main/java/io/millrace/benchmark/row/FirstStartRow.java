@@ -10,29 +10,9 @@ import java.io.IOException;
 /// The first start of a new node. Millrace formats its directory within that time, Kafka before.
 public final class FirstStartRow implements Row {
   @Override
-  public String name() {
-    return "first-start";
-  }
-
-  @Override
-  public String title() {
-    return "a new node, from exec of the JVM to the first complete Metadata answer";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     trial.broker().stop();
-    try (BrokerCluster own = trial.broker().cluster(name() + "-" + trial.number(), 1)) {
+    try (BrokerCluster own = trial.broker().cluster(trial.row() + "-" + trial.number(), 1)) {
       Meter meter = Meter.startUnborn(trial.others());
       BrokerUnderTest.Start start = own.node(1).start();
       Usage usage = meter.stop(own.node(1).pid());

@@ -22,20 +22,10 @@ public final class GroupsRow implements LoadRow {
   private final Map<BrokerUnderTest, Filled> filled = new ConcurrentHashMap<>();
 
   @Override
-  public String name() {
-    return "groups";
-  }
-
-  @Override
-  public String title() {
-    return "four consumer groups at once, one Java consumer each, records of 1 KiB";
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     filled.put(
         trial.broker(),
-        Filled.with(trial, name(), ProduceRow.PARTITIONS, trial.scale().bulkBytes() / 2));
+        Filled.with(trial, trial.row(), ProduceRow.PARTITIONS, trial.scale().bulkBytes() / 2));
   }
 
   @Override

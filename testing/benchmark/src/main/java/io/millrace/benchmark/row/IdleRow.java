@@ -12,27 +12,6 @@ import java.util.concurrent.TimeUnit;
 /// A broker that was started, left alone, and watched while nobody asks it for anything.
 public final class IdleRow implements Row {
   @Override
-  public String name() {
-    return "idle";
-  }
-
-  @Override
-  public String title() {
-    return "memory and CPU of a broker that nobody uses, some seconds after its start";
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  /// Waits, and moves little.
-  @Override
-  public int mostRuns() {
-    return 2;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     trial.broker().stop();
     trial.broker().start();

@@ -19,65 +19,35 @@ public final class NeighboursRow implements Row {
   private static final double RECORDS_PER_SECOND = 1_000;
   private static final int THEIR_PARTITIONS = 3;
 
-  private final String name;
-  private final String title;
   private final int length;
   private final Neighbours.Arrival arrival;
   private final Map<String, String> settings;
   private final Payload payload = Payload.random(100, 1);
 
-  /// @param title what they do, behind "beside"
   /// @param length times the seconds of other loaded rows
-  public NeighboursRow(String name, String title, int length, Neighbours.Arrival arrival) {
-    this(name, title, length, arrival, Map.of());
+  public NeighboursRow(int length, Neighbours.Arrival arrival) {
+    this(length, arrival, Map.of());
   }
 
   /// The measured producer's topic has `flush.messages=1`.
   public static NeighboursRow durable(
-      String name, String title, int length, Neighbours.Arrival arrival) {
-    return new NeighboursRow(name, title, length, arrival, Topic.DURABLE);
+      int length, Neighbours.Arrival arrival) {
+    return new NeighboursRow(length, arrival, Topic.DURABLE);
   }
 
   private NeighboursRow(
-      String name,
-      String title,
       int length,
       Neighbours.Arrival arrival,
       Map<String, String> settings) {
     this.settings = settings;
     this.length = length;
-    this.name = name;
-    this.title = title;
     this.arrival = arrival;
   }
 
   @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public String title() {
-    return (settings.isEmpty() ? "" : "flush.messages=1: ")
-        + "1,000 records/s of 100 B beside "
-        + title
-        + ": from due to acknowledged";
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean tellsRuns() {
-    return true;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS, settings);
-    Topic theirs = Topic.create(trial, name() + "-bait", THEIR_PARTITIONS);
+    Topic topic = Topic.create(trial, trial.row(), ProduceRow.PARTITIONS, settings);
+    Topic theirs = Topic.create(trial, trial.row() + "-bait", THEIR_PARTITIONS);
     Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
     Ledger read = new Ledger(ProduceRow.PARTITIONS);
     double seconds = trial.scale().seconds() * length;

@@ -15,22 +15,11 @@ import java.util.List;
 public final class PacedProduceRow implements LoadRow {
   private static final Payload PAYLOAD = Payload.randomBatch(1024);
   private static final int CONNECTIONS = 6;
-  private static final int MEGABYTES_PER_SECOND = 150;
-
-  @Override
-  public String name() {
-    return "paced-1k";
-  }
-
-  @Override
-  public String title() {
-    return "the batches of produce-1k at %d MB/s: from the due time to the acknowledgement"
-        .formatted(MEGABYTES_PER_SECOND);
-  }
+  public static final int MEGABYTES_PER_SECOND = 150;
 
   @Override
   public Load open(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS);
+    Topic topic = Topic.create(trial, trial.row(), ProduceRow.PARTITIONS);
     var acknowledged = new Ledger(ProduceRow.PARTITIONS);
     var producers =
         new PacedLoad(topic.address(), topic.id(), PAYLOAD, CONNECTIONS, acknowledged, List.of());

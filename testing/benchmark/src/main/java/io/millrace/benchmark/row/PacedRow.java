@@ -16,52 +16,31 @@ import java.util.stream.Stream;
 /// Producers at a fixed rate and consumers at the tail of six partitions; latencies from when a
 /// batch was due to its arrival at the consumer.
 public final class PacedRow implements LoadRow {
-  private final String name;
-  private final String title;
   private final Payload payload;
   private final double batchesPerSecond;
   private final int producers;
   private final int consumers;
 
-  public PacedRow(String name, String title, Payload payload, double batchesPerSecond) {
-    this(name, title, payload, batchesPerSecond, 1, 1);
+  public PacedRow(Payload payload, double batchesPerSecond) {
+    this(payload, batchesPerSecond, 1, 1);
   }
 
   /// @param batchesPerSecond of all producers together
   /// @param consumers each reads everything, and a batch counts once for each
   public PacedRow(
-      String name,
-      String title,
       Payload payload,
       double batchesPerSecond,
       int producers,
       int consumers) {
     this.producers = producers;
     this.consumers = consumers;
-    this.name = name;
-    this.title = title;
     this.payload = payload;
     this.batchesPerSecond = batchesPerSecond;
   }
 
   @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public String title() {
-    return title;
-  }
-
-  @Override
-  public boolean onlyByName() {
-    return producers > 1 || consumers > 1;
-  }
-
-  @Override
   public Load open(Trial trial) throws IOException {
-    return new Clients(Topic.create(trial, name, ProduceRow.PARTITIONS), trial.scale());
+    return new Clients(Topic.create(trial, trial.row(), ProduceRow.PARTITIONS), trial.scale());
   }
 
   private final class Clients implements Load {

@@ -12,28 +12,12 @@ import java.util.Map;
 /// record to each and reads it back.
 public final class PartitionsRow implements Row {
   @Override
-  public String name() {
-    return "partitions";
-  }
-
-  @Override
-  public String title() {
-    return "a topic of 2,000 partitions (500 with --quick): until metadata names every leader, and"
-        + " until every partition serves";
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     int partitions = trial.scale().partitions();
     Meter meter = trial.meter();
     long begin = System.nanoTime();
     Topic topic =
-        Topic.request(trial.broker().address(), name() + "-" + trial.number(), partitions);
+        Topic.request(trial.broker().address(), trial.row() + "-" + trial.number(), partitions);
     topic.awaitLed();
     double led = (System.nanoTime() - begin) / 1e9;
     topic.awaitServing();

@@ -20,33 +20,27 @@ import java.util.Map;
 public final class ProduceRow implements LoadRow {
   public static final int PARTITIONS = 6;
 
-  private final String name;
-  private final String title;
   private final Payload payload;
   private final int connections;
   private final int depth;
   private final int partitions;
   private final Map<String, String> settings;
 
-  public ProduceRow(String name, String title, Payload payload, int connections, int depth) {
-    this(name, title, payload, connections, depth, PARTITIONS, Map.of());
+  public ProduceRow(Payload payload, int connections, int depth) {
+    this(payload, connections, depth, PARTITIONS, Map.of());
   }
 
   /// With `flush.messages=1`, as many partitions as connections, and one request in flight on each.
-  public static ProduceRow durable(String name, String title, Payload payload, int connections) {
-    return new ProduceRow(name, title, payload, connections, 1, connections, Topic.DURABLE);
+  public static ProduceRow durable(Payload payload, int connections) {
+    return new ProduceRow(payload, connections, 1, connections, Topic.DURABLE);
   }
 
   private ProduceRow(
-      String name,
-      String title,
       Payload payload,
       int connections,
       int depth,
       int partitions,
       Map<String, String> settings) {
-    this.name = name;
-    this.title = title;
     this.payload = payload;
     this.connections = connections;
     this.depth = depth;
@@ -55,23 +49,8 @@ public final class ProduceRow implements LoadRow {
   }
 
   @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public String title() {
-    return title;
-  }
-
-  @Override
-  public boolean hasFloor() {
-    return settings.isEmpty();
-  }
-
-  @Override
   public Load open(Trial trial) throws IOException {
-    Topic topic = Topic.create(trial, name, partitions, settings);
+    Topic topic = Topic.create(trial, trial.row(), partitions, settings);
     Ledger acknowledged = new Ledger(partitions);
     ClosedLoop loop = loop(trial.entrance(), topic, acknowledged, payload, connections, depth);
     return new Producers(loop, topic, acknowledged, payload, limit(trial.scale()));

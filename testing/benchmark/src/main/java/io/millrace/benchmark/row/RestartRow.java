@@ -14,33 +14,11 @@ import java.util.Map;
 /// cache survives, as it does when only the process dies.
 public final class RestartRow implements Row {
   @Override
-  public String name() {
-    return "restart";
-  }
-
-  @Override
-  public String title() {
-    return "kill -9 with 2,000 partitions and 10 GB just written (500 and 128 MiB with --quick), and"
-        + " restart until every partition serves";
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  /// It writes and reads 10 GB.
-  @Override
-  public int mostRuns() {
-    return 1;
-  }
-
-  @Override
   public Measurement run(Trial trial) throws IOException {
     BrokerUnderTest broker = trial.broker();
     broker.ensureRunning();
     Filled data =
-        Filled.with(trial, name(), trial.scale().partitions(), trial.scale().restartBytes());
+        Filled.with(trial, trial.row(), trial.scale().partitions(), trial.scale().restartBytes());
     broker.kill();
     Meter meter = Meter.startUnborn(trial.others());
     long begin = System.nanoTime();

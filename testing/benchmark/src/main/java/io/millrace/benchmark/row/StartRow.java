@@ -18,24 +18,9 @@ public final class StartRow implements Row {
   private final Map<BrokerUnderTest, Filled> filled = new HashMap<>();
 
   @Override
-  public String name() {
-    return "start";
-  }
-
-  @Override
-  public String title() {
-    return "clean restart, from exec of the JVM to the first complete Metadata answer";
-  }
-
-  @Override
-  public boolean alone() {
-    return true;
-  }
-
-  @Override
   public void prepare(Trial trial) throws IOException {
     trial.broker().ensureRunning();
-    filled.put(trial.broker(), Filled.with(trial, name(), ProduceRow.PARTITIONS, RECORDS_BYTES));
+    filled.put(trial.broker(), Filled.with(trial, trial.row(), ProduceRow.PARTITIONS, RECORDS_BYTES));
   }
 
   @Override

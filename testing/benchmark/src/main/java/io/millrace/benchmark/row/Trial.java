@@ -11,20 +11,26 @@ import java.util.Map;
 
 /// What a run gets: the broker, the size of the load, and the means to measure.
 ///
+/// @param row the row's name, from which topics and directories get theirs
 /// @param broker the broker under test
 /// @param others process ids of brokers that run beside it
 /// @param scale how much to do
 /// @param number counts the runs of the whole comparison, for names that are not used twice
 /// @param entrance how the measured load comes in
 public record Trial(
-    BrokerUnderTest broker, List<Long> others, Scale scale, int number, Link.Entrance entrance) {
+    String row, BrokerUnderTest broker, List<Long> others, Scale scale, int number, Link.Entrance entrance) {
   private static final double GB = 1e9;
   private static final double MB = 1e6;
   private static final double KIB_PER_MB = MB / 1024;
 
   /// Whose load needs no encryption and no name.
-  public Trial(BrokerUnderTest broker, List<Long> others, Scale scale, int number) {
-    this(broker, others, scale, number, () -> Link.plain(broker.address()));
+  public Trial(String row, BrokerUnderTest broker, List<Long> others, Scale scale, int number) {
+    this(row, broker, others, scale, number, () -> Link.plain(broker.address()));
+  }
+
+  /// The same run on a node that the row has started itself.
+  public Trial on(BrokerUnderTest node) {
+    return new Trial(row, node, List.of(), scale, number);
   }
 
   public Meter meter() {

@@ -21,8 +21,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// The ACLs of a cluster that many teams share: each of 2,500 has four for a topic of its own.
-final class Acls {
-  static final int COUNT = 10_000;
+public final class Acls {
+  public static final int COUNT = 10_000;
 
   private static final List<AclOperation> RIGHTS =
       List.of(

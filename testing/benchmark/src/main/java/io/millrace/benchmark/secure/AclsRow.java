@@ -31,17 +31,6 @@ public final class AclsRow extends SecuredRow {
   private final ScramUser root = new ScramUser("root");
 
   @Override
-  public String name() {
-    return "secure-acls";
-  }
-
-  @Override
-  public String title() {
-    return "produce one record of 100 B a request, 16 connections, 1 in flight, without TLS, to a"
-        + " node with %,d ACLs, and the same without ACLs".formatted(Acls.COUNT);
-  }
-
-  @Override
   protected String settings() {
     return """
     authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -58,12 +47,12 @@ public final class AclsRow extends SecuredRow {
   protected void prepare(Trial trial, SecuredNode node) throws IOException {
     user.create(node);
     root.create(node);
-    Acls.create(node.broker().address(), "User:bench", name());
+    Acls.create(node.broker().address(), "User:bench", trial.row());
   }
 
   @Override
   protected Measurement run(Trial trial, SecuredNode node) throws IOException {
-    Topic topic = Topic.create(trial, name(), ProduceRow.PARTITIONS);
+    Topic topic = Topic.create(trial, trial.row(), ProduceRow.PARTITIONS);
     Ledger acknowledged = new Ledger(ProduceRow.PARTITIONS);
     try (ClosedLoop judged = loop(() -> user.enter(node.users()), topic, acknowledged);
         ClosedLoop free = loop(() -> root.enter(node.users()), topic, acknowledged)) {

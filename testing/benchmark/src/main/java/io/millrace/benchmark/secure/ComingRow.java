@@ -21,16 +21,8 @@ public final class ComingRow extends SecuredRow {
 
   /// What a client goes through before it may ask.
   public enum Door {
-    HANDSHAKE("secure-handshakes", "full TLS 1.3 handshakes, with an RSA key of 2,048 bits"),
-    SIGN_IN("secure-sign-ins", "users who sign in with SCRAM-SHA-256, without TLS");
-
-    private final String name;
-    private final String title;
-
-    Door(String name, String title) {
-      this.name = name;
-      this.title = title;
-    }
+    HANDSHAKE,
+    SIGN_IN
   }
 
   private final Door door;
@@ -38,16 +30,6 @@ public final class ComingRow extends SecuredRow {
 
   public ComingRow(Door door) {
     this.door = door;
-  }
-
-  @Override
-  public String name() {
-    return door.name;
-  }
-
-  @Override
-  public String title() {
-    return door.title + ": connect, ask for ApiVersions, close";
   }
 
   @Override

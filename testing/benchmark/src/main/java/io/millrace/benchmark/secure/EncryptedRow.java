@@ -12,19 +12,8 @@ import java.io.IOException;
 public final class EncryptedRow extends SecuredRow {
   private final Row load;
 
-  /// @param load what it sends and measures; gives its name to this row
   public EncryptedRow(Row load) {
     this.load = load;
-  }
-
-  @Override
-  public String name() {
-    return "secure-" + load.name();
-  }
-
-  @Override
-  public String title() {
-    return load.title() + ", with TLS 1.3";
   }
 
   @Override

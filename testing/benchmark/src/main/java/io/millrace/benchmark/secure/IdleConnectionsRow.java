@@ -31,31 +31,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// This side keeps only their sockets, and of some also what it takes to ask at the end.
 public final class IdleConnectionsRow extends SecuredRow {
-  private static final int CONNECTIONS = 10_000;
+  public static final int CONNECTIONS = 10_000;
   private static final int ASKED = 100;
   private static final int OTHER_FILES = 512;
   private static final Path LIMITS = Path.of("/proc/self/limits");
-
-  @Override
-  public String name() {
-    return "secure-idle";
-  }
-
-  @Override
-  public String title() {
-    return "%,d idle connections with TLS 1.3: memory over that of the node before"
-        .formatted(CONNECTIONS);
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
-  public int mostRuns() {
-    return 2;
-  }
 
   @Override
   protected Link.Entrance entrance(SecuredNode node) {

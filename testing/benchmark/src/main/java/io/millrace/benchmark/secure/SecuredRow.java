@@ -15,21 +15,6 @@ import java.util.Map;
 public abstract class SecuredRow implements Row {
   private final Map<BrokerUnderTest, SecuredNode> nodes = new HashMap<>();
 
-  @Override
-  public final boolean alone() {
-    return true;
-  }
-
-  @Override
-  public final boolean onlyByName() {
-    return true;
-  }
-
-  @Override
-  public boolean warms() {
-    return true;
-  }
-
   /// Lines of `server.properties` that this row needs.
   protected String settings() {
     return "";
@@ -41,7 +26,7 @@ public abstract class SecuredRow implements Row {
   @Override
   public final void prepare(Trial trial) throws IOException {
     trial.broker().stop();
-    SecuredNode node = SecuredNode.of(trial.broker(), name(), settings());
+    SecuredNode node = SecuredNode.of(trial.broker(), trial.row(), settings());
     nodes.put(trial.broker(), node);
     node.broker().start();
     prepare(on(node, trial), node);
@@ -79,6 +64,6 @@ public abstract class SecuredRow implements Row {
             .filter(each -> each != node && each.broker().isRunning())
             .map(each -> each.broker().pid())
             .toList();
-    return new Trial(node.broker(), others, trial.scale(), trial.number(), entrance(node));
+    return new Trial(trial.row(), node.broker(), others, trial.scale(), trial.number(), entrance(node));
   }
 }

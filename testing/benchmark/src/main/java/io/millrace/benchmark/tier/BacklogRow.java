@@ -21,16 +21,6 @@ import org.apache.kafka.clients.admin.Admin;
 /// yardstick.
 public final class BacklogRow extends TierRow {
   @Override
-  public String name() {
-    return "tier-backlog";
-  }
-
-  @Override
-  public String title() {
-    return "read one remote partition from a folder that is not in the page cache";
-  }
-
-  @Override
   Measurement run(Trial trial, Admin admin, Path store) throws IOException {
     try (Backlog backlog = Backlog.of(trial, admin, trial.scale().bulkBytes())) {
       backlog.offload(trial);

@@ -48,21 +48,6 @@ public final class CatalogRow extends TierRow {
   private record Filling(Topic topic, long idleKb) {}
 
   @Override
-  public String name() {
-    return "tier-catalog";
-  }
-
-  @Override
-  public String title() {
-    return "start with 1,000,000 remote segments, until all are known; then idle";
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   Measurement run(Trial trial, Admin admin, Path store) throws IOException {
     BrokerUnderTest node = trial.broker();
     Filling filled = fillings.get(node);

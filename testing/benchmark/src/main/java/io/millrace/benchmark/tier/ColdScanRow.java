@@ -29,20 +29,8 @@ public final class ColdScanRow extends TierRow {
   }
 
   @Override
-  public String name() {
-    return paced ? "tier-paced" : "tier-scan";
-  }
-
-  @Override
-  public String title() {
-    return "2,000 records/s of 100 B beside a scan of remote segments"
-        + (paced ? " at %d MB/s".formatted(BulkReaders.PACED_MEGABYTES_PER_SECOND) : "")
-        + ": from due to its arrival at the consumer";
-  }
-
-  @Override
   Measurement run(Trial trial, Admin admin, Path store) throws IOException {
-    Topic hot = Topic.create(trial, name(), PARTITIONS);
+    Topic hot = Topic.create(trial, trial.row(), PARTITIONS);
     Ledger acknowledged = new Ledger(PARTITIONS);
     Ledger read = new Ledger(PARTITIONS);
     Map<Metric, Double> values = new EnumMap<>(Metric.class);

@@ -18,21 +18,6 @@ import org.apache.kafka.common.TopicPartition;
 /// From the reassignment until a new replica of a mostly remote partition is in sync.
 public final class NewReplicaRow extends TierRow {
   @Override
-  public String name() {
-    return "tier-replica";
-  }
-
-  @Override
-  public String title() {
-    return "a new replica of a remote partition, until it is in sync";
-  }
-
-  @Override
-  public boolean warms() {
-    return false;
-  }
-
-  @Override
   int nodes() {
     return NODES;
   }

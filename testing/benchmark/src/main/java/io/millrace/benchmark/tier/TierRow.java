@@ -54,33 +54,32 @@ abstract class TierRow extends ClusterRow {
   abstract Measurement run(Trial trial, Admin admin, Path store) throws IOException;
 
   @Override
-  protected final BrokerCluster form(BrokerUnderTest make) throws IOException {
+  protected final BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
     String store =
         samePlugin() || make.name().equals("kafka")
-            ? PLUGIN.formatted(KafkaLibrary.tierPlugin(AppInfoParser.getVersion()), store(make))
-            : "tier.store=file:" + store(make) + "\n";
-    return make.cluster(name(), nodes(), COMMON + store);
+            ? PLUGIN.formatted(KafkaLibrary.tierPlugin(AppInfoParser.getVersion()), store(make, name))
+            : "tier.store=file:" + store(make, name) + "\n";
+    return make.cluster(name, nodes(), COMMON + store);
   }
 
   @Override
   public final Measurement run(Trial trial) throws IOException {
     BrokerCluster cluster = cluster(trial);
-    try (Topology topology = new Topology(cluster.bootstrap(), name())) {
+    try (Topology topology = new Topology(cluster.bootstrap(), trial.row())) {
       topology.awaitNodes(nodes());
     }
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
       return run(
-          new Trial(
-              cluster.node(1),
+          new Trial(trial.row(), cluster.node(1),
               cluster.pids().stream().skip(1).toList(),
               trial.scale(),
               trial.number()),
           admin,
-          store(trial.broker()));
+          store(trial.broker(), trial.row()));
     }
   }
 
-  private Path store(BrokerUnderTest make) {
-    return make.logDirectory().resolveSibling(name() + "-store");
+  private static Path store(BrokerUnderTest make, String name) {
+    return make.logDirectory().resolveSibling(name + "-store");
   }
 }

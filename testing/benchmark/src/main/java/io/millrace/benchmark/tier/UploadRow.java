@@ -17,17 +17,6 @@ public final class UploadRow extends TierRow {
   }
 
   @Override
-  public String name() {
-    return samePlugin ? "tier-plugin" : "tier-upload";
-  }
-
-  @Override
-  public String title() {
-    return "copy segments of 32 MiB to a folder, "
-        + (samePlugin ? "both with LocalTieredStorage" : "Millrace with its own store");
-  }
-
-  @Override
   boolean samePlugin() {
     return samePlugin;
   }
