@@ -30,9 +30,9 @@ final class Pace {
       }
 
       @Override
-      public void answered(ByteBuffer in, int position, int size) {
-        dueNanos += (long) (size * nanosPerByte);
-        traffic.answered(in, position, size);
+      public void answered(ByteBuffer response) {
+        dueNanos += (long) ((Integer.BYTES + response.remaining()) * nanosPerByte);
+        traffic.answered(response);
       }
     };
   }

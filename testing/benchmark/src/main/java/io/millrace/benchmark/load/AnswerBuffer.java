@@ -8,17 +8,19 @@ import java.nio.ByteBuffer;
 /// Collects what a connection receives and cuts it into answers. Keeps a partial answer in place.
 final class AnswerBuffer {
   private final ByteBuffer in;
+  private final ByteBuffer view;
   private int start;
 
-  /// Sees whole answers, which begin at `position` with their correlation id.
+  /// Receives each response, positioned after its correlation id.
   @FunctionalInterface
   interface Answers {
-    void answer(ByteBuffer in, int position, int size);
+    void answer(int correlationId, ByteBuffer response);
   }
 
   /// @param bytes more than the largest answer takes
   AnswerBuffer(int bytes) {
     this.in = CacheLines.allocate(bytes);
+    this.view = in.duplicate();
   }
 
   /// Reads what is there. Returns how many answers that completed.
@@ -49,7 +51,8 @@ final class AnswerBuffer {
       if (in.position() - start < Integer.BYTES + size) {
         break;
       }
-      answers.answer(in, start + Integer.BYTES, size);
+      view.limit(start + Integer.BYTES + size).position(start + Integer.BYTES);
+      answers.answer(view.getInt(), view);
       start += Integer.BYTES + size;
       count++;
     }

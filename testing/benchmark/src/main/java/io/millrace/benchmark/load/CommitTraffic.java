@@ -25,8 +25,8 @@ public final class CommitTraffic implements Traffic {
   }
 
   @Override
-  public void answered(ByteBuffer in, int position, int size) {
-    short error = CommitFrame.error(in, position);
+  public void answered(ByteBuffer response) {
+    short error = CommitFrame.error(response);
     if (error != 0) {
       throw new LoadException("OffsetCommit: " + Errors.forCode(error));
     }

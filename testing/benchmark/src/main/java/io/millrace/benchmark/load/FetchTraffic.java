@@ -1,8 +1,9 @@
 package io.millrace.benchmark.load;
 
 import io.millrace.benchmark.wire.Batch;
-import io.millrace.benchmark.wire.FetchAnswer;
 import io.millrace.benchmark.wire.FetchFrame;
+import io.millrace.benchmark.wire.Frames;
+import io.millrace.toolkit.load.wire.Responses;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,14 +16,13 @@ public final class FetchTraffic implements Traffic {
   public static final int RECEIVE_BYTES = (1 << 20) + (256 << 10);
 
   private final FetchFrame frame;
-  private final FetchAnswer answer = new FetchAnswer();
+  private final Responses responses = new Responses();
   private final Batch batch = new Batch();
   private final int[] partitions;
   private final Ledger end;
   private final Ledger read;
   private final boolean again;
   private final boolean checksums;
-  private ByteBuffer in = ByteBuffer.allocate(0);
   private int current;
   private long offset;
   private long bytes;
@@ -70,12 +70,11 @@ public final class FetchTraffic implements Traffic {
   }
 
   @Override
-  public void answered(ByteBuffer buffer, int position, int size) {
-    in = buffer;
+  public void answered(ByteBuffer response) {
     long before = offset;
-    answer.read(buffer, position, this::partition);
-    if (answer.error() != 0) {
-      throw new LoadException("Fetch: " + Errors.forCode(answer.error()));
+    responses.readFetch(response, Frames.FETCH_VERSION, this::partition);
+    if (responses.error() != Errors.NONE) {
+      throw new LoadException("Fetch: " + responses.error());
     }
     if (offset == before) {
       throw new LoadException(
@@ -84,14 +83,14 @@ public final class FetchTraffic implements Traffic {
     }
   }
 
-  private void partition(int partition, short error, long highWatermark, int from, int to) {
-    if (error != 0) {
+  private void partition(int partition, Errors error, long highWatermark, ByteBuffer records) {
+    if (error != Errors.NONE) {
       throw new LoadException(
           "Fetch of partition %d at offset %d: %s"
-              .formatted(partition, offset, Errors.forCode(error)));
+              .formatted(partition, offset, error));
     }
-    bytes += to - from;
-    batch.over(in, from, to);
+    bytes += records.remaining();
+    batch.over(records, records.position(), records.limit());
     while (batch.next()) {
       if (batch.baseOffset() != offset) {
         throw new LoadException(

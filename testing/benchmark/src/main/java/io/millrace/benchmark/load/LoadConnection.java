@@ -58,8 +58,8 @@ final class LoadConnection implements AnswerBuffer.Answers, AutoCloseable {
   }
 
   @Override
-  public void answer(ByteBuffer bytes, int position, int size) {
-    traffic.answered(bytes, position, size);
+  public void answer(int correlationId, ByteBuffer response) {
+    traffic.answered(response);
     latencyNanos.recordValue(System.nanoTime() - sentNanos[answered % depth]);
     answered++;
   }

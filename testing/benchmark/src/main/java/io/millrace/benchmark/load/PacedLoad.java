@@ -5,8 +5,8 @@ import io.millrace.benchmark.wire.Frames;
 import io.millrace.benchmark.wire.Link;
 import io.millrace.benchmark.wire.Payload;
 import io.millrace.benchmark.wire.PlainLink;
-import io.millrace.benchmark.wire.ProduceAnswer;
 import io.millrace.benchmark.wire.ProduceFrame;
+import io.millrace.toolkit.load.wire.Responses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ public final class PacedLoad implements AutoCloseable {
   private final List<SocketChannel> producers = new ArrayList<>();
   private final List<TailReader> consumers = new ArrayList<>();
   private final ProduceFrame frame;
-  private final ProduceAnswer answer = new ProduceAnswer();
+  private final Responses responses = new Responses();
   private final Ledger acknowledged;
 
   /// What a run saw.
@@ -120,7 +120,7 @@ public final class PacedLoad implements AutoCloseable {
       if (key.attachment() instanceof AnswerBuffer in) {
         in.receive(
             new PlainLink((SocketChannel) key.channel()),
-            (buffer, position, size) -> acknowledged(buffer, position, schedule, ackNanos));
+            (id, response) -> acknowledged(response, schedule.due(id), ackNanos));
       } else {
         ((TailReader) key.attachment()).receive();
       }
@@ -130,13 +130,13 @@ public final class PacedLoad implements AutoCloseable {
   }
 
   private void acknowledged(
-      ByteBuffer buffer, int position, Pacer.Schedule schedule, Histogram ackNanos) {
-    answer.read(buffer, position);
-    if (answer.error() != 0) {
-      throw new LoadException("Produce: " + Errors.forCode(answer.error()));
+      ByteBuffer response, long dueNanos, Histogram ackNanos) {
+    responses.readProduce(response, Frames.PRODUCE_VERSION);
+    if (responses.error() != Errors.NONE) {
+      throw new LoadException("Produce: " + responses.error());
     }
-    acknowledged.add(answer.partition(), answer.baseOffset(), payload.records());
-    ackNanos.recordValue(Math.max(0, System.nanoTime() - schedule.due(answer.correlationId())));
+    acknowledged.add(responses.producedPartition(), responses.baseOffset(), payload.records());
+    ackNanos.recordValue(Math.max(0, System.nanoTime() - dueNanos));
   }
 
   private static SocketChannel connect(InetSocketAddress address) throws IOException {

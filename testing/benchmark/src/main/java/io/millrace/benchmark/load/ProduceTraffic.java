@@ -1,8 +1,9 @@
 package io.millrace.benchmark.load;
 
+import io.millrace.benchmark.wire.Frames;
 import io.millrace.benchmark.wire.Payload;
-import io.millrace.benchmark.wire.ProduceAnswer;
 import io.millrace.benchmark.wire.ProduceFrame;
+import io.millrace.toolkit.load.wire.Responses;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +18,7 @@ public final class ProduceTraffic implements Traffic {
   private static final short ACKS_ALL = -1;
 
   private final ProduceFrame frame;
-  private final ProduceAnswer answer = new ProduceAnswer();
+  private final Responses responses = new Responses();
   private final Ledger acknowledged;
   private final int stride;
   private int partition;
@@ -50,13 +51,13 @@ public final class ProduceTraffic implements Traffic {
   }
 
   @Override
-  public void answered(ByteBuffer in, int position, int size) {
-    answer.read(in, position);
-    if (answer.error() != 0) {
+  public void answered(ByteBuffer response) {
+    responses.readProduce(response, Frames.PRODUCE_VERSION);
+    if (responses.error() != Errors.NONE) {
       throw new LoadException(
           "Produce to partition %d: %s"
-              .formatted(answer.partition(), Errors.forCode(answer.error())));
+              .formatted(responses.producedPartition(), responses.error()));
     }
-    acknowledged.add(answer.partition(), answer.baseOffset(), frame.payload().records());
+    acknowledged.add(responses.producedPartition(), responses.baseOffset(), frame.payload().records());
   }
 }

@@ -1,11 +1,12 @@
 package io.millrace.benchmark.load;
 
 import io.millrace.benchmark.wire.Batch;
-import io.millrace.benchmark.wire.FetchAnswer;
 import io.millrace.benchmark.wire.FetchFrame;
+import io.millrace.benchmark.wire.Frames;
 import io.millrace.benchmark.wire.Link;
 import io.millrace.benchmark.wire.Payload;
 import io.millrace.benchmark.wire.PlainLink;
+import io.millrace.toolkit.load.wire.Responses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -24,7 +25,7 @@ final class TailReader implements AutoCloseable {
   private final SocketChannel channel;
   private final Link link;
   private final FetchFrame frame;
-  private final FetchAnswer answer = new FetchAnswer();
+  private final Responses responses = new Responses();
   private final Batch batch = new Batch();
   private final AnswerBuffer answers;
   private final Payload payload;
@@ -32,7 +33,6 @@ final class TailReader implements AutoCloseable {
   private final long[] offsets;
   private final boolean[] moved;
   private Histogram nanos = new Histogram(DIGITS);
-  private ByteBuffer in = ByteBuffer.allocate(0);
   private int correlationId;
   private int sessionId;
   private int epoch;
@@ -83,23 +83,22 @@ final class TailReader implements AutoCloseable {
     }
   }
 
-  private void answered(ByteBuffer buffer, int position, int size) {
-    in = buffer;
-    answer.read(buffer, position, this::partition);
-    if (answer.error() != 0) {
-      throw new LoadException("Fetch: " + Errors.forCode(answer.error()));
+  private void answered(int id, ByteBuffer response) {
+    responses.readFetch(response, Frames.FETCH_VERSION, this::partition);
+    if (responses.error() != Errors.NONE) {
+      throw new LoadException("Fetch: " + responses.error());
     }
     epoch = sessionId == 0 ? 1 : epoch + 1;
-    sessionId = answer.sessionId();
+    sessionId = responses.sessionId();
   }
 
-  private void partition(int partition, short error, long highWatermark, int from, int to) {
-    if (error != 0) {
+  private void partition(int partition, Errors error, long highWatermark, ByteBuffer records) {
+    if (error != Errors.NONE) {
       throw new LoadException(
-          "Fetch of partition %d: %s".formatted(partition, Errors.forCode(error)));
+          "Fetch of partition %d: %s".formatted(partition, error));
     }
     long now = System.nanoTime();
-    batch.over(in, from, to);
+    batch.over(records, records.position(), records.limit());
     while (batch.next()) {
       if (batch.baseOffset() != offsets[partition]) {
         throw new LoadException(

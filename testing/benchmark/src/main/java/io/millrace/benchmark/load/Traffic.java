@@ -11,7 +11,7 @@ public interface Traffic {
   /// stay as they are until the next call, which comes after they are written or copied.
   @Nullable ByteBuffer next(int correlationId);
 
-  /// A whole answer, which begins at `position` with its correlation id. Throws [LoadException]
+  /// A whole response, positioned after its correlation id. Throws [LoadException]
   /// where the answer is not what the row needs.
-  void answered(ByteBuffer in, int position, int size);
+  void answered(ByteBuffer response);
 }

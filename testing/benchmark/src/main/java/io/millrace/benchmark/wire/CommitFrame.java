@@ -1,5 +1,6 @@
 package io.millrace.benchmark.wire;
 
+import io.millrace.toolkit.load.wire.Wire;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -53,21 +54,21 @@ public final class CommitFrame {
     return frame;
   }
 
-  /// The first error code in the answer that begins at `position` with its correlation id; 0 when
+  /// The first error code in a response that is positioned after its correlation id; 0 when
   /// every partition was committed.
-  public static short error(ByteBuffer in, int position) {
-    Bytes bytes = new Bytes().at(in, position).skip(Integer.BYTES).skipTags().skip(Integer.BYTES);
-    for (int topics = bytes.compactLength(); topics > 0; topics--) {
-      bytes.skip(2 * Long.BYTES);
-      for (int partitions = bytes.compactLength(); partitions > 0; partitions--) {
-        bytes.int32();
-        short error = bytes.int16();
+  public static short error(ByteBuffer in) {
+    Wire wire = new Wire().over(in, true).skipTags().skip(Integer.BYTES);
+    for (int topics = wire.length(); topics > 0; topics--) {
+      wire.skip(2 * Long.BYTES);
+      for (int partitions = wire.length(); partitions > 0; partitions--) {
+        wire.skip(Integer.BYTES);
+        short error = in.getShort();
         if (error != 0) {
           return error;
         }
-        bytes.skipTags();
+        wire.skipTags();
       }
-      bytes.skipTags();
+      wire.skipTags();
     }
     return 0;
   }

@@ -15,6 +15,9 @@ public final class Frames {
   /// Position of the correlation id in every frame: size, API key and version come before it.
   public static final int CORRELATION_POSITION = 8;
 
+  public static final short PRODUCE_VERSION = version(ApiKeys.PRODUCE);
+  public static final short FETCH_VERSION = version(ApiKeys.FETCH);
+
   private Frames() {}
 
   /// A frame in memory of its own outside of the heap, ready to be written, with correlation id 0.

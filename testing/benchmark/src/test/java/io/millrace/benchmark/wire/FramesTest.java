@@ -4,29 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.requests.ResponseHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -87,11 +82,11 @@ class FramesTest {
 
   @Test
   void theFirstErrorOfACommitIsFound() {
-    assertThat(CommitFrame.error(commitAnswer((short) 0, (short) 0), 3)).isZero();
-    assertThat(CommitFrame.error(commitAnswer((short) 0, (short) 14), 3)).isEqualTo((short) 14);
+    assertThat(CommitFrame.error(commitAnswer((short) 0, (short) 0))).isZero();
+    assertThat(CommitFrame.error(commitAnswer((short) 0, (short) 14))).isEqualTo((short) 14);
   }
 
-  /// Of one partition in each of two topics, at position 3.
+  /// Of one partition in each of two topics.
   private static ByteBuffer commitAnswer(short first, short second) {
     OffsetCommitResponseData body = new OffsetCommitResponseData();
     for (short error : new short[] {first, second}) {
@@ -108,7 +103,7 @@ class FramesTest {
             ApiKeys.OFFSET_COMMIT.responseHeaderVersion(version),
             body,
             version);
-    return ByteBuffer.allocate(3 + answer.remaining()).position(3).put(answer).rewind();
+    return answer.position(Integer.BYTES);
   }
 
   @Test
@@ -140,26 +135,6 @@ class FramesTest {
   }
 
   @Test
-  void readsAProduceAnswer() {
-    ProduceResponseData data = new ProduceResponseData();
-    data.responses()
-        .add(
-            new ProduceResponseData.TopicProduceResponse()
-                .setTopicId(TOPIC)
-                .setPartitionResponses(
-                    List.of(
-                        new ProduceResponseData.PartitionProduceResponse()
-                            .setIndex(3)
-                            .setErrorCode((short) 6)
-                            .setBaseOffset(1L << 40))));
-    ProduceAnswer answer = new ProduceAnswer().read(answer(ApiKeys.PRODUCE, PRODUCE, data), 0);
-    assertThat(answer.correlationId()).isEqualTo(9);
-    assertThat(answer.partition()).isEqualTo(3);
-    assertThat(answer.error()).isEqualTo((short) 6);
-    assertThat(answer.baseOffset()).isEqualTo(1L << 40);
-  }
-
-  @Test
   void aFetchFrameSaysWhatWasAskedFor() {
     FetchFrame frame = new FetchFrame(TOPIC, FetchFrame.Limits.MEBIBYTE);
     frame.begin(1, 2, 1).partition(0, 1).end(1);
@@ -183,56 +158,12 @@ class FramesTest {
     assertThat(fetch(frame.begin(7, 9, 0).end(4), 4).topics()).isEmpty();
   }
 
-  @Test
-  void readsAFetchAnswer() {
-    MemoryRecords records = Payload.random(100, 3).batch();
-    FetchResponseData data = new FetchResponseData().setSessionId(12);
-    data.responses()
-        .add(
-            new FetchResponseData.FetchableTopicResponse()
-                .setTopicId(TOPIC)
-                .setPartitions(
-                    List.of(
-                        partition(0)
-                            .setHighWatermark(17)
-                            .setAbortedTransactions(
-                                List.of(
-                                    new FetchResponseData.AbortedTransaction()
-                                        .setProducerId(1)
-                                        .setFirstOffset(2)))
-                            .setRecords(records),
-                        partition(1).setErrorCode((short) 1).setRecords(MemoryRecords.EMPTY))));
-    ByteBuffer bytes = answer(ApiKeys.FETCH, FETCH, data);
-    FetchAnswer answer = new FetchAnswer();
-    List<String> seen = new ArrayList<>();
-    answer.read(
-        bytes,
-        0,
-        (partition, error, highWatermark, from, to) ->
-            seen.add(partition + " " + error + " " + highWatermark + " " + (to - from)));
-    assertThat(answer.sessionId()).isEqualTo(12);
-    assertThat(answer.error()).isZero();
-    assertThat(seen).containsExactly("0 0 17 " + records.sizeInBytes(), "1 1 0 0");
-  }
-
-  private static FetchResponseData.PartitionData partition(int index) {
-    return new FetchResponseData.PartitionData().setPartitionIndex(index);
-  }
-
   private static FetchRequestData fetch(ByteBuffer frame, int correlationId) {
     assertThat(frame.getInt()).isEqualTo(frame.remaining());
     assertThat(RequestHeader.parse(frame).correlationId()).isEqualTo(correlationId);
     FetchRequestData request = new FetchRequestData(new ByteBufferAccessor(frame), FETCH);
     assertThat(frame.hasRemaining()).isFalse();
     return request;
-  }
-
-  private static ByteBuffer answer(ApiKeys api, short version, ApiMessage data) {
-    return RequestUtils.serialize(
-        new ResponseHeader(9, api.responseHeaderVersion(version)).data(),
-        api.responseHeaderVersion(version),
-        data,
-        version);
   }
 
   private static int position(ByteBuffer frame, Payload payload) {

@@ -14,6 +14,7 @@ public final class Responses {
   private final Wire wire = new Wire();
   private Errors error = Errors.NONE;
   private int throttleMs;
+  private int producedPartition;
   private long baseOffset;
   private int sessionId;
 
@@ -39,7 +40,7 @@ public final class Responses {
     if (wire.length() != 1 || skipTopic(version).length() != 1) {
       throw new IllegalArgumentException("a Produce response without exactly one partition");
     }
-    wire.skip(Integer.BYTES); // partition
+    producedPartition = in.getInt();
     error = errorOf(in.getShort());
     baseOffset = in.getLong();
     wire.skip(version >= 5 ? 2 * Long.BYTES : Long.BYTES); // append time, log start offset
@@ -101,6 +102,10 @@ public final class Responses {
 
   public int throttleMs() {
     return throttleMs;
+  }
+
+  public int producedPartition() {
+    return producedPartition;
   }
 
   public long baseOffset() {

@@ -80,6 +80,7 @@ class WireTest {
     var partition =
         new ProduceResponseData.PartitionProduceResponse()
             .setErrorCode(Errors.INVALID_RECORD.code())
+            .setIndex(3)
             .setBaseOffset(41)
             .setErrorMessage("message")
             .setRecordErrors(List.of(new ProduceResponseData.BatchIndexAndErrorMessage()));
@@ -95,6 +96,7 @@ class WireTest {
                 .setPartitionResponses(List.of(partition)));
     responses.readProduce(encode(response, version), version);
     assertThat(responses.error()).isEqualTo(Errors.INVALID_RECORD);
+    assertThat(responses.producedPartition()).isEqualTo(3);
     assertThat(responses.baseOffset()).isEqualTo(41);
     assertThat(responses.throttleMs()).isEqualTo(250);
   }
@@ -130,13 +132,14 @@ class WireTest {
             .setPartitions(List.of(failed, filled));
     var response = new FetchResponseData().setThrottleTimeMs(250).setResponses(List.of(topic));
     responses.readFetch(
-        encode(response, version),
+        encode(response.setSessionId(version >= 7 ? 12 : 0), version),
         version,
         (partition, error, highWatermark, records) -> {
           read.add(partition + " " + error + " " + highWatermark);
           batches.read(records, 0, receiver);
         });
     assertThat(read).containsExactly("0 NOT_LEADER_OR_FOLLOWER 0", "2 NONE 30", "record 0");
+    assertThat(responses.sessionId()).isEqualTo(version >= 7 ? 12 : 0);
     assertThat(responses.throttleMs()).isEqualTo(250);
   }
 
