@@ -1,5 +1,6 @@
 package io.millrace.benchmark.busy;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
@@ -20,12 +21,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
@@ -119,7 +118,7 @@ public final class CompactionRow implements Row {
 
   private static String readBack(Topic topic, Map<String, Object> config) {
     try (var consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        new JavaClient(config).consumer()) {
       consumer.assign(
           IntStream.range(0, PARTITIONS)
               .mapToObj(i -> new TopicPartition(topic.name(), i))

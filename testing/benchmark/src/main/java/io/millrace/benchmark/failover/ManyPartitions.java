@@ -1,5 +1,6 @@
 package io.millrace.benchmark.failover;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -8,10 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Very many partitions, in as many topics as a controller needs to make them in single requests, a
 /// record in each. Used by one thread.
@@ -56,19 +55,9 @@ final class ManyPartitions implements AutoCloseable {
 
   /// Writes a record to each.
   void fill() {
-    Map<String, Object> settings =
-        Map.of(
-            "bootstrap.servers",
-            bootstrap,
-            "acks",
-            "all",
-            "linger.ms",
-            50,
-            "enable.metrics.push",
-            false);
     byte[] value = "a record".getBytes(StandardCharsets.UTF_8);
     try (var producer =
-        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        JavaClient.of(bootstrap).with("acks", "all").with("linger.ms", 50).with("enable.metrics.push", false).producer()) {
       List<Future<RecordMetadata>> sent = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         sent.add(producer.send(new ProducerRecord<>(topic(i), i % TOPIC_PARTITIONS, null, value)));

@@ -1,15 +1,14 @@
 package io.millrace.benchmark.failover;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Reads a topic's partitions from where it stopped the last time, and notes in their books what is
 /// there.
@@ -27,18 +26,7 @@ final class PartitionReader implements AutoCloseable {
     this.partitions =
         IntStream.range(0, books.size()).mapToObj(i -> new TopicPartition(topic, i)).toList();
     this.consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers", bootstrap,
-                "client.id", "failover-reader",
-                "auto.offset.reset", "none",
-                "retry.backoff.ms", "20",
-                "reconnect.backoff.ms", "20",
-                "reconnect.backoff.max.ms", "100",
-                "enable.auto.commit", "false",
-                "enable.metrics.push", "false"),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer());
+        JavaClient.of(bootstrap).with("client.id", "failover-reader").with("auto.offset.reset", "none").with("retry.backoff.ms", "20").with("reconnect.backoff.ms", "20").with("reconnect.backoff.max.ms", "100").with("enable.auto.commit", "false").with("enable.metrics.push", "false").consumer();
   }
 
   /// Reads until everything that is acknowledged when this is called has been read.

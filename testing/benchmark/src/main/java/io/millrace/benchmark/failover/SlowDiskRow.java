@@ -3,6 +3,7 @@ package io.millrace.benchmark.failover;
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FaultyDisk;
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.report.Measurement;
@@ -19,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// The write latency on a healthy disk, while the node's other disk is slow and has the only copy.
 public final class SlowDiskRow extends ClusterRow {
@@ -53,10 +53,7 @@ public final class SlowDiskRow extends ClusterRow {
     OtherWork otherWork = OtherWork.since(cluster.pids());
     try (var _ = new SteadyProducer(cluster.bootstrap(), TOPIC, 1 - healthy, book);
         var producer =
-            new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", "0"),
-                new ByteArraySerializer(),
-                new ByteArraySerializer())) {
+            JavaClient.of(cluster.bootstrap()).with("linger.ms", "0").producer()) {
       write(producer, healthy);
       disk.inject("none", DELAY, slow); // Both phases pay for the library's checks.
       double calmMs = p99Ms(producer, healthy);

@@ -1,12 +1,11 @@
 package io.millrace.benchmark.failover;
 
+import io.millrace.benchmark.load.JavaClient;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// A Java producer with a thread of its own that sends to one partition at a steady rate whatever
@@ -29,23 +28,7 @@ final class SteadyProducer implements AutoCloseable {
     this.partition = partition;
     this.book = book;
     this.producer =
-        new KafkaProducer<>(
-            Map.ofEntries(
-                Map.entry("bootstrap.servers", bootstrap),
-                Map.entry("client.id", "failover-" + partition),
-                Map.entry("acks", "all"),
-                Map.entry("enable.idempotence", "true"),
-                Map.entry("linger.ms", "0"),
-                Map.entry("retry.backoff.ms", "20"),
-                Map.entry("retry.backoff.max.ms", "100"),
-                Map.entry("reconnect.backoff.ms", "20"),
-                Map.entry("reconnect.backoff.max.ms", "100"),
-                Map.entry("request.timeout.ms", "1000"),
-                Map.entry("socket.connection.setup.timeout.ms", "500"),
-                Map.entry("delivery.timeout.ms", "120000"),
-                Map.entry("enable.metrics.push", "false")),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        JavaClient.of(bootstrap).with("client.id", "failover-" + partition).with("acks", "all").with("enable.idempotence", "true").with("linger.ms", "0").with("retry.backoff.ms", "20").with("retry.backoff.max.ms", "100").with("reconnect.backoff.ms", "20").with("reconnect.backoff.max.ms", "100").with("request.timeout.ms", "1000").with("socket.connection.setup.timeout.ms", "500").with("delivery.timeout.ms", "120000").with("enable.metrics.push", "false").producer();
     this.thread = Thread.ofPlatform().daemon().name("produce-" + partition).start(this::produce);
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.benchmark.hostile;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Neighbours;
 import io.millrace.benchmark.row.Topic;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A Java producer that sends as much as it may, which its quota says.
 public final class GreedyProducer implements Neighbours {
@@ -33,24 +33,7 @@ public final class GreedyProducer implements Neighbours {
   private GreedyProducer(String bootstrap, String topic) {
     this.topic = topic;
     this.producer =
-        new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "client.id",
-                CLIENT,
-                "acks",
-                "1",
-                "batch.size",
-                "65536",
-                "linger.ms",
-                "5",
-                "delivery.timeout.ms",
-                "600000",
-                "enable.metrics.push",
-                "false"),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        JavaClient.of(bootstrap).with("client.id", CLIENT).with("acks", "1").with("batch.size", "65536").with("linger.ms", "5").with("delivery.timeout.ms", "600000").with("enable.metrics.push", "false").producer();
     this.thread = Thread.ofPlatform().daemon().name(CLIENT).start(this::produce);
   }
 

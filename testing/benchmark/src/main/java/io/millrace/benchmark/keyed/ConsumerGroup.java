@@ -1,6 +1,7 @@
 package io.millrace.benchmark.keyed;
 
 import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.LoadException;
 import java.time.Duration;
@@ -14,9 +15,7 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// Java consumers that share a topic, one thread each, and record end-to-end latencies.
@@ -74,7 +73,7 @@ final class ConsumerGroup implements AutoCloseable {
 
   private void consume(Map<String, Object> settings, int member) {
     try (var consumer =
-        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        new JavaClient(settings).consumer()) {
       if (settings.containsKey("group.id")) {
         consumer.subscribe(List.of(topic));
       } else {

@@ -1,6 +1,7 @@
 package io.millrace.benchmark.keyed;
 
 import io.millrace.benchmark.broker.BrokerCluster;
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.LoadException;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// Java producers of records with random keys. Each value starts with the time at which it was due,
@@ -46,7 +46,7 @@ final class KeyedProducers implements AutoCloseable {
     settings.put("metrics.sample.window.ms", 4_000);
     for (int i = 0; i < load.clients(); i++) {
       producers.add(
-          new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+          new JavaClient(settings).producer());
     }
   }
 

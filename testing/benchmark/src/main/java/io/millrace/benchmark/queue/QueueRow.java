@@ -6,6 +6,7 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.failover.ClusterRow;
 import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.proc.ClusterMeter;
 import io.millrace.benchmark.proc.Usage;
@@ -27,11 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Workers on one partition of a new single node. Each run uses new groups.
 public final class QueueRow extends ClusterRow {
@@ -85,10 +84,7 @@ public final class QueueRow extends ClusterRow {
             trial.on(cluster.node(1)), trial.row(), 1);
     topics.put(trial.broker(), topic);
     try (var producer =
-        new KafkaProducer<>(
-            Map.of("bootstrap.servers", cluster.bootstrap()),
-            new ByteArraySerializer(),
-            new ByteArraySerializer())) {
+        JavaClient.of(cluster.bootstrap()).producer()) {
       LongStream.range(0, records(trial))
           .forEach(_ -> producer.send(new ProducerRecord<>(topic.name(), new byte[RECORD_BYTES])));
     }

@@ -1,16 +1,15 @@
 package io.millrace.benchmark.replicated;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.LoadException;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// A Java producer of stamped records, `acks=all` and idempotent, which goes round the partitions.
@@ -47,28 +46,7 @@ final class Flow implements AutoCloseable {
     this.gaps = new AckGaps(acknowledged.partitions());
     new Random(1).nextBytes(value);
     this.producer =
-        new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "acks",
-                "all",
-                "enable.idempotence",
-                "true",
-                "linger.ms",
-                Integer.toString(lingerMs),
-                "batch.size",
-                Integer.toString(batchBytes),
-                "buffer.memory",
-                Long.toString(bufferBytes),
-                "retry.backoff.ms",
-                "20",
-                "reconnect.backoff.ms",
-                "20",
-                "enable.metrics.push",
-                "false"),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        JavaClient.of(bootstrap).with("acks", "all").with("enable.idempotence", "true").with("linger.ms", lingerMs).with("batch.size", batchBytes).with("buffer.memory", bufferBytes).with("retry.backoff.ms", "20").with("reconnect.backoff.ms", "20").with("enable.metrics.push", "false").producer();
   }
 
   /// From now on, records the nanoseconds from each record's due time to its acknowledgement.

@@ -1,17 +1,16 @@
 package io.millrace.benchmark.replicated;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.LoadException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// A Java consumer of all partitions from their beginning, on a thread of its own, which notes what
@@ -59,14 +58,7 @@ final class TailConsumer implements AutoCloseable {
 
   private void consume() {
     try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers", bootstrap,
-                "auto.offset.reset", "earliest",
-                "enable.auto.commit", "false",
-                "enable.metrics.push", "false"),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer())) {
+        JavaClient.of(bootstrap).with("auto.offset.reset", "earliest").with("enable.auto.commit", "false").with("enable.metrics.push", "false").consumer()) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       while (read.records() < wanted) {

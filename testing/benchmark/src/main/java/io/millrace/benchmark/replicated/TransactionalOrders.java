@@ -1,11 +1,11 @@
 package io.millrace.benchmark.replicated;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.Outcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
@@ -15,8 +15,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Writes numbered orders to an output topic in transactions, and verifies that each arrived once.
 final class TransactionalOrders implements AutoCloseable {
@@ -33,30 +31,9 @@ final class TransactionalOrders implements AutoCloseable {
   TransactionalOrders(String bootstrap, String output) {
     this.output = output;
     producer =
-        new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers", bootstrap,
-                "transactional.id", output,
-                "batch.size", 256 << 10),
-            new ByteArraySerializer(),
-            new ByteArraySerializer());
+        JavaClient.of(bootstrap).with("transactional.id", output).with("batch.size", 256 << 10).producer();
     consumer =
-        new KafkaConsumer<>(
-            Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "group.id",
-                output,
-                "enable.auto.commit",
-                false,
-                "auto.offset.reset",
-                "earliest",
-                "isolation.level",
-                "read_committed",
-                "max.poll.records",
-                5_000),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer());
+        JavaClient.of(bootstrap).with("group.id", output).with("enable.auto.commit", false).with("auto.offset.reset", "earliest").with("isolation.level", "read_committed").with("max.poll.records", 5_000).consumer();
     producer.initTransactions();
   }
 

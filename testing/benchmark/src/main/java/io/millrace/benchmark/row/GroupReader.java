@@ -1,20 +1,18 @@
 package io.millrace.benchmark.row;
 
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// A Java consumer, alone in its group, on a thread of its own. Waits with everything paused until
@@ -76,8 +74,7 @@ final class GroupReader {
 
   private void consume() {
     try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            properties(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        JavaClient.of(topic.address().getHostString() + ":" + topic.address().getPort()).with("group.id", group).with("auto.offset.reset", "earliest").consumer()) {
       consumer.subscribe(List.of(topic.name()), new PauseAtFirst(consumer));
       while (consumer.assignment().size() < topic.partitions() && !closed) {
         consumer.poll(POLL);
@@ -117,15 +114,5 @@ final class GroupReader {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
-  }
-
-  private Properties properties() {
-    Properties properties = new Properties();
-    properties.put(
-        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-        topic.address().getHostString() + ":" + topic.address().getPort());
-    properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-    properties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-    return properties;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.benchmark.tier;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -19,11 +20,9 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -102,8 +101,7 @@ public final class CatalogRow extends TierRow {
     RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     long nowMs = System.currentTimeMillis();
     try (var producer =
-        new KafkaProducer<>(
-            settings(topic), new ByteArraySerializer(), new ByteArraySerializer())) {
+        new JavaClient(settings(topic)).producer()) {
       for (int partition = 0; partition < PARTITIONS; partition++) {
         TopicIdPartition of = new TopicIdPartition(topic.id(), partition, TOPIC);
         for (long offset = 0; offset < SEGMENTS_EACH; offset++) {
