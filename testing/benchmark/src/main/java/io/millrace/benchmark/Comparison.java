@@ -136,7 +136,9 @@ final class Comparison {
         attempt(
             row,
             List.of(seat),
-            () -> new WarmUp(options.maxWarmUpSeconds()).run(row.runner(), () -> trial(row, seat.broker())));
+            () ->
+                new WarmUp(options.maxWarmUpSeconds())
+                    .run(row.runner(), () -> trial(row, seat.broker())));
       }
     }
     // One run of a long row cannot tell two builds apart.
@@ -187,7 +189,8 @@ final class Comparison {
         });
   }
 
-  private void measureTogether(RowSpec row, LoadRow load, List<Seat> seats, String round) throws IOException {
+  private void measureTogether(RowSpec row, LoadRow load, List<Seat> seats, String round)
+      throws IOException {
     stage(row, seats.getFirst().broker());
     attempt(
         row,

@@ -42,7 +42,8 @@ public final class CompactionRow implements Row {
   @Override
   public Measurement run(Trial trial) throws IOException {
     Topic topic =
-        Topic.create(trial, trial.row(), PARTITIONS, Map.of("segment.ms", String.valueOf(SEGMENT_MS)));
+        Topic.create(
+            trial, trial.row(), PARTITIONS, Map.of("segment.ms", String.valueOf(SEGMENT_MS)));
     Map<String, Object> config =
         Map.of(
             "bootstrap.servers", topic.address().getHostString() + ":" + topic.address().getPort());
@@ -117,8 +118,7 @@ public final class CompactionRow implements Row {
   }
 
   private static String readBack(Topic topic, Map<String, Object> config) {
-    try (var consumer =
-        new JavaClient(config).consumer()) {
+    try (var consumer = new JavaClient(config).consumer()) {
       consumer.assign(
           IntStream.range(0, PARTITIONS)
               .mapToObj(i -> new TopicPartition(topic.name(), i))

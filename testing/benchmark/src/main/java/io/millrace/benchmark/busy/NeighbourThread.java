@@ -1,8 +1,7 @@
 package io.millrace.benchmark.busy;
 
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /// The thread that drives the neighbours' connections. Its failure fails the run.
 final class NeighbourThread {
@@ -26,10 +25,6 @@ final class NeighbourThread {
   /// Waits for the current round.
   void stop() {
     stopped = true;
-    try {
-      work.join();
-    } catch (CompletionException e) {
-      throw new LoadException("the " + name + " have failed", e.getCause());
-    }
+    Waits.await(work, "the " + name + " have failed");
   }
 }

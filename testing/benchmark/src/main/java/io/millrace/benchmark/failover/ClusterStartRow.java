@@ -3,6 +3,7 @@ package io.millrace.benchmark.failover;
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.proc.ProcStat;
 import io.millrace.benchmark.proc.ProcessSnapshot;
@@ -55,7 +56,7 @@ public final class ClusterStartRow extends ClusterRow {
     partitions.create();
     awaitInSync(cluster, partitions.count(), System.nanoTime());
     partitions.fill();
-    Topology.pause(CALM);
+    Waits.sleep(CALM);
   }
 
   @Override
@@ -77,7 +78,7 @@ public final class ClusterStartRow extends ClusterRow {
     List<ProcessSnapshot> nodes = cluster.pids().stream().map(ProcessSnapshot::of).toList();
     double foreign = otherWork.share(cluster.pids());
     partitions.check();
-    Topology.pause(CALM);
+    Waits.sleep(CALM);
     Map<Metric, Double> values = new EnumMap<>(Metric.class);
     values.put(Metric.STOP_SECONDS, stopSeconds);
     values.put(Metric.METADATA_SECONDS, led);
@@ -123,11 +124,11 @@ public final class ClusterStartRow extends ClusterRow {
           if (led > 0 && all.stream().allMatch(p -> p.isrNodes().size() == NODES)) {
             return led;
           }
-          Topology.pause(LOOK);
+          Waits.sleep(LOOK);
         }
       } catch (IOException _) {
         // Not listening yet, or closing what it cannot serve yet.
-        Topology.pause(LOOK);
+        Waits.sleep(LOOK);
       }
     }
     throw new LoadException("not every replica is in sync");

@@ -1,13 +1,12 @@
 package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.load.JavaClient;
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -57,20 +56,17 @@ final class ManyPartitions implements AutoCloseable {
   void fill() {
     byte[] value = "a record".getBytes(StandardCharsets.UTF_8);
     try (var producer =
-        JavaClient.of(bootstrap).with("acks", "all").with("linger.ms", 50).with("enable.metrics.push", false).producer()) {
+        JavaClient.of(bootstrap)
+            .with("acks", "all")
+            .with("linger.ms", 50)
+            .with("enable.metrics.push", false)
+            .producer()) {
       List<Future<RecordMetadata>> sent = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         sent.add(producer.send(new ProducerRecord<>(topic(i), i % TOPIC_PARTITIONS, null, value)));
       }
       producer.flush();
-      for (Future<RecordMetadata> record : sent) {
-        record.get();
-      }
-    } catch (ExecutionException e) {
-      throw new LoadException("a record was refused", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LoadException("interrupted", e);
+      sent.forEach(record -> Waits.await(record, "a record was refused"));
     }
   }
 

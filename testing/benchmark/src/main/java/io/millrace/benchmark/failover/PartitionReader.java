@@ -26,7 +26,15 @@ final class PartitionReader implements AutoCloseable {
     this.partitions =
         IntStream.range(0, books.size()).mapToObj(i -> new TopicPartition(topic, i)).toList();
     this.consumer =
-        JavaClient.of(bootstrap).with("client.id", "failover-reader").with("auto.offset.reset", "none").with("retry.backoff.ms", "20").with("reconnect.backoff.ms", "20").with("reconnect.backoff.max.ms", "100").with("enable.auto.commit", "false").with("enable.metrics.push", "false").consumer();
+        JavaClient.of(bootstrap)
+            .with("client.id", "failover-reader")
+            .with("auto.offset.reset", "none")
+            .with("retry.backoff.ms", "20")
+            .with("reconnect.backoff.ms", "20")
+            .with("reconnect.backoff.max.ms", "100")
+            .with("enable.auto.commit", "false")
+            .with("enable.metrics.push", "false")
+            .consumer();
   }
 
   /// Reads until everything that is acknowledged when this is called has been read.

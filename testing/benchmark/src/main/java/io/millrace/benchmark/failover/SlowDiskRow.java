@@ -4,7 +4,7 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FaultyDisk;
 import io.millrace.benchmark.load.JavaClient;
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -52,13 +51,12 @@ public final class SlowDiskRow extends ClusterRow {
     var book = new AckBook(1 - healthy, System.nanoTime());
     OtherWork otherWork = OtherWork.since(cluster.pids());
     try (var _ = new SteadyProducer(cluster.bootstrap(), TOPIC, 1 - healthy, book);
-        var producer =
-            JavaClient.of(cluster.bootstrap()).with("linger.ms", "0").producer()) {
+        var producer = JavaClient.of(cluster.bootstrap()).with("linger.ms", "0").producer()) {
       write(producer, healthy);
       disk.inject("none", DELAY, slow); // Both phases pay for the library's checks.
       double calmMs = p99Ms(producer, healthy);
       disk.inject("all", DELAY, slow);
-      Topology.pause(Duration.ofSeconds(1));
+      Waits.sleep(Duration.ofSeconds(1));
       long before = book.lastOffset();
       double besideMs = p99Ms(producer, healthy);
       return new Measurement(
@@ -84,10 +82,8 @@ public final class SlowDiskRow extends ClusterRow {
   }
 
   private static void write(KafkaProducer<byte[], byte[]> producer, int partition) {
-    try {
-      producer.send(new ProducerRecord<>(TOPIC, partition, null, new byte[100])).get();
-    } catch (ExecutionException | InterruptedException e) {
-      throw new LoadException("a write to the healthy disk has failed", e);
-    }
+    Waits.await(
+        producer.send(new ProducerRecord<>(TOPIC, partition, null, new byte[100])),
+        "a write to the healthy disk has failed");
   }
 }

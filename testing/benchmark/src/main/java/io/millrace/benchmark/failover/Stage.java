@@ -4,6 +4,7 @@ import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FaultyDisk;
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class Stage implements AutoCloseable {
     topology.electPreferred();
     topology.awaitEach("preferred leaders", state -> state.leader() > 0);
     awaitAcknowledgements();
-    Topology.pause(CALM);
+    Waits.sleep(CALM);
   }
 
   /// Leaves the machine to another cluster until [#makeWhole].
@@ -112,7 +113,7 @@ final class Stage implements AutoCloseable {
     disk.inject(fault, Duration.ZERO, node.logDirectory());
     long deadline = System.nanoTime() + limit.toNanos();
     try {
-      Topology.pause(CALM);
+      Waits.sleep(CALM);
       long since = System.nanoTime();
       Topology.awaitTrue(
           "writes to resume",
@@ -162,7 +163,7 @@ final class Stage implements AutoCloseable {
         "the others to take over from node " + id,
         state -> state.leader() > 0 && state.leader() != id && !state.isr().contains(id));
     awaitAcknowledgements();
-    Topology.pause(CALM);
+    Waits.sleep(CALM);
   }
 
   private void awaitWhole() {

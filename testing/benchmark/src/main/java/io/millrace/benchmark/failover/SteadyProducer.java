@@ -28,7 +28,20 @@ final class SteadyProducer implements AutoCloseable {
     this.partition = partition;
     this.book = book;
     this.producer =
-        JavaClient.of(bootstrap).with("client.id", "failover-" + partition).with("acks", "all").with("enable.idempotence", "true").with("linger.ms", "0").with("retry.backoff.ms", "20").with("retry.backoff.max.ms", "100").with("reconnect.backoff.ms", "20").with("reconnect.backoff.max.ms", "100").with("request.timeout.ms", "1000").with("socket.connection.setup.timeout.ms", "500").with("delivery.timeout.ms", "120000").with("enable.metrics.push", "false").producer();
+        JavaClient.of(bootstrap)
+            .with("client.id", "failover-" + partition)
+            .with("acks", "all")
+            .with("enable.idempotence", "true")
+            .with("linger.ms", "0")
+            .with("retry.backoff.ms", "20")
+            .with("retry.backoff.max.ms", "100")
+            .with("reconnect.backoff.ms", "20")
+            .with("reconnect.backoff.max.ms", "100")
+            .with("request.timeout.ms", "1000")
+            .with("socket.connection.setup.timeout.ms", "500")
+            .with("delivery.timeout.ms", "120000")
+            .with("enable.metrics.push", "false")
+            .producer();
     this.thread = Thread.ofPlatform().daemon().name("produce-" + partition).start(this::produce);
   }
 

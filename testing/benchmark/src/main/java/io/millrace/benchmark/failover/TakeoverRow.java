@@ -3,6 +3,7 @@ package io.millrace.benchmark.failover;
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -60,7 +61,7 @@ public final class TakeoverRow extends ClusterRow {
     topology.awaitEach("full ISR", state -> state.isr().size() == NODES);
     topology.electPreferred();
     topology.awaitEach("the preferred leader", state -> state.leader() == victim);
-    Topology.pause(CALM);
+    Waits.sleep(CALM);
     BrokerCluster cluster = cluster(trial);
     OtherWork otherWork = OtherWork.since(cluster.pids());
     long begin = System.nanoTime();
@@ -85,7 +86,7 @@ public final class TakeoverRow extends ClusterRow {
         if (System.nanoTime() - deadline > 0) {
           throw new LoadException("not every partition is led again");
         }
-        Topology.pause(LOOK);
+        Waits.sleep(LOOK);
       }
     }
   }

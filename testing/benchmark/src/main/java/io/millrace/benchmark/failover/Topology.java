@@ -1,6 +1,7 @@
 package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -195,7 +196,7 @@ public final class Topology implements AutoCloseable {
     await(
         "all replicas in sync",
         () -> {
-          pause(interval);
+          Waits.sleep(interval);
           return partitions().stream().allMatch(state -> state.isr().size() == replicas);
         });
   }
@@ -253,18 +254,9 @@ public final class Topology implements AutoCloseable {
       } catch (IntermittentException e) {
         last = e;
       }
-      pause(Duration.ofMillis(LOOK_MS));
+      Waits.sleep(Duration.ofMillis(LOOK_MS));
     }
     throw new LoadException("waited in vain for " + what, last);
-  }
-
-  public static void pause(Duration time) {
-    try {
-      TimeUnit.NANOSECONDS.sleep(time.toNanos());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LoadException("interrupted", e);
-    }
   }
 
   private static <T> T get(KafkaFuture<T> future) throws IntermittentException {

@@ -138,7 +138,8 @@ public final class FleetRow extends ClusterRow {
   }
 
   private Step note(Trial trial, Step step) {
-    System.err.printf("bench: %-13s %-9s %s%n", trial.row(), trial.broker().name(), step.description());
+    System.err.printf(
+        "bench: %-13s %-9s %s%n", trial.row(), trial.broker().name(), step.description());
     return step;
   }
 

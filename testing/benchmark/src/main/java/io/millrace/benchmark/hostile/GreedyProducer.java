@@ -1,21 +1,19 @@
 package io.millrace.benchmark.hostile;
 
 import io.millrace.benchmark.load.JavaClient;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Neighbours;
 import io.millrace.benchmark.row.Topic;
 import io.millrace.benchmark.row.Trial;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
@@ -33,28 +31,25 @@ public final class GreedyProducer implements Neighbours {
   private GreedyProducer(String bootstrap, String topic) {
     this.topic = topic;
     this.producer =
-        JavaClient.of(bootstrap).with("client.id", CLIENT).with("acks", "1").with("batch.size", "65536").with("linger.ms", "5").with("delivery.timeout.ms", "600000").with("enable.metrics.push", "false").producer();
+        JavaClient.of(bootstrap)
+            .with("client.id", CLIENT)
+            .with("acks", "1")
+            .with("batch.size", "65536")
+            .with("linger.ms", "5")
+            .with("delivery.timeout.ms", "600000")
+            .with("enable.metrics.push", "false")
+            .producer();
     this.thread = Thread.ofPlatform().daemon().name(CLIENT).start(this::produce);
   }
 
   /// Sets the quota and begins.
-  public static GreedyProducer at(Trial trial, Topic topic) throws IOException {
+  public static GreedyProducer at(Trial trial, Topic topic) {
     String bootstrap = "127.0.0.1:" + trial.broker().address().getPort();
     ClientQuotaEntity client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, CLIENT));
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-      admin
-          .alterClientQuotas(
-              List.of(
-                  new ClientQuotaAlteration(
-                      client,
-                      List.of(
-                          new ClientQuotaAlteration.Op("producer_byte_rate", BYTES_PER_SECOND)))))
-          .all()
-          .get();
-    } catch (ExecutionException e) {
-      throw new IOException("the quota was not set", e);
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
+      var rate = new ClientQuotaAlteration.Op("producer_byte_rate", BYTES_PER_SECOND);
+      var quota = new ClientQuotaAlteration(client, List.of(rate));
+      Waits.await(admin.alterClientQuotas(List.of(quota)).all(), "the quota was not set");
     }
     return new GreedyProducer(bootstrap, topic.name());
   }

@@ -72,8 +72,7 @@ final class ConsumerGroup implements AutoCloseable {
   }
 
   private void consume(Map<String, Object> settings, int member) {
-    try (var consumer =
-        new JavaClient(settings).consumer()) {
+    try (var consumer = new JavaClient(settings).consumer()) {
       if (settings.containsKey("group.id")) {
         consumer.subscribe(List.of(topic));
       } else {

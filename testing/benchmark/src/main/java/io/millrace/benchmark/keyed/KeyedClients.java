@@ -5,6 +5,7 @@ import io.millrace.benchmark.failover.Topology;
 import io.millrace.benchmark.load.Ledger;
 import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.SteadyLoad;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
@@ -88,7 +89,7 @@ public final class KeyedClients implements SteadyLoad {
       Histogram second;
       do {
         dueNanos += TimeUnit.SECONDS.toNanos(1);
-        Topology.pause(Duration.ofNanos(dueNanos - System.nanoTime()));
+        Waits.sleep(Duration.ofNanos(dueNanos - System.nanoTime()));
         second = latencies.getIntervalHistogram();
       } while (!sent.isDone() && !isLast.test(p99Ms(second)));
     } finally {

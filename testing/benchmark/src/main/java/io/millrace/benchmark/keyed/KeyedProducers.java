@@ -45,8 +45,7 @@ final class KeyedProducers implements AutoCloseable {
     // The averages of the batch and request sizes then cover about one run.
     settings.put("metrics.sample.window.ms", 4_000);
     for (int i = 0; i < load.clients(); i++) {
-      producers.add(
-          new JavaClient(settings).producer());
+      producers.add(new JavaClient(settings).producer());
     }
   }
 

@@ -35,7 +35,9 @@ public final class LinkMemoryRow extends LinkRow {
           Filled.withOneEach(
               pair.trial,
               Topic.create(
-                  pair.trial, pair.trial.row() + i, pair.trial.scale().clusterPartitions() / TOPICS)));
+                  pair.trial,
+                  pair.trial.row() + i,
+                  pair.trial.scale().clusterPartitions() / TOPICS)));
     }
     double ordinary = settledMegabytes(pair, pair.source);
     pair.links.apply(LinkOperations.CREATE, LinkSpec.of(pair.trial.row(), "source", List.of()));

@@ -86,8 +86,7 @@ public final class FetchTraffic implements Traffic {
   private void partition(int partition, Errors error, long highWatermark, ByteBuffer records) {
     if (error != Errors.NONE) {
       throw new LoadException(
-          "Fetch of partition %d at offset %d: %s"
-              .formatted(partition, offset, error));
+          "Fetch of partition %d at offset %d: %s".formatted(partition, offset, error));
     }
     bytes += records.remaining();
     batch.over(records, records.position(), records.limit());

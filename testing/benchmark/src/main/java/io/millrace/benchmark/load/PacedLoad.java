@@ -129,8 +129,7 @@ public final class PacedLoad implements AutoCloseable {
     }
   }
 
-  private void acknowledged(
-      ByteBuffer response, long dueNanos, Histogram ackNanos) {
+  private void acknowledged(ByteBuffer response, long dueNanos, Histogram ackNanos) {
     responses.readProduce(response, Frames.PRODUCE_VERSION);
     if (responses.error() != Errors.NONE) {
       throw new LoadException("Produce: " + responses.error());

@@ -58,6 +58,7 @@ public final class ProduceTraffic implements Traffic {
           "Produce to partition %d: %s"
               .formatted(responses.producedPartition(), responses.error()));
     }
-    acknowledged.add(responses.producedPartition(), responses.baseOffset(), frame.payload().records());
+    acknowledged.add(
+        responses.producedPartition(), responses.baseOffset(), frame.payload().records());
   }
 }

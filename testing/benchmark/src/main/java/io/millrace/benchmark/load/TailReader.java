@@ -94,8 +94,7 @@ final class TailReader implements AutoCloseable {
 
   private void partition(int partition, Errors error, long highWatermark, ByteBuffer records) {
     if (error != Errors.NONE) {
-      throw new LoadException(
-          "Fetch of partition %d: %s".formatted(partition, error));
+      throw new LoadException("Fetch of partition %d: %s".formatted(partition, error));
     }
     long now = System.nanoTime();
     batch.over(records, records.position(), records.limit());

@@ -11,7 +11,7 @@ public interface Traffic {
   /// stay as they are until the next call, which comes after they are written or copied.
   @Nullable ByteBuffer next(int correlationId);
 
-  /// A whole response, positioned after its correlation id. Throws [LoadException]
-  /// where the answer is not what the row needs.
+  /// A whole response, positioned after its correlation id. Throws [LoadException] where the answer
+  /// is not what the row needs.
   void answered(ByteBuffer response);
 }

@@ -79,12 +79,9 @@ public final class QueueRow extends ClusterRow {
     try (Topology topology = new Topology(cluster.bootstrap(), trial.row())) {
       topology.awaitNodes(1);
     }
-    Topic topic =
-        Topic.create(
-            trial.on(cluster.node(1)), trial.row(), 1);
+    Topic topic = Topic.create(trial.on(cluster.node(1)), trial.row(), 1);
     topics.put(trial.broker(), topic);
-    try (var producer =
-        JavaClient.of(cluster.bootstrap()).producer()) {
+    try (var producer = JavaClient.of(cluster.bootstrap()).producer()) {
       LongStream.range(0, records(trial))
           .forEach(_ -> producer.send(new ProducerRecord<>(topic.name(), new byte[RECORD_BYTES])));
     }

@@ -46,7 +46,16 @@ final class Flow implements AutoCloseable {
     this.gaps = new AckGaps(acknowledged.partitions());
     new Random(1).nextBytes(value);
     this.producer =
-        JavaClient.of(bootstrap).with("acks", "all").with("enable.idempotence", "true").with("linger.ms", lingerMs).with("batch.size", batchBytes).with("buffer.memory", bufferBytes).with("retry.backoff.ms", "20").with("reconnect.backoff.ms", "20").with("enable.metrics.push", "false").producer();
+        JavaClient.of(bootstrap)
+            .with("acks", "all")
+            .with("enable.idempotence", "true")
+            .with("linger.ms", lingerMs)
+            .with("batch.size", batchBytes)
+            .with("buffer.memory", bufferBytes)
+            .with("retry.backoff.ms", "20")
+            .with("reconnect.backoff.ms", "20")
+            .with("enable.metrics.push", "false")
+            .producer();
   }
 
   /// From now on, records the nanoseconds from each record's due time to its acknowledgement.

@@ -5,14 +5,14 @@ import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.failover.ClusterRow;
 import io.millrace.benchmark.failover.Topology;
 import io.millrace.benchmark.load.Ledger;
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
 /// A broker dies while a producer sends as fast as the brokers take it. Followers then have what
 /// the new leader lacks, and cut segments that are full of what no device has yet.
@@ -20,7 +20,7 @@ public final class LoadedFailoverRow extends ClusterRow {
   private static final double SECONDS = 10;
 
   /// How long the load runs before the blow.
-  private static final long BEFORE_MS = 6_000;
+  private static final double BEFORE_SECONDS = 6;
 
   @Override
   public Measurement run(Trial trial) throws IOException {
@@ -45,19 +45,18 @@ public final class LoadedFailoverRow extends ClusterRow {
     OtherWork otherWork = OtherWork.since(cluster.pids());
     try (Flow flow = new Flow(cluster.bootstrap(), topic, acknowledged, 5)) {
       long[] before = new long[1];
-      Thread blow =
-          Thread.ofPlatform()
-              .daemon()
-              .name("blow")
-              .start(() -> {
-                pause(BEFORE_MS / 2);
+      var kill =
+          CompletableFuture.runAsync(
+              () -> {
+                Waits.sleepSeconds(BEFORE_SECONDS / 2);
                 flow.gaps().takeMs();
-                pause(BEFORE_MS / 2);
+                Waits.sleepSeconds(BEFORE_SECONDS / 2);
                 before[0] = flow.gaps().takeMs();
                 victim.kill();
-              });
+              },
+              Thread.ofPlatform().daemon().name("kill")::start);
       long records = flow.pour(SECONDS, Long.MAX_VALUE);
-      join(blow);
+      Waits.await(kill, "the broker was not killed");
       double gap = flow.gaps().takeMs();
       double foreign = otherWork.share(cluster.pids());
       ReplicatedRow.readBack(cluster, topic, acknowledged, read);
@@ -69,23 +68,6 @@ public final class LoadedFailoverRow extends ClusterRow {
           foreign,
           "%.0f ms, before the blow %d ms; %,d records, all read back"
               .formatted(gap, before[0], records));
-    }
-  }
-
-  private static void pause(long ms) {
-    try {
-      TimeUnit.MILLISECONDS.sleep(ms);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LoadException("interrupted", e);
     }
   }
 }

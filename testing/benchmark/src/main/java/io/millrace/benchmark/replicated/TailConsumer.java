@@ -58,7 +58,11 @@ final class TailConsumer implements AutoCloseable {
 
   private void consume() {
     try (KafkaConsumer<byte[], byte[]> consumer =
-        JavaClient.of(bootstrap).with("auto.offset.reset", "earliest").with("enable.auto.commit", "false").with("enable.metrics.push", "false").consumer()) {
+        JavaClient.of(bootstrap)
+            .with("auto.offset.reset", "earliest")
+            .with("enable.auto.commit", "false")
+            .with("enable.metrics.push", "false")
+            .consumer()) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       while (read.records() < wanted) {

@@ -31,9 +31,18 @@ final class TransactionalOrders implements AutoCloseable {
   TransactionalOrders(String bootstrap, String output) {
     this.output = output;
     producer =
-        JavaClient.of(bootstrap).with("transactional.id", output).with("batch.size", 256 << 10).producer();
+        JavaClient.of(bootstrap)
+            .with("transactional.id", output)
+            .with("batch.size", 256 << 10)
+            .producer();
     consumer =
-        JavaClient.of(bootstrap).with("group.id", output).with("enable.auto.commit", false).with("auto.offset.reset", "earliest").with("isolation.level", "read_committed").with("max.poll.records", 5_000).consumer();
+        JavaClient.of(bootstrap)
+            .with("group.id", output)
+            .with("enable.auto.commit", false)
+            .with("auto.offset.reset", "earliest")
+            .with("isolation.level", "read_committed")
+            .with("max.poll.records", 5_000)
+            .consumer();
     producer.initTransactions();
   }
 

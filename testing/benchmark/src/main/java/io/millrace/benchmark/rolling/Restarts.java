@@ -3,6 +3,7 @@ package io.millrace.benchmark.rolling;
 import io.millrace.admin.plot.TimePlot;
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class Restarts implements Callable<Restarts.Log> {
     double listed = 0;
     try (var topology = new Topology(settings, topic)) {
       topology.awaitInSync(cluster.size(), POLL);
-      Topology.pause(calm.minusNanos(System.nanoTime() - originNanos));
+      Waits.sleep(calm.minusNanos(System.nanoTime() - originNanos));
       for (int id = 1; id <= cluster.size(); id++) {
         marks.add(new TimePlot.Mark(second(), "node " + id + " stops"));
         cluster.restart(id);
@@ -54,12 +55,12 @@ final class Restarts implements Callable<Restarts.Log> {
         marks.add(new TimePlot.Mark(listed, "node " + id + " is back"));
         topology.awaitInSync(cluster.size(), POLL);
         marks.add(new TimePlot.Mark(second(), "node " + id + " is in sync"));
-        Topology.pause(calm);
+        Waits.sleep(calm);
         marks.add(new TimePlot.Mark(second(), "preferred election"));
         topology.electPreferred();
         if (id < cluster.size()) {
           // So that the plot separates an election from the next stop.
-          Topology.pause(calm.dividedBy(5));
+          Waits.sleep(calm.dividedBy(5));
         }
       }
     }

@@ -36,7 +36,8 @@ public final class CommitsRow implements Row {
   public void prepare(Trial trial) throws IOException {
     trial.broker().ensureRunning();
     Topic topic = Topic.create(trial, trial.row(), PARTITIONS);
-    OffsetsGroup group = new OffsetsGroup(trial.broker().address(), trial.row() + "-" + trial.number());
+    OffsetsGroup group =
+        new OffsetsGroup(trial.broker().address(), trial.row() + "-" + trial.number());
     group.awaitCoordinator();
     group.keepHistory();
     long last = trial.scale().commits() / PARTITIONS;

@@ -74,7 +74,10 @@ final class GroupReader {
 
   private void consume() {
     try (KafkaConsumer<byte[], byte[]> consumer =
-        JavaClient.of(topic.address().getHostString() + ":" + topic.address().getPort()).with("group.id", group).with("auto.offset.reset", "earliest").consumer()) {
+        JavaClient.of(topic.address().getHostString() + ":" + topic.address().getPort())
+            .with("group.id", group)
+            .with("auto.offset.reset", "earliest")
+            .consumer()) {
       consumer.subscribe(List.of(topic.name()), new PauseAtFirst(consumer));
       while (consumer.assignment().size() < topic.partitions() && !closed) {
         consumer.poll(POLL);

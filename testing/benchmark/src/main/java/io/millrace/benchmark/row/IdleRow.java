@@ -1,5 +1,6 @@
 package io.millrace.benchmark.row;
 
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
@@ -7,7 +8,6 @@ import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// A broker that was started, left alone, and watched while nobody asks it for anything.
 public final class IdleRow implements Row {
@@ -26,18 +26,9 @@ public final class IdleRow implements Row {
 
   /// What the broker spends when it has come to rest.
   public static Usage watch(Trial trial) throws IOException {
-    rest(trial.scale().calmSeconds());
+    Waits.sleepSeconds(trial.scale().calmSeconds());
     Meter meter = trial.meter();
-    rest(trial.scale().idleSeconds());
+    Waits.sleepSeconds(trial.scale().idleSeconds());
     return trial.stop(meter);
-  }
-
-  private static void rest(double seconds) throws IOException {
-    try {
-      TimeUnit.NANOSECONDS.sleep((long) (seconds * 1e9));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
   }
 }

@@ -30,15 +30,11 @@ public final class NeighboursRow implements Row {
   }
 
   /// The measured producer's topic has `flush.messages=1`.
-  public static NeighboursRow durable(
-      int length, Neighbours.Arrival arrival) {
+  public static NeighboursRow durable(int length, Neighbours.Arrival arrival) {
     return new NeighboursRow(length, arrival, Topic.DURABLE);
   }
 
-  private NeighboursRow(
-      int length,
-      Neighbours.Arrival arrival,
-      Map<String, String> settings) {
+  private NeighboursRow(int length, Neighbours.Arrival arrival, Map<String, String> settings) {
     this.settings = settings;
     this.length = length;
     this.arrival = arrival;

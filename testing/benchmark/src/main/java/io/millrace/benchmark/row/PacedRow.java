@@ -27,11 +27,7 @@ public final class PacedRow implements LoadRow {
 
   /// @param batchesPerSecond of all producers together
   /// @param consumers each reads everything, and a batch counts once for each
-  public PacedRow(
-      Payload payload,
-      double batchesPerSecond,
-      int producers,
-      int consumers) {
+  public PacedRow(Payload payload, double batchesPerSecond, int producers, int consumers) {
     this.producers = producers;
     this.consumers = consumers;
     this.payload = payload;

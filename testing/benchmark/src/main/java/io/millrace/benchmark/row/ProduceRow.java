@@ -36,11 +36,7 @@ public final class ProduceRow implements LoadRow {
   }
 
   private ProduceRow(
-      Payload payload,
-      int connections,
-      int depth,
-      int partitions,
-      Map<String, String> settings) {
+      Payload payload, int connections, int depth, int partitions, Map<String, String> settings) {
     this.payload = payload;
     this.connections = connections;
     this.depth = depth;

@@ -20,7 +20,8 @@ public final class StartRow implements Row {
   @Override
   public void prepare(Trial trial) throws IOException {
     trial.broker().ensureRunning();
-    filled.put(trial.broker(), Filled.with(trial, trial.row(), ProduceRow.PARTITIONS, RECORDS_BYTES));
+    filled.put(
+        trial.broker(), Filled.with(trial, trial.row(), ProduceRow.PARTITIONS, RECORDS_BYTES));
   }
 
   @Override

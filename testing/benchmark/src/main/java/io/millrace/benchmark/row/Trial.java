@@ -18,7 +18,12 @@ import java.util.Map;
 /// @param number counts the runs of the whole comparison, for names that are not used twice
 /// @param entrance how the measured load comes in
 public record Trial(
-    String row, BrokerUnderTest broker, List<Long> others, Scale scale, int number, Link.Entrance entrance) {
+    String row,
+    BrokerUnderTest broker,
+    List<Long> others,
+    Scale scale,
+    int number,
+    Link.Entrance entrance) {
   private static final double GB = 1e9;
   private static final double MB = 1e6;
   private static final double KIB_PER_MB = MB / 1024;

@@ -1,10 +1,9 @@
 package io.millrace.benchmark.secure;
 
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -49,16 +48,7 @@ final class Callers {
             }));
       }
     }
-    for (Future<?> caller : callers) {
-      try {
-        caller.get();
-      } catch (ExecutionException e) {
-        throw new LoadException("a client failed: " + e.getCause(), e.getCause());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new LoadException("interrupted", e);
-      }
-    }
+    callers.forEach(caller -> Waits.await(caller, "a client failed"));
     return done.get();
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.benchmark.secure;
 
 import io.millrace.benchmark.broker.SecuredNode;
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.ProcessSnapshot;
 import io.millrace.benchmark.proc.Usage;
@@ -46,15 +47,15 @@ public final class IdleConnectionsRow extends SecuredRow {
     int count = Math.min(CONNECTIONS, (openFiles() - OTHER_FILES) / 2);
     node.broker().stop();
     node.broker().start();
-    rest(trial);
+    Waits.sleepSeconds(trial.scale().calmSeconds());
     long before = ProcessSnapshot.of(node.broker().pid()).rssKb();
     ConcurrentLinkedQueue<SocketChannel> silent = new ConcurrentLinkedQueue<>();
     List<Link> asked = new CopyOnWriteArrayList<>();
     try {
       open(node, count, silent, asked);
-      rest(trial);
+      Waits.sleepSeconds(trial.scale().calmSeconds());
       Meter meter = trial.meter();
-      rest(trial);
+      Waits.sleepSeconds(trial.scale().calmSeconds());
       Usage usage = trial.stop(meter);
       for (Link link : asked) {
         ComingRow.greet(new ControlConnection(link));
@@ -113,15 +114,6 @@ public final class IdleConnectionsRow extends SecuredRow {
       if (each.read(in.clear()) < 0) { // What comes are session tickets.
         throw new LoadException("the broker closed an idle connection");
       }
-    }
-  }
-
-  private static void rest(Trial trial) throws IOException {
-    try {
-      Thread.sleep((long) (1000 * trial.scale().calmSeconds()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
     }
   }
 }

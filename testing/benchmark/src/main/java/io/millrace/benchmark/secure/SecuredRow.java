@@ -64,6 +64,7 @@ public abstract class SecuredRow implements Row {
             .filter(each -> each != node && each.broker().isRunning())
             .map(each -> each.broker().pid())
             .toList();
-    return new Trial(trial.row(), node.broker(), others, trial.scale(), trial.number(), entrance(node));
+    return new Trial(
+        trial.row(), node.broker(), others, trial.scale(), trial.number(), entrance(node));
   }
 }

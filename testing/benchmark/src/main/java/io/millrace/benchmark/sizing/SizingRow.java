@@ -30,7 +30,9 @@ public final class SizingRow extends KeyedRow {
     Map<BrokerUnderTest, Shared> shared = new ConcurrentHashMap<>();
     return Stream.of(SizingLoad.values())
         .sorted(Comparator.comparing(sizing -> sizing.load.tls()))
-        .map(sizing -> RowSpec.row(sizing.rowName(), new SizingRow(sizing, shared)).titled(sizing.load.description()));
+        .map(sizing ->
+            RowSpec.row(sizing.rowName(), new SizingRow(sizing, shared))
+                .titled(sizing.load.description()));
   }
 
   @Override

@@ -100,8 +100,7 @@ public final class CatalogRow extends TierRow {
   private static void write(Topic topic) {
     RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     long nowMs = System.currentTimeMillis();
-    try (var producer =
-        new JavaClient(settings(topic)).producer()) {
+    try (var producer = new JavaClient(settings(topic)).producer()) {
       for (int partition = 0; partition < PARTITIONS; partition++) {
         TopicIdPartition of = new TopicIdPartition(topic.id(), partition, TOPIC);
         for (long offset = 0; offset < SEGMENTS_EACH; offset++) {

@@ -57,7 +57,8 @@ abstract class TierRow extends ClusterRow {
   protected final BrokerCluster form(BrokerUnderTest make, String name) throws IOException {
     String store =
         samePlugin() || make.name().equals("kafka")
-            ? PLUGIN.formatted(KafkaLibrary.tierPlugin(AppInfoParser.getVersion()), store(make, name))
+            ? PLUGIN.formatted(
+                KafkaLibrary.tierPlugin(AppInfoParser.getVersion()), store(make, name))
             : "tier.store=file:" + store(make, name) + "\n";
     return make.cluster(name, nodes(), COMMON + store);
   }
@@ -70,7 +71,9 @@ abstract class TierRow extends ClusterRow {
     }
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
       return run(
-          new Trial(trial.row(), cluster.node(1),
+          new Trial(
+              trial.row(),
+              cluster.node(1),
               cluster.pids().stream().skip(1).toList(),
               trial.scale(),
               trial.number()),

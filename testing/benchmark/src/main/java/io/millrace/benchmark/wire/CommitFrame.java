@@ -54,8 +54,8 @@ public final class CommitFrame {
     return frame;
   }
 
-  /// The first error code in a response that is positioned after its correlation id; 0 when
-  /// every partition was committed.
+  /// The first error code in a response that is positioned after its correlation id; 0 when every
+  /// partition was committed.
   public static short error(ByteBuffer in) {
     Wire wire = new Wire().over(in, true).skipTags().skip(Integer.BYTES);
     for (int topics = wire.length(); topics > 0; topics--) {

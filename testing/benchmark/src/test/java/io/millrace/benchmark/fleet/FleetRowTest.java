@@ -22,7 +22,8 @@ class FleetRowTest {
   void everyRecordOfTheFleetPassesThroughTheFloor(@TempDir Path directory) throws IOException {
     var row = new FleetRow(false, new LoadShape(20, 12, 6, 1_000));
     try (BrokerUnderTest floor = FloorBroker.prepare(directory)) {
-      var trial = new Trial("fleet", floor, List.of(), new Scale(0.25, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0), 1);
+      var trial =
+          new Trial("fleet", floor, List.of(), new Scale(0.25, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0), 1);
       try {
         row.prepare(trial);
         Measurement run = row.warmUp(trial);

@@ -19,7 +19,8 @@ class FloorTest {
   void givesBackEveryBatchThatItHasAcknowledged(@TempDir Path directory) throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory)) {
       floor.start();
-      Filled data = Filled.with(new Trial("fetch", floor, List.of(), Scale.QUICK, 1), "t", 2, 8 << 20);
+      Filled data =
+          Filled.with(new Trial("fetch", floor, List.of(), Scale.QUICK, 1), "t", 2, 8 << 20);
       assertThat(data.acknowledged().records()).isGreaterThan(8_000);
       assertThat(ReadBack.check(data.topic(), data.acknowledged())).endsWith("read back");
       data.topic().delete();
