@@ -34,6 +34,9 @@ final class LoopMemory {
   /// The part of the direct memory that standard blocks may keep for good, over all loops.
   private static final int KEPT_PART = 16;
 
+  /// The part of the direct memory beyond which clients' sockets are not read ahead.
+  private static final int SHARE_PART = 8;
+
   private static final int SMALLEST_BYTES = 512;
   private static final int MAX_POOLED_BYTES = 64 * 1024;
 
@@ -44,6 +47,7 @@ final class LoopMemory {
   /// continues in place. More hold it only if they are slow.
   private final int kept;
 
+  private final long shareBytes;
   private final OverflowMemory overflow;
   private final SendWindow sendWindow;
   private final ArrayDeque<Block> spare = new ArrayDeque<>();
@@ -61,6 +65,7 @@ final class LoopMemory {
   /// @param loops that share it
   LoopMemory(long directBytes, int loops, OverflowMemory overflow) {
     this.overflow = overflow;
+    this.shareBytes = directBytes / SHARE_PART / loops;
     long share = directBytes / KEPT_PART / loops / STANDARD_BYTES;
     this.kept = Math.clamp(share, LEAST_KEPT, MOST_KEPT);
     this.sendWindow = new SendWindow(directBytes / KEPT_PART / loops);
@@ -128,6 +133,14 @@ final class LoopMemory {
   Block takeSmall(int bytes) {
     int room = Integer.highestOneBit(Math.max(bytes, SMALLEST_BYTES) - 1) << 1;
     return lend(new Block(Math.min(room, STANDARD_BYTES - 1)));
+  }
+
+  Block takeExactly(int bytes) {
+    return bytes == STANDARD_BYTES ? take(bytes) : lend(new Block(bytes));
+  }
+
+  boolean isExhausted() {
+    return bytesLent > shareBytes;
   }
 
   private Block lend(Block block) {

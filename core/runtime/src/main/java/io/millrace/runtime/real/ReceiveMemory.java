@@ -22,6 +22,11 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   /// Reads of one connection before the others of its loop get their turn.
   private static final int READS_IN_A_ROW = 2;
 
+  private static final int FIRST_RATIONED_BYTES = 8 * 1024;
+
+  /// Keeps a paused socket in the poll set.
+  private static final int SPARE_BYTES = 256;
+
   private final LoopMemory memory;
   private final boolean outgoing;
   private @Nullable Block block;
@@ -86,6 +91,11 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     int unfinished = readableBytes();
     if (unfinished == 0) {
       release();
+    } else if (held != null && isRationed()) {
+      int enough = paused ? unfinished + SPARE_BYTES : rationedCapacity(unfinished);
+      if (held.capacity() > 2L * enough) {
+        moveTo(memory.takeExactly(enough), held, unfinished);
+      }
     } else if (held != null && paused && Math.max(needed, unfinished) <= LEAST_ROOM) {
       // Thousands of connections may wait for their turn. The spare half takes pipelined requests.
       if (held.capacity() >= LoopMemory.STANDARD_BYTES) {
@@ -128,6 +138,9 @@ final class ReceiveMemory implements RecvByteBufAllocator {
 
   /// Memory to read into, with the unfinished frame in front of its writer index.
   private ByteBuf room() {
+    if (isRationed()) {
+      return rationedRoom();
+    }
     Block into = block;
     if (into == null) {
       boolean wide = sendsLongFrames && memory.hasWide();
@@ -164,6 +177,37 @@ final class ReceiveMemory implements RecvByteBufAllocator {
       return into.netty;
     }
     return move(into, unfinished, missing);
+  }
+
+  /// Whether buffers end with the current frame. Later requests then stay in the kernel, so a
+  /// connection that must wait for memory holds little.
+  private boolean isRationed() {
+    return !outgoing && memory.isExhausted();
+  }
+
+  private ByteBuf rationedRoom() {
+    Block into = block;
+    int unfinished = readableBytes();
+    if (into == null || unfinished == 0) {
+      release();
+      into = memory.takeExactly(FIRST_RATIONED_BYTES);
+      block = into;
+      readIndex = into.start;
+    }
+    return into.netty.isWritable()
+        ? into.netty
+        : moveTo(memory.takeExactly(rationedCapacity(unfinished)), into, unfinished);
+  }
+
+  private int rationedCapacity(int unfinished) {
+    if (needed <= unfinished) {
+      return unfinished + Math.clamp(unfinished / 4, FIRST_RATIONED_BYTES, LoopMemory.WIDE_BYTES);
+    }
+    long grown =
+        needed > LoopMemory.STANDARD_BYTES
+            ? maxCapacity(unfinished)
+            : Math.max(2L * unfinished, FIRST_RATIONED_BYTES);
+    return (int) Math.min(needed, grown);
   }
 
   private static long maxCapacity(int unfinished) {

@@ -17,6 +17,12 @@ final class ConnectionMemory {
   /// The first buffer of a large request, which connections have anyway.
   private static final int FIRST_BYTES = 256 * 1024;
 
+  /// Requests up to this size never wait for memory.
+  private static final int SMALL_BYTES = 32 * 1024;
+
+  /// A request that is merely announced claims nothing.
+  private static final int BEGUN_BYTES = 4 * 1024;
+
   private final WireConnection connection;
   private final RequestPath path;
 
@@ -60,7 +66,7 @@ final class ConnectionMemory {
   /// connection has to wait for it.
   int room(int frameBytes, int have) {
     missing = frameBytes - have;
-    if (frameBytes <= FIRST_BYTES || have <= FREE_BYTES) {
+    if (!needsClaim(frameBytes, have)) {
       return Math.min(frameBytes, FIRST_BYTES);
     }
     if (ofRequests.held() == 0 && !ofRequests.waits()) {
@@ -73,9 +79,23 @@ final class ConnectionMemory {
     while (room / 4 > have && room / 4 >= FIRST_BYTES) {
       room /= 4;
     }
+    ofRequests.setOwner(connection.account().application());
     boolean taken = requests.take(ofRequests, room, frameBytes);
     holdsRequest |= taken;
     return taken ? room : 0;
+  }
+
+  /// While the loop's share is short, requests claim their memory earlier. So many slow uploads
+  /// wait, and do not grow until they must be closed.
+  private boolean needsClaim(int frameBytes, int have) {
+    if (holdsRequest || (frameBytes > FIRST_BYTES && have > FREE_BYTES)) {
+      return true;
+    }
+    return frameBytes > SMALL_BYTES
+        && have > BEGUN_BYTES
+        && connection.context().memory().isShort()
+        && connection.isAuthenticated()
+        && !connection.account().isNode();
   }
 
   /// Whether a whole request may be copied to the heap and decoded there; if not, the connection
@@ -105,6 +125,7 @@ final class ConnectionMemory {
     }
     long all = ofHeap.held() + bytes;
     heapWanted = bytes;
+    ofHeap.setOwner(connection.account().application());
     return heap.take(ofHeap, all, all);
   }
 
@@ -185,7 +206,7 @@ final class ConnectionMemory {
   /// Whether others wait for memory because of a client that does not go on.
   ///
   /// @param sinceNanos when they began to wait
-  boolean isTooSlow(long nowNanos, long sinceNanos) {
+  boolean isStalled(long nowNanos, long sinceNanos) {
     long queuedBytes = connection.transport().queuedBytes();
     boolean reading = connection.pauses().isEmpty();
     long holds = 0;
@@ -198,6 +219,6 @@ final class ConnectionMemory {
       pace.rest(nowNanos);
       return false;
     }
-    return pace.isTooSlow(nowNanos, sinceNanos, turns, missing + queuedBytes, holds + missing);
+    return pace.isStalled(nowNanos, sinceNanos, turns, missing, queuedBytes);
   }
 }

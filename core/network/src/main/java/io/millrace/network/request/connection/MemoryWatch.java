@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.memory.Pace;
 import io.millrace.network.request.connection.LoopConnections.Candidate;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
@@ -101,7 +102,7 @@ final class MemoryWatch {
   private boolean isStalled(WireConnection connection) {
     boolean receiving = connection.transport().queuedBytes() == 0 && connection.pauses().isEmpty();
     return clock.nanos() - connection.activity().lastNanos()
-        >= (receiving ? SECOND_NANOS : SEND_STALL_NANOS);
+        >= (receiving ? Pace.RECEIVE_STALL_NANOS : SEND_STALL_NANOS);
   }
 
   private void relieve(Queue<Candidate> holders) {
@@ -135,16 +136,16 @@ final class MemoryWatch {
     if (!watching) {
       watching = true;
       watchingSince = clock.nanos();
-      loop.schedule(SECOND_NANOS, this::closeTooSlow);
+      loop.schedule(SECOND_NANOS, this::closeStalled);
     }
   }
 
-  private void closeTooSlow() {
+  private void closeStalled() {
     long now = clock.nanos();
     List<WireConnection> slow = new ArrayList<>();
     connections.scan(
         connection -> {
-          if (connection.memory().isTooSlow(now, watchingSince)) {
+          if (connection.memory().isStalled(now, watchingSince)) {
             connection.close();
             slow.add(connection);
           }
@@ -155,7 +156,7 @@ final class MemoryWatch {
   private void afterClosing(int closed) {
     report(closed, "large requests or responses, and stalled while other connections waited");
     if (path.isMemoryShort()) {
-      loop.schedule(SECOND_NANOS, this::closeTooSlow);
+      loop.schedule(SECOND_NANOS, this::closeStalled);
     } else {
       watching = false;
     }

@@ -35,10 +35,11 @@ public enum Pause {
   SLOW_DISK;
 
   /// Whether requests that wait for this reason are still handled after their client has
-  /// disconnected. The other reasons are shortages, which closing the connection relieves.
+  /// disconnected. Otherwise records sent with `acks=0` would be lost.
   boolean outlastsClient() {
     return switch (this) {
       case THROTTLED,
+          MEMORY,
           UNANSWERED_REQUESTS,
           SCHEDULED,
           METADATA,
@@ -46,7 +47,7 @@ public enum Pause {
           DECOMPRESSION,
           SLOW_DISK ->
           true;
-      case NOT_ADMITTED, NOT_SERVING, MEMORY, UNREAD_RESPONSES -> false;
+      case NOT_ADMITTED, NOT_SERVING, UNREAD_RESPONSES -> false;
     };
   }
 }

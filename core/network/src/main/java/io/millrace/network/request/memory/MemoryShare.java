@@ -1,6 +1,7 @@
 package io.millrace.network.request.memory;
 
-import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -13,8 +14,8 @@ import java.util.function.Consumer;
 ///
 /// A connection takes more and more while its request arrives. Nobody can be stuck because all hold
 /// some and wait for the rest: memory is given only if all that hold some could still be finished
-/// one after the other, those first that lack least (the banker's algorithm). Who holds nothing yet
-/// waits behind those who came before him.
+/// one after the other, those first that lack least (the banker's algorithm). Claims that hold
+/// nothing yet are queued, and their owners take turns.
 public final class MemoryShare {
 
   /// What one connection has of a share. Guarded by the share, except for `waits`.
@@ -22,6 +23,7 @@ public final class MemoryShare {
     private final Consumer<Claim> onGranted;
     private long held;
     private long wanted;
+    private volatile Object owner = this;
 
     /// What it will hold in the end.
     private long whole;
@@ -32,6 +34,11 @@ public final class MemoryShare {
     /// @param onGranted called on the thread that made room; posts a message
     public Claim(Consumer<Claim> onGranted) {
       this.onGranted = onGranted;
+    }
+
+    /// @param application compared with `equals`
+    public void setOwner(Object application) {
+      owner = application;
     }
 
     /// On the connection's loop.
@@ -57,7 +64,7 @@ public final class MemoryShare {
   private final long limit;
   private final Object guard = new Object();
   private final LinkedHashSet<Claim> holders = new LinkedHashSet<>();
-  private final ArrayDeque<Claim> line = new ArrayDeque<>();
+  private final List<Claim> line = new ArrayList<>();
   private long used;
 
   /// No holder lacks more than this. Avoids a scan of the holders while memory is plentiful.
@@ -85,10 +92,22 @@ public final class MemoryShare {
       }
       claim.wanted = most;
       claim.waits = true;
-      line.add(claim);
+      line.add(fairPosition(claim), claim);
       shortage = true;
       return false;
     }
+  }
+
+  /// An owner's n-th waiting claim goes ahead of any owner's (n+1)-th.
+  private int fairPosition(Claim claim) {
+    long rank = 1 + line.stream().filter(other -> other.owner.equals(claim.owner)).count();
+    Map<Object, Integer> counts = new HashMap<>();
+    int position = 0;
+    while (position < line.size()
+        && counts.merge(line.get(position).owner, 1, Integer::sum) <= rank) {
+      position++;
+    }
+    return position;
   }
 
   /// Gives what is asked for if all holders could still be finished afterwards.

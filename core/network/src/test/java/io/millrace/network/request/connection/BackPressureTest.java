@@ -230,7 +230,7 @@ class BackPressureTest {
     for (int i = 0; i < 200; i++) {
       Client client = stage.connect("client" + i % 10, 9092);
       clients.add(client);
-      client.send(java.util.Arrays.copyOf(unfinished(60_000), 30_000));
+      client.send(java.util.Arrays.copyOf(unfinished(32_000), 30_000));
       assertThat(memory.held()).isLessThan(2 * share + 100_000);
     }
     assertServed(stage);
@@ -238,7 +238,7 @@ class BackPressureTest {
     assertThat(memory.held()).isLessThanOrEqualTo(share);
     assertThat(clients.getLast().closed).isFalse();
     assertThat(clients.stream().filter(client -> !client.closed).count()).isGreaterThan(20);
-    clients.forEach(client -> client.send(new byte[30_000]));
+    clients.forEach(client -> client.send(new byte[2_000]));
     stage.until(() -> memory.held() == 0);
   }
 
@@ -308,5 +308,50 @@ class BackPressureTest {
     Client producer = stage.connect("producer", 9092);
     producer.send(unfinished(1 << 20), new byte[] {0});
     stage.until(() -> apis.produced.size() == 1);
+  }
+
+  @Test
+  void manySlowUploadsWaitAndAllComplete() {
+    WireStage stage = new WireStage(14, apis.table(), new MemoryShares(1 << 20, 1 << 20, 1 << 20));
+    List<Client> clients = IntStream.range(0, 30).mapToObj(_ -> stage.connect()).toList();
+    upload(stage, clients, 200_000, 100);
+
+    stage.until(() -> apis.produced.size() == clients.size());
+    assertThat(stage.path.counters().closedForMemory()).isZero();
+  }
+
+  @Test
+  void aSlowUploadIsNotClosedWhileOthersWait() {
+    WireStage stage = new WireStage(15, apis.table(), 500_000);
+    upload(stage, List.of(stage.connect(), stage.connect()), 400_000, 1_000);
+
+    stage.until(() -> apis.produced.size() == 2);
+    assertThat(stage.path.counters().closedForMemory()).isZero();
+  }
+
+  private static void upload(WireStage stage, List<Client> clients, int size, long pauseMs) {
+    byte[] request = unfinished(size);
+    for (int sent = 0; sent < size; sent += 5_000) {
+      byte[] part = java.util.Arrays.copyOfRange(request, sent, sent + 5_000);
+      clients.forEach(client -> client.send(part));
+      stage.pass(pauseMs);
+    }
+  }
+
+  @Test
+  void anotherApplicationDoesNotWaitBehindAllUploads() {
+    int size = 400_000;
+    WireStage stage = new WireStage(16, apis.table(), size);
+    List<Client> uploads = IntStream.range(0, 10).mapToObj(_ -> stage.connect()).toList();
+    for (Client upload : uploads) {
+      upload.send(unfinished(size));
+      stage.pass(100);
+    }
+    stage.connect("checkout", 9092).send(unfinished(size), new byte[1]);
+    stage.pass(100);
+    uploads.subList(0, 2).forEach(upload -> upload.send(new byte[1]));
+    stage.pass(1_000);
+
+    assertThat(apis.produced).hasSize(3);
   }
 }
