@@ -407,6 +407,7 @@ public final class NodeAssembly {
           if (failure != null) {
             onFault.accept("The authorizer did not start", failure);
           } else {
+            path.setAuthorization(rights.authorization());
             path.serve(ListenerRole.BROKER);
             onReady.run();
           }

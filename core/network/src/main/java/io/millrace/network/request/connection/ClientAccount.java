@@ -1,5 +1,7 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.protocol.ApiKeys;
+import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
@@ -14,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class ClientAccount {
 
   /// The software name that nodes give each other.
-  private static final String NODE_SOFTWARE = "millrace";
+  static final String NODE_SOFTWARE = "millrace";
 
   private final WireConnection connection;
+  private final RequestPath path;
   private Application application;
   private ApplicationUsage usage;
   private boolean identified;
@@ -28,7 +31,8 @@ final class ClientAccount {
   private @Nullable KafkaPrincipal principal;
   private @Nullable ClientInformation software;
 
-  ClientAccount(WireConnection connection) {
+  ClientAccount(WireConnection connection, RequestPath path) {
+    this.path = path;
     this.connection = connection;
     application = Application.unidentified(connection.peer());
     usage = connection.context().applications().connect(application, connection.peer());
@@ -52,7 +56,7 @@ final class ClientAccount {
     return RebootstrapRule.isOwnClientId(clientId);
   }
 
-  /// Whether the client has authenticated, and says that it is another node.
+  /// Whether the client says that it is another node, and has the permission of one.
   boolean isNode() {
     return node;
   }
@@ -74,15 +78,21 @@ final class ClientAccount {
     usage = connection.context().applications().connect(application, connection.peer());
     usage.onSoftware(software);
     identified = connection.isAuthenticated();
-    node |= identified && software.softwareName().equals(NODE_SOFTWARE);
+    node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode());
     publish();
   }
 
   void onFollowerFetch() {
-    if (!node) {
+    if (!node && mayBeNode()) {
       node = true;
       publish();
     }
+  }
+
+  /// The quorum must form before the authorizer can start.
+  private boolean mayBeNode() {
+    return connection.listener().role() == ListenerRole.CONTROLLER
+        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null));
   }
 
   private void publish() {

@@ -1,5 +1,8 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.acl.AclOperation;
+import io.millrace.security.Caller;
+import io.millrace.security.Authorization;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -49,6 +52,7 @@ public final class RequestPath {
   private final Repeats<RefusedSignIn> refusals;
   private final AtomicLong connectionIds = new AtomicLong();
   private volatile @Nullable RebootstrapRule rebootstrap;
+  private volatile Authorization authorization = Authorization.ALLOW_ALL;
   private volatile boolean serving;
   private volatile boolean servingControllers;
 
@@ -168,6 +172,16 @@ public final class RequestPath {
 
   @Nullable RebootstrapRule rebootstrapRule() {
     return rebootstrap;
+  }
+
+  /// Decides which clients of the broker may be scheduled as nodes. Call it before [#serve].
+  public void setAuthorization(Authorization started) {
+    authorization = started;
+  }
+
+  boolean mayActAsNode(Caller caller) {
+    return authorization.allowsOnCluster(
+        caller, AclOperation.CLUSTER_ACTION, Authorization.Refusal.QUIET);
   }
 
   boolean isServing(Request.ListenerRole role) {

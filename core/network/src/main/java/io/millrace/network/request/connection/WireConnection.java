@@ -89,7 +89,7 @@ public final class WireConnection implements ClientConnection {
     this.responses = new ResponseQueue(this, path, memory);
     this.pauses = new ReadPauses(this, path, memory, responses);
     this.throttle = new Throttle(this, path.quotas());
-    this.account = new ClientAccount(this);
+    this.account = new ClientAccount(this, path);
     this.turns = new ConnectionTurns(this, path.clock());
     this.requests = new RequestReader(this, path, new Dispatcher(this, path, listener, apis));
   }

@@ -3,6 +3,10 @@ package io.millrace.network.request.connection;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.acl.AclOperation;
+import io.millrace.security.Caller;
+import io.millrace.security.Authorization;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.memory.MemoryShares;
 import io.millrace.runtime.MemoryLimits;
@@ -108,5 +112,26 @@ class ConnectionBudgetTest {
     assertThat(connect("another").closed).isTrue();
     assertThat(List.of(connect("replica"), connect("millrace-cli")))
         .noneMatch(client -> client.closed);
+  }
+
+  @Test
+  void aClientWithoutClusterActionIsNoNode() {
+    connect("replica");
+    stage.path.setAuthorization(
+        new Authorization() {
+          @Override
+          public boolean allows(
+              Caller caller, AclOperation operation, ResourceType type, String name, Refusal refusal) {
+            return allowsOnAny(caller, operation, type);
+          }
+
+          @Override
+          public boolean allowsOnAny(Caller caller, AclOperation operation, ResourceType type) {
+            return operation != AclOperation.CLUSTER_ACTION;
+          }
+        });
+    connect("replica");
+
+    assertThat(stage.accepted).map(it -> it.account().isNode()).containsExactly(true, false);
   }
 }
