@@ -94,6 +94,7 @@ final class ConnectionLimitsFollower implements ConfigView.Listener, ImageListen
         .maxConnectionsPerIpOverrides()
         .forEach((host, max) -> resolved(host).ifPresent(ip -> maxByAddress.put(ip, max)));
     for (ListenerRole role : ListenerRole.values()) {
+      path.gate(role).setCapacity(path.connectionCapacity());
       path.gate(role).update(limits(role, maxByAddress));
       path.shed(role);
     }

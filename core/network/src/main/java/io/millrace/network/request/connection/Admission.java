@@ -1,5 +1,14 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
+import io.millrace.network.request.RebootstrapRule;
+import io.millrace.runtime.Application;
+import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.runtime.EventLoop;
 import java.net.InetAddress;
@@ -11,6 +20,11 @@ import org.slf4j.LoggerFactory;
 final class Admission implements ConnectionGate.Arrival {
 
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /// The size, API key, version and correlation id precede the client id.
+  private static final int CLIENT_ID_POSITION = 12;
+
+  private static final int MAX_INSPECTED_BYTES = 1_024;
 
   private final WireConnection connection;
   private final RequestPath path;
@@ -62,7 +76,6 @@ final class Admission implements ConnectionGate.Arrival {
     switch (verdict) {
       case ConnectionGate.Verdict.Admitted _ -> admit();
       case ConnectionGate.Verdict.Waiting _ -> {
-        connection.pauses().begin(Pause.NOT_ADMITTED);
         if (gate.isPlaceWanted(listener())) {
           connection
               .context()
@@ -75,6 +88,42 @@ final class Admission implements ConnectionGate.Arrival {
         path.makeRoom(connection.listener().role());
       }
       case ConnectionGate.Verdict.Refused refused -> refuse(refused);
+    }
+  }
+
+  /// Inspects the first request of a waiting connection without consuming it. Nodes and operators
+  /// get a reserved place, and must still authenticate. Other connections are not read further.
+  void inspect(ReceiveBuffer in) {
+    if (in.readableBytes() < Integer.BYTES) {
+      return;
+    }
+    int size = Integer.BYTES + in.bytes().getInt(in.readIndex());
+    boolean small = size > CLIENT_ID_POSITION && size <= MAX_INSPECTED_BYTES;
+    if (small && in.readableBytes() < size) {
+      return;
+    }
+    connection.pauses().begin(Pause.NOT_ADMITTED);
+    if (small
+        && privilegedClientId(in.bytes().slice(in.readIndex() + Integer.BYTES, size - Integer.BYTES))
+            instanceof String clientId
+        && gate.tryReserve(this, Application.of("", clientId))) {
+      hear(new ConnectionGate.Verdict.Admitted());
+    }
+  }
+
+  /// Null unless the request claims to come from a node or an operator.
+  private static @Nullable String privilegedClientId(ByteBuffer request) {
+    try {
+      RequestHeader header = RequestHeader.parse(request);
+      boolean privileged =
+          RebootstrapRule.isOwnClientId(header.clientId())
+              || (header.apiKey() == ApiKeys.API_VERSIONS
+                  && new ApiVersionsRequestData(new ByteBufferAccessor(request), header.apiVersion())
+                      .clientSoftwareName()
+                      .equals(ClientAccount.NODE_SOFTWARE));
+      return privileged ? header.clientId() : null;
+    } catch (RuntimeException _) {
+      return null; // A malformed request is reported once the connection is admitted.
     }
   }
 

@@ -134,6 +134,10 @@ public final class WireConnection implements ClientConnection {
         close();
         return 0;
       }
+      if (identity == null && !admission.isAdmitted()) {
+        admission.inspect(in);
+        return 0;
+      }
       return identity != null || authenticate() ? requests.read(in) : 0;
     } finally {
       turns.endReceive(in.readableBytes());

@@ -1,5 +1,6 @@
 package io.millrace.network.request.gate;
 
+import java.util.Collections;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Network;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 ///          → turned away                    more than its address may have, or too many of it a second
 /// ```
 ///
-/// Those that wait stand in line by listener, unread; while there is a line its listener accepts no
-/// more, so that the rest stays in the kernel's backlog, as with Kafka. A place is taken when a
-/// connection is admitted, and given back by [#left].
+/// Connections wait in one queue per listener. At `max.connections` the listener keeps accepting
+/// while file descriptors allow, so that nodes and operators reach [#tryReserve]. Otherwise the
+/// rest stays in the kernel's backlog, as with Kafka. [#left] releases a connection's place.
 ///
 /// A monitor; shared by all loops. No connection is called under its guard: what they are to hear
 /// is posted to them.
@@ -57,6 +58,17 @@ public final class ConnectionGate {
   private static final Verdict ADMITTED = new Verdict.Admitted();
   private static final Verdict WAITING = new Verdict.Waiting();
 
+  private static final Verdict DISPLACED = new Verdict.Refused("max.connections", 0);
+  private static final int MAX_WAITING = 1_024;
+  private static final int MAX_RESERVED = 128;
+
+  /// So that one busy command leaves places for the others.
+  private static final int MAX_RESERVED_PER_OWNER = 32;
+
+  /// The owners of the connections that are admitted beyond the limits.
+  private final Map<Arrival, Object> reserved = new LinkedHashMap<>();
+
+  private int capacity;
   private final Clock clock;
   private final int windowCount;
   private final int windowSeconds;
@@ -104,8 +116,38 @@ public final class ConnectionGate {
 
     void hold(boolean held) {
       if (acceptor != null) {
-        acceptor.setAccepting(!held);
+        acceptor.setAccepting(!held || (!hasPlace(this) && maxWaiting() > 0));
       }
+    }
+  }
+
+  private int maxWaiting() {
+    return Math.min(MAX_WAITING, (capacity - open - MAX_RESERVED) / lines.size());
+  }
+
+  /// Sets the number of sockets that the node can hold, including waiting ones.
+  public void setCapacity(int sockets) {
+    synchronized (guard) {
+      capacity = sockets;
+    }
+  }
+
+  /// Admits a waiting connection beyond `max.connections`. The limit of its address still applies.
+  public boolean tryReserve(Arrival connection, Object owner) {
+    synchronized (guard) {
+      Line line = line(connection.listener());
+      InetAddress peer = connection.peer();
+      if (hasPlace(line)
+          || reserved.size() >= MAX_RESERVED
+          || Collections.frequency(reserved.values(), owner) >= MAX_RESERVED_PER_OWNER
+          || openByAddress.getOrDefault(peer, 0) >= limits.maxOf(peer)
+          || !line.waiting.remove(connection)) {
+        return false;
+      }
+      reserved.put(connection, owner);
+      openByAddress.merge(peer, 1, Integer::sum);
+      line.hold(!line.waiting.isEmpty());
+      return true;
     }
   }
 
@@ -145,6 +187,10 @@ public final class ConnectionGate {
       verdict = line.waiting.isEmpty() ? decide(line, connection.peer()) : WAITING;
       if (verdict instanceof Verdict.Waiting) {
         line.waiting.add(connection);
+        if (maxWaiting() > 0 && line.waiting.size() > maxWaiting()) {
+          Arrival oldest = line.waiting.remove();
+          effects.add(() -> oldest.hear(DISPLACED));
+        }
         line.hold(true);
         watch(line, effects);
       }
@@ -159,8 +205,10 @@ public final class ConnectionGate {
     synchronized (guard) {
       Line line = line(connection.listener());
       if (admitted) {
-        open--;
-        line.open--;
+        if (reserved.remove(connection) == null) {
+          open--;
+          line.open--;
+        }
         openByAddress.computeIfPresent(connection.peer(), (_, n) -> n == 1 ? null : n - 1);
       } else if (line.waiting.peek() == connection) {
         line.waiting.remove();
@@ -180,7 +228,7 @@ public final class ConnectionGate {
     }
   }
 
-  /// Connections that wait to be let in, by listener. One where some wait accepts no more.
+  /// Connections that wait to be let in, by listener.
   public Map<ListenerName, Integer> lines() {
     synchronized (guard) {
       Map<ListenerName, Integer> waiting = new LinkedHashMap<>();
@@ -293,6 +341,7 @@ public final class ConnectionGate {
     while ((first = line.waiting.peek()) != null) {
       Verdict verdict = decide(line, first.peer());
       if (verdict instanceof Verdict.Waiting) {
+        line.hold(true);
         watch(line, effects);
         return;
       }

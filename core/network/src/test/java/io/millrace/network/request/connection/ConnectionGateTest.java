@@ -190,4 +190,29 @@ class ConnectionGateTest {
     assertThat(isServed(third)).isTrue();
     assertThat(stage.gate.waiting()).isZero();
   }
+
+  @Test
+  void nodesAndOperatorsPassAnyNumberOfWaitingConnections() {
+    stage.gate.setCapacity(140);
+    stage.gate.update(inAll(1, NONE, null));
+    Client first = stage.connect();
+    for (int i = 0; i < 30; i++) {
+      assertThat(isServed(stage.connect())).isFalse();
+    }
+    assertThat(stage.gate.waiting()).isLessThan(12);
+
+    var software = new ApiVersionsRequestData().setClientSoftwareVersion("1");
+    Client operator = stage.connect();
+    operator.send(frame("millrace-cli", ApiKeys.API_VERSIONS, 0, 1, new ApiVersionsRequestData()));
+    Client node = stage.connect();
+    node.send(frame(ApiKeys.API_VERSIONS, 3, 1, software.setClientSoftwareName("millrace")));
+    stage.until(() -> operator.frames.size() + node.frames.size() == 2);
+
+    int waiting = stage.gate.waiting();
+    operator.close();
+    node.close();
+    stage.pass(100);
+    assertThat(stage.gate.waiting()).isEqualTo(waiting);
+    assertThat(isServed(first)).isTrue();
+  }
 }
