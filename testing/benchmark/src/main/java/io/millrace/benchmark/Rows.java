@@ -7,6 +7,7 @@ import static io.millrace.benchmark.row.RowSpec.Trait.NO_WARM_UP;
 import static io.millrace.benchmark.row.RowSpec.Trait.PRINTS_RUNS;
 import static io.millrace.benchmark.row.RowSpec.row;
 
+import io.millrace.benchmark.busy.Storm;
 import io.millrace.benchmark.busy.BesideRow;
 import io.millrace.benchmark.busy.BulkReaders;
 import io.millrace.benchmark.busy.BulkWriters;
@@ -119,6 +120,9 @@ public final class Rows {
             "a Java producer with a quota of 10 MB/s, which wants more",
             MINUTE,
             GreedyProducer::at),
+        storm("metadata", "request the metadata of all partitions", Storm::ofMetadata),
+        storm("connections", "reconnect", (_, topic) -> Storm.ofConnections(topic)),
+        storm("groups", "commit to a new group", (_, topic) -> Storm.ofGroups(topic)),
         row("mixed-bulk", new BesideRow(bulk(BULK), BulkReaders::hot), BY_NAME)
             .titled("as produce-1k, beside 6 connections that fetch from page cache"),
         beside("mixed-small", "6 connections that fetch from page cache", 1, BulkReaders::hot),
@@ -221,6 +225,11 @@ public final class Rows {
   private static RowSpec beside(String name, String others, int length, Neighbours.Arrival start) {
     return row(name, new NeighboursRow(length, start), BY_NAME, PRINTS_RUNS)
         .titled("1,000 records/s of 100 B beside " + others + ": from due to acknowledged");
+  }
+
+  private static RowSpec storm(String name, String action, Neighbours.Arrival start) {
+    String others = "%d clients that each %s ten times a second".formatted(Storm.CLIENTS, action);
+    return beside("bad-neighbour-" + name, others, 1, start);
   }
 
   private static RowSpec hosting(String name, int partitions) {

@@ -32,6 +32,7 @@ public enum Metric {
   P50_ROUND_TRIPS("latency p50", "round trips", 2),
   P90_MS("latency p90", "ms", 3),
   P99_MS("latency p99", "ms", 3),
+  CONSUMER_P99_MS("end-to-end p99", "ms", 3),
   CALM_P99_MS("latency p99 without them", "ms", 3),
   P999_MS("latency p99.9", "ms", 3),
   LOW_RATE_P99_MS("latency p99 at 500 records/s", "ms", 3),

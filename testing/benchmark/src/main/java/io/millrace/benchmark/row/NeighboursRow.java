@@ -56,7 +56,9 @@ public final class NeighboursRow implements Row {
       String story;
       Map<Metric, Double> values = new EnumMap<>(Metric.class);
       try (Neighbours neighbours = arrival.at(trial, theirs)) {
-        beside = load.run(RECORDS_PER_SECOND, seconds).acknowledged();
+        PacedLoad.Paced paced = load.run(RECORDS_PER_SECOND, seconds);
+        beside = paced.acknowledged();
+        values.put(Metric.CONSUMER_P99_MS, paced.endToEnd().millis(99));
         neighbours.count(values, beside.seconds());
         story = neighbours.story();
       }

@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// @param address of the broker that coordinates it
 /// @param name its id
-record OffsetsGroup(InetSocketAddress address, String name) {
+public record OffsetsGroup(InetSocketAddress address, String name) {
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final byte TOPIC_RESOURCE = 2;
@@ -67,7 +67,7 @@ record OffsetsGroup(InetSocketAddress address, String name) {
 
   /// Waits until the group has a coordinator that serves, which makes `__consumer_offsets` where it
   /// does not exist.
-  void awaitCoordinator() throws IOException {
+  public void awaitCoordinator() throws IOException {
     await(connection -> {
       FindCoordinatorResponseData answer =
           (FindCoordinatorResponseData)

@@ -22,11 +22,16 @@ public final class Frames {
 
   /// A frame in memory of its own outside of the heap, ready to be written, with correlation id 0.
   public static ByteBuffer of(ApiKeys api, ApiMessage body) {
-    RequestHeader header = new RequestHeader(api, version(api), CLIENT_ID, 0);
+    byte[] frame = bytes(CLIENT_ID, api, body);
+    return ByteBuffer.allocateDirect(frame.length).put(frame).flip();
+  }
+
+  public static byte[] bytes(String clientId, ApiKeys api, ApiMessage body) {
+    RequestHeader header = new RequestHeader(api, version(api), clientId, 0);
     ByteBuffer request =
         RequestUtils.serialize(header.data(), header.headerVersion(), body, version(api));
-    ByteBuffer frame = ByteBuffer.allocateDirect(Integer.BYTES + request.remaining());
-    return frame.putInt(request.remaining()).put(request).flip();
+    ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + request.remaining());
+    return frame.putInt(request.remaining()).put(request).array();
   }
 
   /// Position of the first occurrence of `value`, big endian, in `frame`.
