@@ -17,4 +17,9 @@ public interface MetricSource {
   default void refresh(Runnable then) {
     then.run();
   }
+
+  /// Whether there are no previous values to report, so that a refresh is worth a longer wait.
+  default boolean awaitsFirstValues() {
+    return false;
+  }
 }

@@ -96,6 +96,11 @@ public final class GroupFigures implements MetricSource {
             });
   }
 
+  @Override
+  public boolean awaitsFirstValues() {
+    return snapshot.series.isEmpty() && pendingSinceNanos.get() != null;
+  }
+
   private void publish(LagService.Measurement measured, LagSnapshot lag) {
     long nowMs = clock.wallMs();
     Map<Arrivals.Waiting, Long> arrivals = lag.arrivalTimes();

@@ -17,6 +17,8 @@ final class Refresh {
   /// A scraper gives up after ten seconds, as a rule.
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
+  private static final long FIRST_VALUES_NANOS = 6_000_000_000L;
+
   private final AtomicInteger missing;
   private final AtomicBoolean over = new AtomicBoolean();
   private final Runnable then;
@@ -41,7 +43,15 @@ final class Refresh {
     }
     refresh.onAnswer();
     if (!refresh.over.get()) {
-      loop.schedule(PATIENCE_NANOS, refresh::end);
+      loop.schedule(
+          PATIENCE_NANOS,
+          () -> {
+            if (sources.stream().anyMatch(MetricSource::awaitsFirstValues)) {
+              loop.schedule(FIRST_VALUES_NANOS - PATIENCE_NANOS, refresh::end);
+            } else {
+              refresh.end();
+            }
+          });
     }
   }
 
