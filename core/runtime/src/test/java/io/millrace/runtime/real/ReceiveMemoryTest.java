@@ -251,4 +251,21 @@ class ReceiveMemoryTest {
     assertThat(memory.bytesLent()).isEqualTo(LoopMemory.STANDARD_BYTES);
     assertThat(receiver.unfinished()).isEqualTo(bytes(0, 10));
   }
+
+  @Test
+  void exhaustedMemoryLeavesLaterRequestsInTheKernel() {
+    LoopMemory.Block others = memory.take((int) DIRECT_BYTES / 4);
+    Receiver receiver = new Receiver();
+    int received = 0;
+    while (received < LONG) {
+      ByteBuf into = receiver.reads.allocate(UnpooledByteBufAllocator.DEFAULT);
+      int room = into.writableBytes();
+      into.release();
+      assertThat(room).isBetween(1, received == 0 ? 9_000 : LONG - received + 128);
+      receiver.receive(bytes(received, room), 0, LONG);
+      received += room;
+    }
+    assertThat(receiver.unfinished()).isEqualTo(bytes(0, received));
+    memory.giveBack(others);
+  }
 }
