@@ -1,5 +1,6 @@
 package io.millrace.sharing;
 
+import io.millrace.runtime.budget.Charge;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.Budgets;
@@ -22,6 +23,8 @@ public record ShareLimits(
   public static final int SHARE_PARTITION_BYTES = 4_096;
   public static final int RANGE_BYTES = 128;
 
+  private static final int RESERVED_PART = 16;
+
   public static ShareLimits of(int maxSessions, Budgets budgets) {
     return new ShareLimits(
         maxSessions,
@@ -31,8 +34,13 @@ public record ShareLimits(
         budgets.heap("share-ranges"));
   }
 
-  public boolean tryOpenSession() {
-    return sessions.getAndUpdate(count -> count < maxSessions ? count + 1 : count) < maxSessions;
+  /// One application may take all sessions, as in Kafka. Small ones then get a few more.
+  ///
+  /// @param charge of the new session, in [#sessionPartitions]
+  public boolean tryOpenSession(Charge charge) {
+    boolean small = charge.ownerAmount() < sessionPartitions.used() / (2 * RESERVED_PART);
+    long limit = (long) maxSessions + (small ? maxSessions / RESERVED_PART : 0);
+    return sessions.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
   }
 
   public List<ShareLimitUsage> usage() {

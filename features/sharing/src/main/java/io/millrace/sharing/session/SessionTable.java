@@ -1,5 +1,6 @@
 package io.millrace.sharing.session;
 
+import io.millrace.runtime.budget.Charge;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.runtime.Invariant;
 import io.millrace.sharing.ShareLimits;
@@ -41,11 +42,11 @@ final class SessionTable {
       request.fail(error);
       return;
     }
-    if (existing == null && !limits.tryOpenSession()) {
+    ShareSession session = existing == null ? tryCreate(request) : existing;
+    if (session == null) {
       refuse(request);
       return;
     }
-    ShareSession session = existing == null ? create(request) : existing;
     session.endWait();
     if (!update(session, request)) {
       close(session);
@@ -84,7 +85,12 @@ final class SessionTable {
         () -> request.fail(Errors.SHARE_SESSION_LIMIT_REACHED));
   }
 
-  private ShareSession create(ShareRequest request) {
+  private @Nullable ShareSession tryCreate(ShareRequest request) {
+    Charge charge = limits.sessionPartitions().open(request.origin().application());
+    if (!limits.tryOpenSession(charge)) {
+      charge.close();
+      return null;
+    }
     LocalGroup group =
         groups.computeIfAbsent(
             request.group(), id -> new LocalGroup(loop, id, () -> groups.remove(id)));
@@ -93,7 +99,7 @@ final class SessionTable {
             group,
             request.member(),
             request.origin().principal(),
-            limits.sessionPartitions().open(request.origin().application()));
+            charge);
     group.sessions.put(session.member, session);
     return session;
   }
