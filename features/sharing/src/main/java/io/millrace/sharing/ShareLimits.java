@@ -1,9 +1,9 @@
 package io.millrace.sharing;
 
-import io.millrace.runtime.budget.Charge;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.Budgets;
+import io.millrace.runtime.budget.Charge;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 

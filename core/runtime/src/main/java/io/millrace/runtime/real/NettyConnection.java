@@ -77,9 +77,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.received = new ReceiveMemory(loop.memory(), channel.parent() == null);
     this.output =
         new Output(channel, loop, coldReads, encrypted, () -> loop.execute(this::writable));
-    if (!encrypted) {
-      channel.config().setRecvByteBufAllocator(received);
-    } // Else what is read is encrypted, and is received once it is not.
+    var config = channel.config();
+    config.setRecvByteBufAllocator(
+        encrypted ? EncryptedReads.around(config.getRecvByteBufAllocator(), received) : received);
   }
 
   // What Netty tells.
@@ -111,6 +111,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
       burst.send();
     }
     offer();
+    if (encrypted && !reading && received.isRationed()) {
+      channel.config().setAutoRead(false);
+    }
   }
 
   private void offer() {

@@ -94,7 +94,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
     } else if (held != null && isRationed()) {
       int enough = paused ? unfinished + SPARE_BYTES : rationedCapacity(unfinished);
       if (held.capacity() > 2L * enough) {
-        moveTo(memory.takeExactly(enough), held, unfinished);
+        moveTo(memory.takeExactly(unfinished + SPARE_BYTES), held, unfinished);
       }
     } else if (held != null && paused && Math.max(needed, unfinished) <= LEAST_ROOM) {
       // Thousands of connections may wait for their turn. The spare half takes pipelined requests.
@@ -181,7 +181,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
 
   /// Whether buffers end with the current frame. Later requests then stay in the kernel, so a
   /// connection that must wait for memory holds little.
-  private boolean isRationed() {
+  boolean isRationed() {
     return !outgoing && memory.isExhausted();
   }
 
@@ -194,7 +194,8 @@ final class ReceiveMemory implements RecvByteBufAllocator {
       block = into;
       readIndex = into.start;
     }
-    return into.netty.isWritable()
+    int leastRoom = paused ? 1 : Math.clamp(needed - unfinished, 1, SPARE_BYTES);
+    return into.netty.writableBytes() >= leastRoom
         ? into.netty
         : moveTo(memory.takeExactly(rationedCapacity(unfinished)), into, unfinished);
   }

@@ -42,11 +42,14 @@ class ReceiveMemoryTest {
       receivers.add(this);
     }
 
-    /// One read of `bytes`, of which the handler takes `taken`.
+    /// Reads `bytes`, of which the handler takes `taken`.
     void receive(byte[] bytes, int taken, int frameBytes) {
-      ByteBuf into = reads.allocate(UnpooledByteBufAllocator.DEFAULT);
-      into.writeBytes(bytes);
-      into.release();
+      for (int read = 0; read < bytes.length; ) {
+        ByteBuf into = reads.allocate(UnpooledByteBufAllocator.DEFAULT);
+        int length = Math.min(into.writableBytes(), bytes.length - read);
+        into.writeBytes(bytes, read, length).release();
+        read += length;
+      }
       held.show(shown);
       shown.readIndex(shown.readIndex() + taken);
       held.handled(shown.readIndex(), frameBytes);

@@ -1,8 +1,8 @@
 package io.millrace.sharing.session;
 
-import io.millrace.runtime.budget.Charge;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.budget.Charge;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.partition.ShareLoop;
 import io.millrace.sharing.partition.SharePartition;
@@ -95,11 +95,7 @@ final class SessionTable {
         groups.computeIfAbsent(
             request.group(), id -> new LocalGroup(loop, id, () -> groups.remove(id)));
     ShareSession session =
-        new ShareSession(
-            group,
-            request.member(),
-            request.origin().principal(),
-            charge);
+        new ShareSession(group, request.member(), request.origin().principal(), charge);
     group.sessions.put(session.member, session);
     return session;
   }

@@ -1,18 +1,18 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.RebootstrapRule;
+import io.millrace.network.request.gate.ConnectionGate;
+import io.millrace.runtime.Application;
+import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.ReceiveBuffer;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
-import java.nio.ByteBuffer;
-import io.millrace.network.request.RebootstrapRule;
-import io.millrace.runtime.Application;
-import io.millrace.runtime.ReceiveBuffer;
-import io.millrace.network.request.gate.ConnectionGate;
-import io.millrace.runtime.EventLoop;
-import java.net.InetAddress;
-import org.apache.kafka.common.network.ListenerName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +104,8 @@ final class Admission implements ConnectionGate.Arrival {
     }
     connection.pauses().begin(Pause.NOT_ADMITTED);
     if (small
-        && privilegedClientId(in.bytes().slice(in.readIndex() + Integer.BYTES, size - Integer.BYTES))
+        && privilegedClientId(
+                in.bytes().slice(in.readIndex() + Integer.BYTES, size - Integer.BYTES))
             instanceof String clientId
         && gate.tryReserve(this, Application.of("", clientId))) {
       hear(new ConnectionGate.Verdict.Admitted());
@@ -118,7 +119,8 @@ final class Admission implements ConnectionGate.Arrival {
       boolean privileged =
           RebootstrapRule.isOwnClientId(header.clientId())
               || (header.apiKey() == ApiKeys.API_VERSIONS
-                  && new ApiVersionsRequestData(new ByteBufferAccessor(request), header.apiVersion())
+                  && new ApiVersionsRequestData(
+                          new ByteBufferAccessor(request), header.apiVersion())
                       .clientSoftwareName()
                       .equals(ClientAccount.NODE_SOFTWARE));
       return privileged ? header.clientId() : null;

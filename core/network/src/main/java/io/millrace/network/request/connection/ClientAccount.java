@@ -1,13 +1,13 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.protocol.ApiKeys;
-import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.RebootstrapRule;
+import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.scheduling.WorkClass;
 import io.millrace.security.ClientIdentity;
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 

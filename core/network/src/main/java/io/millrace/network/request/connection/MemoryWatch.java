@@ -1,7 +1,7 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.memory.Pace;
 import io.millrace.network.request.connection.LoopConnections.Candidate;
+import io.millrace.network.request.memory.Pace;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;

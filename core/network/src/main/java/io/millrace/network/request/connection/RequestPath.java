@@ -1,8 +1,5 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.acl.AclOperation;
-import io.millrace.security.Caller;
-import io.millrace.security.Authorization;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.FailedSignIn;
 import io.millrace.network.request.RebootstrapRule;
@@ -17,6 +14,8 @@ import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.budget.Budget;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.Repeats;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /// What all connections of a node share: the loops' contexts, limits and counters. Makes the

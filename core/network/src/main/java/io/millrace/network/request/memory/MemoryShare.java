@@ -1,12 +1,12 @@
 package io.millrace.network.request.memory;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// A bounded amount of memory that connections take as they need it, and wait for. A monitor;

@@ -3,19 +3,19 @@ package io.millrace.network.request.connection;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.acl.AclOperation;
-import io.millrace.security.Caller;
-import io.millrace.security.Authorization;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.memory.MemoryShares;
 import io.millrace.runtime.MemoryLimits;
+import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -121,7 +121,11 @@ class ConnectionBudgetTest {
         new Authorization() {
           @Override
           public boolean allows(
-              Caller caller, AclOperation operation, ResourceType type, String name, Refusal refusal) {
+              Caller caller,
+              AclOperation operation,
+              ResourceType type,
+              String name,
+              Refusal refusal) {
             return allowsOnAny(caller, operation, type);
           }
 
