@@ -7,7 +7,6 @@ import static io.millrace.benchmark.row.RowSpec.Trait.NO_WARM_UP;
 import static io.millrace.benchmark.row.RowSpec.Trait.PRINTS_RUNS;
 import static io.millrace.benchmark.row.RowSpec.row;
 
-import io.millrace.benchmark.busy.Storm;
 import io.millrace.benchmark.busy.BesideRow;
 import io.millrace.benchmark.busy.BulkReaders;
 import io.millrace.benchmark.busy.BulkWriters;
@@ -16,6 +15,7 @@ import io.millrace.benchmark.busy.CompactionRow;
 import io.millrace.benchmark.busy.FullNodeRow;
 import io.millrace.benchmark.busy.HostingRow;
 import io.millrace.benchmark.busy.LastingRow;
+import io.millrace.benchmark.busy.Storm;
 import io.millrace.benchmark.hostile.GreedyProducer;
 import io.millrace.benchmark.hostile.HostileNeighbours;
 import io.millrace.benchmark.row.CommitsRow;

@@ -24,6 +24,7 @@ final class Admission implements ConnectionGate.Arrival {
   /// The size, API key, version and correlation id precede the client id.
   private static final int CLIENT_ID_POSITION = 12;
 
+  private static final int MAX_LOGGED_WAITING = 10;
   private static final int MAX_INSPECTED_BYTES = 1_024;
 
   private final WireConnection connection;
@@ -76,7 +77,7 @@ final class Admission implements ConnectionGate.Arrival {
     switch (verdict) {
       case ConnectionGate.Verdict.Admitted _ -> admit();
       case ConnectionGate.Verdict.Waiting _ -> {
-        if (gate.isPlaceWanted(listener())) {
+        if (gate.isPlaceWanted(listener()) && gate.waiting() <= MAX_LOGGED_WAITING) {
           connection
               .context()
               .warn(
@@ -151,7 +152,9 @@ final class Admission implements ConnectionGate.Arrival {
   private void refuse(ConnectionGate.Verdict.Refused refused) {
     connection.pauses().begin(Pause.NOT_ADMITTED);
     path.counters().onRefused();
-    LOG.info("connection from {} refused: {} is reached", connection.peer(), refused.reason());
+    connection
+        .context()
+        .warn(LOG, "connection from {} refused: {} is reached", peer(), refused.reason());
     if (refused.afterMs() == 0) {
       connection.close();
     } else {
