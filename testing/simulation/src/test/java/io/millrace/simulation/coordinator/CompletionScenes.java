@@ -19,7 +19,8 @@ public final class CompletionScenes {
 
   /// The transaction begins at the new coordinator, and the client sends its commit to the old one.
   public static void aReplacedCoordinatorDoesNotFailACommit() {
-    var cluster = new CoordinatorCluster(3, Map.of());
+    // Otherwise the old coordinator detects its isolation, and disconnects the client instead.
+    var cluster = new CoordinatorCluster(3, Map.of("metadata.max.idle.interval.ms", "0"));
     SimulatedNode old = cluster.leader(TRANSACTIONS);
     assertThat(cluster.end(old, cluster.beginTransaction("id"))).isEqualTo(Errors.NONE);
     cluster.pass(1);
