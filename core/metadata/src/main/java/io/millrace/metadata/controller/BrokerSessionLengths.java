@@ -25,7 +25,8 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
 ///   interval is as long as the shortest one.
 /// - A silent broker has the longest session if a partition would otherwise commit records that one
-///   more failure can destroy, or elect a replica outside its ISR.
+///   more failure can destroy, or elect a replica outside its ISR. So has one whose partitions have
+///   no other replica.
 ///
 /// Any thread.
 final class BrokerSessionLengths {

@@ -26,8 +26,8 @@ public final class IsrRequirements {
   }
 
   /// Finds the silent brokers whose fencing would let a partition commit records without
-  /// [Redundancy], or elect a replica that lacks acknowledged records. Any thread; the arguments
-  /// run in the controller's queue.
+  /// [Redundancy], or elect a replica that lacks acknowledged records, or only take partitions
+  /// offline. Any thread; the arguments run in the controller's queue.
   public void findNeeded(Supplier<Set<Integer>> silentBrokers, Consumer<BrokerRegistration> found) {
     controller.appendControlEvent(
         "findNeededBrokers",
@@ -35,11 +35,25 @@ public final class IsrRequirements {
           Set<Integer> silent = controller.isActive() ? silentBrokers.get() : Set.of();
           for (int id : silent) {
             BrokerRegistration broker = controller.clusterControl().registration(id);
-            if (broker != null && !broker.fenced() && isNeeded(id, silent)) {
+            if (broker != null
+                && !broker.fenced()
+                && (hasOnlySingleReplicas(id) || isNeeded(id, silent))) {
               found.accept(broker);
             }
           }
         });
+  }
+
+  private boolean hasOnlySingleReplicas(int broker) {
+    ReplicationControlManager replication = controller.replicationControl();
+    var all = replication.brokersToIsrs().partitionsWithBrokerInIsr(broker);
+    boolean single = all.hasNext();
+    while (single && all.hasNext()) {
+      TopicIdPartition id = all.next();
+      PartitionRegistration partition = replication.getPartition(id.topicId(), id.partitionId());
+      single = partition != null && partition.replicas.length == 1;
+    }
+    return single;
   }
 
   private boolean isNeeded(int broker, Set<Integer> silent) {

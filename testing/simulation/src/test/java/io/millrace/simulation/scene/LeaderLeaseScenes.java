@@ -5,7 +5,9 @@ import static io.millrace.simulation.SteadyCluster.TOPIC;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.simulation.SteadyCluster;
+import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.client.producer.SteadyClient;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,23 @@ public final class LeaderLeaseScenes {
     scene.producer.forgetGaps();
     scene.run(12);
     scene.expect(false, 0, 50);
+  }
+
+  public static void aBrokerWithOnlyUnreplicatedPartitionsHasKafkasSession() {
+    var stage = new SteadyCluster(2, 3, Map.of()).start();
+    new TopicSetUp(
+            stage.world.node(SimulatedCluster.CLIENTS), stage.cluster.bootstrap(), TOPIC, 3, 1)
+        .start();
+    for (SimulatedNode node : stage.cluster.nodes()) {
+      stage.world.runFor(15 * SECOND);
+      long startNanos = stage.world.nanos();
+      node.machine().pause(14 * SECOND);
+      stage.await(
+          "the fencing",
+          () -> Objects.requireNonNull(stage.cluster.image()).cluster().broker(node.id()).fenced());
+      long sessionMs = (stage.world.nanos() - startNanos) / 1_000_000;
+      check(sessionMs > 8_000, "node " + node.id() + " is fenced after " + sessionMs + " ms");
+    }
   }
 
   public static void aShortPauseCausesNoUncleanElection() {
