@@ -192,6 +192,9 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
             saved.timeMs() + retentionMs,
             0,
             saved.offsets().stream()
+                .sorted(
+                    Comparator.comparing((SavedOffsets.Offset it) -> it.partition().topic())
+                        .thenComparingInt(it -> it.partition().partition()))
                 .map(it -> new Risk.Range(it.partition(), it.offset(), it.offset()))
                 .toList());
     return new Found(
