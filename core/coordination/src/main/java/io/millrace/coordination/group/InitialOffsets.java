@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A group reads a topic if it has a committed offset for it. A group with manual assignment needs
 /// one for every partition; otherwise it would show a lag for partitions that it never consumes.
+///
+/// librdkafka commits nothing for an idle topic, so a subscription counts too. A group without any
+/// offset gets `ProvisionalOffsets` instead.
 public final class InitialOffsets {
   /// Groups and records per event of the shard.
   private static final int STEP_COST = 2_000;
@@ -98,20 +101,27 @@ public final class InitialOffsets {
   private List<CoordinatorRecord> nextRecords(
       GroupCoordinatorShard state, Iterator<ListedGroup> groups) {
     List<CoordinatorRecord> records = new ArrayList<>();
-    for (int visited = 0; groups.hasNext() && visited + records.size() < STEP_COST; visited++) {
+    for (int visited = 0;
+        groups.hasNext() && visited + records.size() < STEP_COST;
+        visited += counts.size()) {
       ListedGroup group = groups.next();
-      GroupShardBridge.of(state)
-          .offsets(group.groupId())
-          .forEach((name, stored) -> {
-            if (counts.get(name) instanceof Integer count
-                && topics.getTopic(name) instanceof TopicImage topic
-                && reads(group, topic, stored)) {
-              IntStream.range(topic.partitions().size(), count)
-                  .limit(MAX_ADDED)
-                  .filter(index -> !hasOffset(topic, stored.get(index)))
-                  .forEach(index -> records.add(record(group, topic, index)));
-            }
-          });
+      GroupShardBridge shard = GroupShardBridge.of(state);
+      var offsets = shard.offsets(group.groupId());
+      counts.forEach((name, count) -> {
+        Map<Integer, OffsetAndMetadata> stored = offsets.getOrDefault(name, Map.of());
+        if (topics.getTopic(name) instanceof TopicImage topic
+            && ((!stored.isEmpty() && reads(group, topic, stored))
+                || shard.isSubscribed(group.groupId(), name))) {
+          if (offsets.isEmpty()) {
+            shard.provisionalOffsets().add(group.groupId(), name, topic.partitions().size());
+            return;
+          }
+          IntStream.range(topic.partitions().size(), count)
+              .limit(MAX_ADDED)
+              .filter(index -> !hasOffset(topic, stored.get(index)))
+              .forEach(index -> records.add(record(group, topic, index)));
+        }
+      });
     }
     return records;
   }

@@ -77,7 +77,9 @@ public final class GroupsKeepCommits {
     }
     if (generation >= known.generation) {
       known.generation = generation;
-      known.committed = offset;
+      // Without an earlier commit, offset 0 of an added partition is not stored.
+      boolean provisional = offset == 0 && known.committed < 0 && !committedBeforeGrowth;
+      known.committed = provisional ? known.committed : offset;
       known.unanswered.removeIf(it -> it.generation < generation);
     }
   }

@@ -51,6 +51,39 @@ public final class GrowthScenes {
     assertThat(offsets(c.site, "never-commits")).containsOnly(-1L);
   }
 
+  public static void aSubscriptionToAnIdleTopicCounts() {
+    var c = withReader(1, Map.of());
+    c.site.createTopic("busy", 1, Map.of());
+    c.run(1);
+    c.admin.commit("both", new TopicPartition("busy", 0), 5);
+    c.admin.commit("unrelated", new TopicPartition("busy", 0), 5);
+    c.admin.heartbeats("both", 0);
+    c.admin.heartbeats("never-commits", 0);
+
+    c.admin.addPartitions("orders", 4).maybeThrow();
+
+    assertThat(offsets(c.site, "both")).containsExactly(-1L, -1L, 0L, 0L);
+    assertThat(offsets(c.site, "unrelated")).containsOnly(-1L);
+    assertThat(offsets(c.site, "never-commits")).containsExactly(-1L, -1L, 0L, 0L);
+    c.admin.heartbeats("never-commits", -1);
+    assertThat(offsets(c.site, "never-commits")).containsOnly(-1L);
+  }
+
+  public static void provisionalOffsetsSpanTwoGrowthsAndExpire() {
+    var c = withReader(1, Map.of());
+    c.admin.heartbeats("never-commits", 0);
+    for (int count : List.of(3, 4)) {
+      c.admin.addPartitions("orders", count).maybeThrow();
+      c.run(1);
+    }
+    for (int seconds = 0; seconds < 600; seconds += 30) {
+      assertThat(offsets(c.site, "never-commits")).containsExactly(-1L, -1L, 0L, 0L);
+      c.run(30);
+      c.admin.heartbeats("never-commits", 0);
+    }
+    assertThat(offsets(c.site, "never-commits")).containsOnly(-1L);
+  }
+
   public static void aValidationOrAnInvalidRequestStoresNothing() {
     var c = withReader(1, Map.of());
 

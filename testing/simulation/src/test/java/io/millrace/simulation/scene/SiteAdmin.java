@@ -236,7 +236,12 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
 
   /// Leaves an empty group that has had a consumer.
   void joinAndLeave(String group) {
-    for (int epoch : List.of(0, -1)) {
+    heartbeats(group, 0, -1);
+  }
+
+  /// Member epoch 0 subscribes to `orders`, and -1 leaves.
+  void heartbeats(String group, int... epochs) {
+    for (int epoch : epochs) {
       var request =
           new ConsumerGroupHeartbeatRequestData()
               .setGroupId(group)

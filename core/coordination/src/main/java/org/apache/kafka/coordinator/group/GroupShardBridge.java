@@ -2,7 +2,10 @@ package org.apache.kafka.coordinator.group;
 
 import java.lang.reflect.Field;
 import java.util.Map;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,7 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
   private final OffsetMetadataManager offsets;
   private final Map<String, Group> groups;
   private final Map<String, Map<String, Map<Integer, OffsetAndMetadata>>> offsetsByGroup;
+  private final ProvisionalOffsets provisional;
 
   /// Takes the place of a shard from Kafka's builder.
   protected GroupShardBridge(GroupCoordinatorShard built, LogContext logContext) {
@@ -29,6 +33,7 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     offsets = offsetManager;
     groups = field(groupManager, "groups");
     offsetsByGroup = field(field(offsetManager, "offsets"), "offsetsByGroup");
+    provisional = new ProvisionalOffsets(groups, field(built, "time"));
   }
 
   /// Every shard of a node extends this class.
@@ -38,6 +43,25 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
 
   public final @Nullable Group findGroup(String id) {
     return groups.get(id);
+  }
+
+  public final ProvisionalOffsets provisionalOffsets() {
+    return provisional;
+  }
+
+  @Override
+  public OffsetFetchResponseGroup fetchOffsets(OffsetFetchRequestGroup request, long epoch) {
+    OffsetFetchResponseGroup response = super.fetchOffsets(request, epoch);
+    provisional.fill(request.groupId(), response);
+    return response;
+  }
+
+  /// False if it is unknown, where Kafka's classic group assumes a subscription.
+  public final boolean isSubscribed(String group, String topic) {
+    Group found = groups.get(group);
+    return found instanceof ClassicGroup classic
+        ? classic.computeSubscribedTopics().filter(it -> it.contains(topic)).isPresent()
+        : found != null && found.isSubscribedToTopic(topic);
   }
 
   /// Kafka's public methods withhold it while a transaction has a pending offset.
