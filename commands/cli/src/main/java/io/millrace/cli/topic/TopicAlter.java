@@ -1,6 +1,9 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.change.Change.AddPartitions;
+import io.millrace.admin.plan.Review;
+import io.millrace.cli.client.Change;
 import io.millrace.cli.client.ReviewedCommand;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -8,8 +11,10 @@ import io.millrace.toolkit.Json;
 import io.millrace.toolkit.client.Failures;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,20 +36,37 @@ public final class TopicAlter extends ReviewedCommand {
       description = "The new partition count.")
   int partitions;
 
+  @Mixin Change change = new Change();
+
   public TopicAlter(Console console) {
     super(console);
   }
 
   @Override
   protected int run(Admin admin) {
-    review(admin, new AddPartitions(name, partitions), true);
+    boolean acts = change.acts();
+    Review review = review(admin, new AddPartitions(name, partitions), acts);
     Failures.await(
         "topic " + name,
-        admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
+        admin
+            .createPartitions(
+                Map.of(name, NewPartitions.increaseTo(partitions)),
+                new CreatePartitionsOptions().validateOnly(!acts))
+            .all());
     if (json.wanted()) {
-      console.json(Json.object("topic", name, "partitions", partitions));
+      console.json(
+          Json.object(
+              "topic",
+              name,
+              "partitions",
+              partitions,
+              "result",
+              acts ? "altered" : "would be altered",
+              "review",
+              ApiJson.toMap(review)));
     } else {
-      console.line("topic " + name + " has " + partitions + " partitions");
+      console.line(
+          "topic " + name + (acts ? " has " : " would have ") + partitions + " partitions");
     }
     return ExitCode.OK;
   }

@@ -251,6 +251,14 @@ class AgreementTest {
   }
 
   @Test
+  void aGrowthCanBeReviewedFirst() throws Exception {
+    String command = "millrace topic alter orders --partitions 4 --dry-run";
+    assertThat(node.run(command).out()).contains("would have 4 partitions");
+    // It would be refused if the first run had added them.
+    assertThat(node.json(command).get("review").toString()).contains("Keys move");
+  }
+
+  @Test
   void aDeletionHasOnePlan() throws Exception {
     assertSamePlan("`kind`:`delete-topic`,`name`:`split`", "at least 7 records");
     assertSamePlan("`kind`:`delete-group`,`group`:`streams`", "1 active member");
