@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,26 @@ class WrongPortTest {
         .contains(address(listener) + " " + finding)
         .doesNotContain("\tat ");
     assertThat(run.status()).isEqualTo(ExitCode.UNREACHABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PLAINTEXT, does not use SASL", "SASL_PLAINTEXT, set sasl.mechanism"})
+  void saslOptionsThatThePortLacksGetTheirOwnRemedy(String listener, String remedy) {
+    CommandRun run =
+        CommandRun.withInput(
+            "",
+            "topic",
+            "list",
+            "-b",
+            address(listener),
+            "--timeout=60",
+            "-Xsecurity.protocol=SASL_PLAINTEXT",
+            "-Xsasl.mechanism=SCRAM-SHA-256",
+            "-Xsasl.jaas.config="
+                + ScramLoginModule.class.getName()
+                + " required username=a password=b;");
+
+    assertThat(run.err()).contains(remedy);
   }
 
   @Test

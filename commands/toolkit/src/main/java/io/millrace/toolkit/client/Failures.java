@@ -14,10 +14,12 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// Turns what Kafka's clients throw into failures with a remedy.
@@ -115,6 +117,9 @@ public final class Failures {
       case TimeoutException _ when reason(thrown).startsWith("no response within") ->
           "the broker has timed out; check the cluster with millrace health, and try again";
       case TimeoutException _ -> "check the cluster with millrace health, or raise --timeout";
+      case IllegalSaslStateException _ ->
+          "this port does not use SASL: set security.protocol=PLAINTEXT or SSL, or give another port";
+      case UnsupportedSaslMechanismException _ -> "set sasl.mechanism to an enabled mechanism";
       case AuthenticationException _ -> "give credentials by --command-config FILE";
       case AuthorizationException _ -> "ask for the missing ACL, or use other credentials";
       case UnsupportedVersionException _ -> "the cluster does not support this request";
