@@ -63,6 +63,8 @@ public final class Compactable {
   /// The progress of [#recompact].
   private long recompactedBelow = Long.MAX_VALUE;
 
+  private boolean keepsMemberRecords;
+
   Compactable(StoredLog log, FlushProgress progress, CleanupBounds bounds, RecordRemoval removal) {
     this.log = log;
     this.progress = progress;
@@ -98,6 +100,19 @@ public final class Compactable {
   /// gaps.
   public void recompact() {
     recompactedBelow = 0;
+  }
+
+  /// Whether the next passes over `__consumer_offsets` keep all records of groups that are not
+  /// classic. Must not change during a pass.
+  public void keepMemberRecords(boolean keep) {
+    if (keepsMemberRecords && !keep) {
+      recompact();
+    }
+    keepsMemberRecords = keep;
+  }
+
+  public boolean keepsMemberRecords() {
+    return keepsMemberRecords;
   }
 
   public long firstDirtyOffset() {

@@ -7,6 +7,7 @@ import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.broker.Lease;
+import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.hosted.LogStarts;
@@ -99,6 +100,11 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
 
   /// Called before the partitions follow the image.
   void onImage(MetadataImage image) {
+    if (cluster != image.cluster()) {
+      directories
+          .compactor()
+          .keepMemberRecords(Capability.COMPACTED_MEMBERS.refusal(image, _ -> false).isPresent());
+    }
     cluster = image.cluster();
     topics = image.topics();
   }

@@ -12,6 +12,7 @@ import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.GrowthScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
+import io.millrace.simulation.scene.MemberRecordScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
@@ -41,6 +42,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> growth() {
     return SharedLoader.scenes(GrowthScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> memberRecords() {
+    return SharedLoader.scenes(MemberRecordScenes.class);
   }
 
   @TestFactory

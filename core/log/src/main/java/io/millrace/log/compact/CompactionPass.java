@@ -29,6 +29,10 @@ public final class CompactionPass {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompactionPass.class);
 
+  /// Key types in `__consumer_offsets`: 0 and 1 are commits, and 2 is a whole classic group.
+  private static final short FIRST_MEMBER_KEY_TYPE = 3;
+
+  private boolean keepsMemberRecords;
   private final TopicPartition partition;
   private final KeyOffsets latest;
   private final List<AbortedTransaction> aborted;
@@ -136,8 +140,19 @@ public final class CompactionPass {
     return true;
   }
 
+  /// Called before the first batch.
+  void keepMemberRecords(boolean keep) {
+    keepsMemberRecords = keep;
+  }
+
+  private boolean isExempt(ByteBuffer key) {
+    return keepsMemberRecords
+        && key.remaining() >= Short.BYTES
+        && key.getShort(key.position()) >= FIRST_MEMBER_KEY_TYPE;
+  }
+
   private boolean mapKey(ByteBuffer key, long offset) {
-    if (!latest.put(key, offset)) {
+    if (!isExempt(key) && !latest.put(key, offset)) {
       mappedBelow = Math.max(mappedBelow, offset);
       return false;
     }
@@ -159,7 +174,9 @@ public final class CompactionPass {
   public Rewriter rewriter(long tombstoneMs, Map<Long, LastBatch> lastBatches) {
     TransactionFates anew = new TransactionFates(aborted);
     return new Rewriter(
-        partition, new Survivors(nowMs, tombstoneMs, latest, mappedBelow, anew, lastBatches), anew);
+        partition,
+        new Survivors(nowMs, tombstoneMs, latest, this::isExempt, mappedBelow, anew, lastBatches),
+        anew);
   }
 
   /// The second half of a pass.

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Compacts the logs of a node, with one [DirectoryCompactor] per directory. They share the memory
@@ -20,6 +21,7 @@ public final class Compactor {
   private final CompactorSettings settings;
   private final CompactionHost host;
   private final CompactorFigures figures = new CompactorFigures();
+  private final AtomicBoolean keepMemberRecords = new AtomicBoolean();
   private final Map<LogDirectory, DirectoryCompactor> directories = new LinkedHashMap<>();
 
   public Compactor(
@@ -38,6 +40,7 @@ public final class Compactor {
             host,
             new KeyTables(settings.memoryBytes(), guaranteedBytes),
             figures,
+            keepMemberRecords,
             new AtomicInteger());
     workers.forEach((directory, pool) ->
         directories.put(directory, new DirectoryCompactor(directory, pool, shared)));
@@ -45,6 +48,12 @@ public final class Compactor {
 
   public CompactorFigures figures() {
     return figures;
+  }
+
+  /// Needed while a broker runs Kafka or a release up to 0.5. Those may fail to load a group if
+  /// they append its compacted member records to their own older ones. Any thread.
+  public void keepMemberRecords(boolean keep) {
+    keepMemberRecords.set(keep);
   }
 
   public void start(EventLoop loop) {

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ final class DirectoryCompactor {
       CompactionHost host,
       KeyTables tables,
       CompactorFigures figures,
+      AtomicBoolean keepMemberRecords,
       AtomicInteger running) {}
 
   private record Due(OwnedLog log, CompactionRange range) {
@@ -195,6 +197,9 @@ final class DirectoryCompactor {
     try {
       target.guarded(log -> {
         if (log.config().compact()) {
+          if (target.hosted().partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+            log.compactable().keepMemberRecords(shared.keepMemberRecords.get());
+          }
           CompactionRange range =
               log.compactable().range(shared.clock.wallMs(), target.owner().highWatermark());
           double ratio = range.dirtyRatio();

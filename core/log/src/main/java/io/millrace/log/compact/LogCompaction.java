@@ -172,6 +172,7 @@ final class LogCompaction {
               nowMs,
               log.compactable().aborted(now),
               tables);
+      pass.keepMemberRecords(log.compactable().keepsMemberRecords());
       lastBatches = log.compactable().lastBatches();
       cuts = log.truncations();
     });

@@ -6,6 +6,7 @@ import io.millrace.log.codec.UnreadableBatchException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Survivors extends MemoryRecords.RecordFilter {
 
   private final KeyOffsets latest;
+  private final Predicate<ByteBuffer> exempt;
   private final long knownBelow;
   private final TransactionFates fates;
   private final Map<Long, LastBatch> lastBatches;
@@ -37,17 +39,20 @@ final class Survivors extends MemoryRecords.RecordFilter {
   }
 
   /// @param latest of the keys that are written below `knownBelow`
+  /// @param exempt the keys whose records all stay
   /// @param lastBatches by producer id
   Survivors(
       long nowMs,
       long tombstoneMs,
       KeyOffsets latest,
+      Predicate<ByteBuffer> exempt,
       long knownBelow,
       TransactionFates fates,
       Map<Long, LastBatch> lastBatches) {
     super(nowMs, tombstoneMs);
     this.tombstoneMs = tombstoneMs;
     this.latest = latest;
+    this.exempt = exempt;
     this.knownBelow = knownBelow;
     this.fates = fates;
     this.lastBatches = lastBatches;
@@ -109,6 +114,9 @@ final class Survivors extends MemoryRecords.RecordFilter {
     // Without a key nothing would ever drive it out.
     if (key == null) {
       return false;
+    }
+    if (exempt.test(key)) {
+      return true;
     }
     long last = latest.get(key);
     if (offset < last) {

@@ -28,6 +28,7 @@ public enum Capability {
   CONSENT("change.consent.required"),
   TIER_STORE("Tiering to tier.store", false),
   INITIAL_OFFSETS("Starting groups at offset 0 of added partitions"),
+  COMPACTED_MEMBERS("Compacting the member records of groups", false),
   REASSIGNMENT_THROTTLES(ReassignmentThrottles.KEY);
 
   private static final String PREFIX = "millrace.";
