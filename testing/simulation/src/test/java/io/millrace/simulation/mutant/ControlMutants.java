@@ -42,7 +42,7 @@ final class ControlMutants {
                 "leaves settings out of metadata snapshots",
                 "nodes=3 durability=page-cache seconds=20 workloads=admin faults=upgrade,kill",
                 inKafka("image.ConfigurationsImage", "write").isEmpty())
-            .caught(1, Mutant.SPLIT),
+            .caught(2, Mutant.SPLIT),
         Mutant.of(
                 "elects from outside the ISR",
                 // Whoever has just come back is outside, and preferred, while it catches up.
@@ -80,11 +80,17 @@ final class ControlMutants {
             .caught(19, Mutant.TAKEN_FOR_DEAD),
         Mutant.of(
                 "an unclean restart stays in sync",
-                ANY + "power,kill",
+                // The node stays electable only if the ISR falls below its minimum without it.
+                """
+                scenario nodes=3 durability=page-cache seconds=8 workloads=idempotent faults=power,kill
+                step 0 at 3 east power node=1 other=2 for=0.5 detail=0
+                step 1 at 3.01 east kill node=2 other=3 for=0.1 detail=0
+                step 2 at 3.02 east kill node=3 other=1 for=4 detail=0
+                """,
                 inKafka("controller.ReplicationControlManager", "handleBrokerShutdown")
                     .assumes(2, 1),
                 // The elected replica would otherwise copy what it has lost from a follower.
                 in("replication.partition.LogComparison", "isExempt").returns(true))
-            .caught(2, Mutant.LOST));
+            .caught(1, Mutant.LOST));
   }
 }

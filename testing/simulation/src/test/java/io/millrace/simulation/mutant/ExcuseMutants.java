@@ -50,18 +50,19 @@ final class ExcuseMutants {
             """,
             DROPS_LATEST_VALUE),
         of(
-            "a restore elsewhere, a failover splits transactions",
-            "TransactionsStayWhole",
-            "seconds=5 topology=lease faults=restore-cluster",
-            "",
-            """
-            client transactional events
-            client copier events
-            step 0 at 2 east wan-cut for=2
-            step 1 at 2.5 west links/failover link=east-west
-            step 2 at 4.9 north restore-cluster node=1 other=2 for=0.1 detail=0
-            """,
-            in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true)),
+                "a restore elsewhere, a failover splits transactions",
+                "TransactionsStayWhole",
+                "seconds=5 topology=lease faults=restore-cluster",
+                "",
+                """
+                client transactional events
+                client copier events
+                step 0 at 2 east wan-cut for=2
+                step 1 at 2.5 west links/failover link=east-west
+                step 2 at 4.9 north restore-cluster node=1 other=2 for=0.1 detail=0
+                """,
+                in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true))
+            .caught(11, Set.of("TransactionsStayWhole")),
         of(
             "an earlier deletion, a trim passes its offset",
             "KeptOrReported",

@@ -124,7 +124,7 @@ final class IncidentMutants {
                 "does not retry the completion of a transaction",
                 "nodes=1 seconds=10 workloads=transactions faults=full-transaction-log",
                 in("coordination.transaction.TransactionOperations", "retryCompletion").isEmpty())
-            .caught(3, Mutant.STUCK),
+            .caught(1, Mutant.STUCK),
         Mutant.of(
                 "does not replace an undecodable commit",
                 ALONE + "unreadable-commit",

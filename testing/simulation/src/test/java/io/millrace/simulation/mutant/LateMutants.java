@@ -62,7 +62,8 @@ final class LateMutants {
             .caught(1, LATE),
         Mutant.of(
                 "a synced batch is acknowledged late",
-                "nodes=3 durability=fsync seconds=10 " + Mutant.PLAIN + " faults=none",
+                // Appends and fetches of followers also advance the high watermark.
+                "nodes=1 durability=fsync seconds=10 workloads=idempotent faults=none",
                 in("replication.partition.Partition", "makeDurable").doesNotCall("markProgress"),
                 in("replication.partition.Partition", "makeDurable").doesNotCall("advance"))
             .caught(1, LATE),
@@ -90,7 +91,7 @@ final class LateMutants {
                 "nodes=3 durability=page-cache seconds=15 workloads=transactions faults=none",
                 in("coordination.transaction.Transaction", "with")
                     .asksItself("updatedMs", "startMs"))
-            .caught(1, Set.of("CoordinatorTimes")),
+            .caught(2, Set.of("CoordinatorTimes")),
         Mutant.of(
                 "a flush counts what came while it ran",
                 "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=power",

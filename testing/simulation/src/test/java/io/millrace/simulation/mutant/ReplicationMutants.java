@@ -107,12 +107,12 @@ final class ReplicationMutants {
                 "does not answer a produce that nobody replicates",
                 ANY + "kill,cut,pause",
                 in("server.api.data.PendingProduce", "onTimeout").isEmpty())
-            .caught(1, Mutant.SILENT),
+            .caught(3, Mutant.SILENT),
         Mutant.of(
                 "does not answer a fetch that finds nothing",
                 ANY + "kill,cut,pause",
                 in("server.api.data.DelayedFetch", "onExpiration").isEmpty())
-            .caught(1, Mutant.SILENT),
+            .caught(2, Mutant.SILENT),
         Mutant.of(
                 "acknowledges a deletion before the followers",
                 DELETING,

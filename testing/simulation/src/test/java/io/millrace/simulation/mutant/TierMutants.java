@@ -204,7 +204,7 @@ final class TierMutants {
         of(
             "takes tombstones at once",
             CALM,
-            2,
+            6,
             "LatestValuesStay",
             in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)),
         of(
@@ -216,7 +216,7 @@ final class TierMutants {
         of(
             "publishes part of a locally compacted log",
             CALM,
-            1,
+            2,
             "StoreHoldsPastState",
             in("log.tier.CompactedPrefix", "endOffset").returns(0L)),
         of(

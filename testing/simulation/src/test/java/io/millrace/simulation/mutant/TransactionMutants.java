@@ -46,7 +46,9 @@ final class TransactionMutants {
                 "does not fence a former producer",
                 ANY + "kill,cut,pause",
                 in("coordination.transaction.TransactionShard", "check")
-                    .says("NONE", "PRODUCER_FENCED"))
+                    .says("NONE", "PRODUCER_FENCED"),
+                // The coordinator would otherwise stop before a client sees the effect.
+                in("coordination.transaction.TransactionInvariants", "beforeWrite").isEmpty())
             .caught(1, Mutant.UNFENCED),
         Mutant.of(
                 "leaves the transactions of vanished producers open",

@@ -350,7 +350,7 @@ public final class LinkStorageScenes {
   }
 
   public static void aCompactedTieredFormerPrimaryIsCopiedAgain() {
-    var pair = compactedAndTiered();
+    var pair = compactedAndTiered(new Bucket(_ -> {}));
     pair.clusters.isolate(pair.east);
     overwrite(pair, "newer");
     writeUntil(pair, () -> isCompactedAway(pair, "a"));
@@ -368,7 +368,8 @@ public final class LinkStorageScenes {
   }
 
   public static void aTieredMirrorThatMissedATombstoneCopiesAgain() {
-    var pair = compactedAndTiered();
+    var bucket = new Bucket(_ -> {});
+    var pair = compactedAndTiered(bucket);
     pair.west.apply(LinkOperations.PAUSE, LINK);
     pair.runSeconds(1);
     overwrite(pair, null);
@@ -382,12 +383,14 @@ public final class LinkStorageScenes {
     var west = new SiteAdmin(pair.clusters, pair.west);
     assertThat(west.set("orders", "local.retention.ms", "-2")).isEqualTo(Errors.NONE);
     assertThat(west.set("orders", "remote.log.copy.disable", "true")).isEqualTo(Errors.NONE);
+    assertThat(bucket.below("segments/")).isNotEmpty();
 
     pair.west.apply(LinkOperations.RESUME, LINK);
 
     pair.await(() -> pair.west.leaderReplica(ORDERS).highWatermark() == end);
     pair.runSeconds(3);
     assertThat(pair.west.leaderReplica(ORDERS).remoteLog().lastOffset()).isEqualTo(-1);
+    pair.await(() -> bucket.below("segments/").isEmpty());
     west.set("orders", "remote.log.copy.disable", "false");
     west.set("orders", "local.retention.ms", "500");
     writeUntil(pair, () -> localStart(pair.west) > end);
@@ -396,10 +399,11 @@ public final class LinkStorageScenes {
   }
 
   /// Both clusters have the value `a` only in remote storage.
-  private static LinkPair compactedAndTiered() {
+  private static LinkPair compactedAndTiered(Bucket west) {
     Map<String, String> settings = new TreeMap<>(COMPACTED);
     settings.putAll(Map.of("remote.storage.enable", "true", "local.retention.ms", "500"));
-    var pair = tiered(3, name -> "file:/" + name).mirroring(settings);
+    settings.put("file.delete.delay.ms", "1000");
+    var pair = tiered(3, name -> "file:/" + name, new Bucket(_ -> {}), west).mirroring(settings);
     writeUntil(pair, () -> localStart(pair.east) > 1 && localStart(pair.west) > 1);
     return pair;
   }
