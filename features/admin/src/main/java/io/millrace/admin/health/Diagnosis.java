@@ -167,7 +167,8 @@ public record Diagnosis(
       boolean corrupt = problems.stream().anyMatch(it -> it.kind() == ProblemKind.CORRUPT_RECORDS);
       return (healthy() ? "healthy: " : "NOT healthy: ")
           + all
-          + (corrupt ? ", except for corrupt records" : "");
+          + (corrupt ? ", except for corrupt records" : "")
+          + (skipped.isEmpty() ? "" : "; some checks were skipped");
     }
     return "NOT healthy: of "
         + partitions

@@ -189,6 +189,7 @@ class DiagnosisTest {
   void checksWithoutInputAreListedAsSkipped() {
     stored = Observation.unknown("not supported");
     assertThat(judge().lines()).contains("skipped  storage: not supported");
+    assertThat(judge().verdict()).startsWith("healthy: ").endsWith("; some checks were skipped");
     assertThat(HealthReport.of(judge()).strictlyHealthy()).isFalse();
     assertThat(judge().strictVerdict()).isEqualTo("NOT healthy: some checks were skipped");
 
