@@ -1,7 +1,6 @@
 package io.millrace.cli.top;
 
 import io.millrace.admin.api.ApiJson;
-import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.report.ClientReport;
@@ -71,7 +70,7 @@ public final class ClientList extends AdminCommand {
         .unavailable()
         .forEach((id, reason) ->
             console.note("The clients of broker " + id + " are missing: " + reason));
-    return brokers.unavailable().values().stream().allMatch(ClusterReport.FENCED::equals)
+    return brokers.coversRunningBrokers()
         ? ExitCode.OK
         : ExitCode.FAILED;
   }

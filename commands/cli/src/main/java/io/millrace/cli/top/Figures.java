@@ -23,7 +23,8 @@ record Figures(
     List<Group> groups,
     int hidden,
     boolean allGroups,
-    List<ClientUsage> clients) {
+    List<ClientUsage> clients,
+    boolean allClients) {
 
   /// A broker.
   ///
@@ -80,6 +81,7 @@ record Figures(
     json.put("hidden_groups", hidden);
     json.put("groups_complete", allGroups);
     json.put("clients", clients.stream().map(ApiJson::toMap).toList());
+    json.put("clients_complete", allClients);
     return json;
   }
 

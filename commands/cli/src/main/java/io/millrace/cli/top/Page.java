@@ -176,6 +176,10 @@ record Page(int width, int height, Look look) {
     List<R> shown = rows.subList(Math.min(from, rows.size()), Math.min(rows.size(), from + most));
     int all = part.rows().apply(figures).size();
     String title = part.title() + " " + (shown.size() == all ? "" : shown.size() + " of ") + all;
+    if ((part.equals(Part.GROUPS) && !figures.allGroups())
+        || (part.equals(Part.CLIENTS) && !figures.allClients())) {
+      title += "+";
+    }
     int widest = widest(view, figures);
     List<Part.Column<R>> columns = fitting(part, Math.min(widest, LEAST_NAME));
     int others = columns.stream().mapToInt(Part.Column::width).sum();

@@ -69,7 +69,8 @@ final class Rates {
         groups,
         now.hidden(),
         now.allGroups(),
-        now.clients());
+        now.clients(),
+        now.allClients());
   }
 
   /// Replaces the estimate from committed offsets where the brokers count fetched bytes.

@@ -1,5 +1,6 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.AdminLagReader;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
@@ -50,7 +52,8 @@ record Sample(
     int hidden,
     boolean allGroups,
     @Nullable FetchCounters fetched,
-    List<ClientUsage> clients) {
+    List<ClientUsage> clients,
+    boolean allClients) {
 
   /// A broker that does not answer for so long is shown without a time.
   private static final int PATIENCE_MS = 3_000;
@@ -93,6 +96,8 @@ record Sample(
         partitions.put(each, new Extent(leader, start.of(each), end.of(each), sizes.get(each))));
     LagSnapshot lag = lag(admin, fallback, LogRange.join(start.offsets(), end.offsets()));
     Map<Integer, Double> answers = answers(admin, look.health().brokers());
+    var clientsByBroker = clients(admin);
+    var clients = clientsByBroker.map(it -> ClientReport.merge(it, null));
     return new Sample(
         sizedNs,
         countedNs,
@@ -106,17 +111,15 @@ record Sample(
         lag.omittedGroups() + lag.unreadable().size(),
         lag.complete() && lag.unreadable().isEmpty(),
         FetchCounters.read(admin),
-        clients(admin));
+        clients.map(ClientReport::applications).orElse(List.of()),
+        clients.isPresent() && !clients.get().truncated() && clientsByBroker.orElseThrow().coversRunningBrokers());
   }
 
-  private static List<ClientUsage> clients(Admin admin) {
+  private static Optional<ClusterReport<ClientReport>> clients(Admin admin) {
     var report =
         new ManagementClient(admin, 2 * PATIENCE_MS)
             .read(ClientReport.OPERATION, new ClientReport.Request(null, null));
-    return Observations.await(report)
-        .known()
-        .map(it -> ClientReport.merge(it, null).applications())
-        .orElse(List.of());
+    return Observations.await(report).known();
   }
 
   private static LagSnapshot lag(

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "Show a live view of problems, brokers, topics, groups and clients.",
       "Keys: q quits, 1 to 4 or the arrows select a table, / filters it by name, s sorts it.",
       "out/s is counted by the brokers; against Apache Kafka it is estimated from commits.",
-      "reads/s is derived from commits. Without a terminal one page is printed."
+      "reads/s is derived from commits. + marks an incomplete count. Without a terminal one page is printed."
     })
 public final class TopCommand implements Callable<Integer> {
   private static final int LONGEST_SECONDS = 3_600;

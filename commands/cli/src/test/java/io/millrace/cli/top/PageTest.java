@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.health.Diagnosis;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
+import io.millrace.admin.report.ClientUsage;
+import io.millrace.runtime.ClientCounts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -148,6 +151,17 @@ class PageTest {
     assertThat(Cells.cut("注文の流れ", 6)).isEqualTo("注文…");
   }
 
+  @Test
+  void anIncompleteTableIsMarked() {
+    var client = new ClientUsage("User:a", "web", "", List.of(), List.of(), 1, ClientCounts.ZERO, ClientCounts.ZERO, Map.of());
+    for (boolean allGroups : List.of(true, false)) {
+      var figures = new Figures(Instant.EPOCH, FINE, List.of(), List.of(), List.of(), 0, allGroups, List.of(client), !allGroups);
+
+      assertThat(String.join("\n", Page.plain("b:9092", figures)))
+          .contains(allGroups ? "GROUPS 0 " : "GROUPS 0+", allGroups ? "CLIENTS 1+" : "CLIENTS 1 ");
+    }
+  }
+
   private static Figures with(Figures figures, List<Figures.Group> groups) {
     return new Figures(
         figures.at(),
@@ -157,7 +171,8 @@ class PageTest {
         groups,
         0,
         true,
-        List.of());
+        List.of(),
+        true);
   }
 
   private static Figures figures(Diagnosis diagnosis) {
@@ -173,6 +188,7 @@ class PageTest {
             new Figures.Group("shipping", "Stable", 2, 2_000_000, false, 200_000, 2.5)),
         0,
         true,
-        List.of());
+        List.of(),
+        true);
   }
 }

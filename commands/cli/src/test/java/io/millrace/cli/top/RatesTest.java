@@ -71,6 +71,7 @@ class RatesTest {
         0,
         true,
         null,
-        List.of());
+        List.of(),
+        true);
   }
 }

@@ -19,6 +19,10 @@ public record ClusterReport<T>(
     return new ClusterReport<>(new TreeMap<>(Map.of(broker, report)), new TreeMap<>());
   }
 
+  public boolean coversRunningBrokers() {
+    return unavailable.values().stream().allMatch(FENCED::equals);
+  }
+
   public <U> ClusterReport<U> map(Function<T, U> mapper) {
     SortedMap<Integer, U> mapped = new TreeMap<>();
     brokers.forEach((id, report) -> mapped.put(id, mapper.apply(report)));
