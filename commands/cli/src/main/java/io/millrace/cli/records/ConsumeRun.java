@@ -183,7 +183,12 @@ final class ConsumeRun {
         consumer.listTopics(PROBE_TIMEOUT);
         return extent.end() == null; // Without partitions, an end is never reached.
       }
-      return consumer.endOffsets(consumer.assignment(), PROBE_TIMEOUT).entrySet().stream()
+      // A deleted match has nothing left to read, but a requested end may have become unreachable.
+      List<TopicPartition> partitions =
+          consumer.assignment().stream()
+              .filter(it -> extent.end() != null || !subscription.isMissing(it.topic()))
+              .toList();
+      return consumer.endOffsets(partitions, PROBE_TIMEOUT).entrySet().stream()
           .allMatch(end -> consumer.position(end.getKey(), PROBE_TIMEOUT) >= end.getValue());
     } catch (TimeoutException _) {
       return false;

@@ -21,6 +21,7 @@ final class Subscription {
   private final @Nullable Pattern pattern;
   private List<String> topics;
   private final Set<TopicPartition> matches = new HashSet<>();
+  private Set<String> missingTopics = Set.of();
   private long refreshedNs;
 
   Subscription(List<String> topics, @Nullable Pattern pattern) {
@@ -67,7 +68,13 @@ final class Subscription {
                 .map(info -> new TopicPartition(info.topic(), info.partition()))
                 .toList());
     topics = matches.stream().map(TopicPartition::topic).distinct().toList();
+    missingTopics = Set.copyOf(topics.stream().filter(it -> !all.containsKey(it)).toList());
     return added;
+  }
+
+  /// Whether the pattern has matched this topic, but the latest metadata lacks it.
+  boolean isMissing(String topic) {
+    return missingTopics.contains(topic);
   }
 
   List<String> topics() {

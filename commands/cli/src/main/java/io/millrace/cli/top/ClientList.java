@@ -70,8 +70,6 @@ public final class ClientList extends AdminCommand {
         .unavailable()
         .forEach((id, reason) ->
             console.note("The clients of broker " + id + " are missing: " + reason));
-    return brokers.coversRunningBrokers()
-        ? ExitCode.OK
-        : ExitCode.FAILED;
+    return brokers.coversRunningBrokers() ? ExitCode.OK : ExitCode.FAILED;
   }
 }

@@ -112,7 +112,9 @@ record Sample(
         lag.complete() && lag.unreadable().isEmpty(),
         FetchCounters.read(admin),
         clients.map(ClientReport::applications).orElse(List.of()),
-        clients.isPresent() && !clients.get().truncated() && clientsByBroker.orElseThrow().coversRunningBrokers());
+        clients.isPresent()
+            && !clients.get().truncated()
+            && clientsByBroker.orElseThrow().coversRunningBrokers());
   }
 
   private static Optional<ClusterReport<ClientReport>> clients(Admin admin) {

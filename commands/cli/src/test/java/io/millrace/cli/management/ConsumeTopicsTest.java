@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.toolkit.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,29 @@ class ConsumeTopicsTest {
       node.produce("ap.orders", 0, 1, Duration.ZERO);
 
       assertThat(later.get(1, TimeUnit.MINUTES).out().lines()).containsExactly("ap.orders");
+    }
+  }
+
+  @Test
+  void aDeletedMatchDoesNotFailTheCommand() throws Exception {
+    try (var node = new ManagedNode(directory)) {
+      node.createTopic("eu.orders", 1);
+      node.createTopic("us.orders", 1);
+      var run =
+          CompletableFuture.supplyAsync(
+              () -> node.run(CONSUME + "--idle-timeout 5 --pattern .*orders -X client.id=reader"));
+      ManagedNode.await(() -> node.run("millrace client list reader").out().contains("reader"));
+      // Records keep the command running until it has certainly seen both topics.
+      ManagedNode.await(() -> {
+        node.produce("us.orders", 0, 1, Duration.ZERO);
+        return node.json("millrace client list reader").at("/total/requests").asInt() > 15;
+      });
+
+      node.admin.deleteTopics(List.of("us.orders")).all().get();
+
+      var result = run.get(1, TimeUnit.MINUTES);
+      assertThat(result.status()).as(result.err()).isEqualTo(ExitCode.OK);
+      assertThat(result.out()).contains("us.orders");
     }
   }
 }

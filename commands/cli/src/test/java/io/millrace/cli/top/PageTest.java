@@ -153,9 +153,29 @@ class PageTest {
 
   @Test
   void anIncompleteTableIsMarked() {
-    var client = new ClientUsage("User:a", "web", "", List.of(), List.of(), 1, ClientCounts.ZERO, ClientCounts.ZERO, Map.of());
+    var client =
+        new ClientUsage(
+            "User:a",
+            "web",
+            "",
+            List.of(),
+            List.of(),
+            1,
+            ClientCounts.ZERO,
+            ClientCounts.ZERO,
+            Map.of());
     for (boolean allGroups : List.of(true, false)) {
-      var figures = new Figures(Instant.EPOCH, FINE, List.of(), List.of(), List.of(), 0, allGroups, List.of(client), !allGroups);
+      var figures =
+          new Figures(
+              Instant.EPOCH,
+              FINE,
+              List.of(),
+              List.of(),
+              List.of(),
+              0,
+              allGroups,
+              List.of(client),
+              !allGroups);
 
       assertThat(String.join("\n", Page.plain("b:9092", figures)))
           .contains(allGroups ? "GROUPS 0 " : "GROUPS 0+", allGroups ? "CLIENTS 1+" : "CLIENTS 1 ");
