@@ -92,6 +92,15 @@ public record Ledger(MetadataImage image, Link link) {
     return Stream.concat(Stream.ofNullable(stored()), Stream.of(last())).distinct().toList();
   }
 
+  /// Whether the link was created in the remote cluster, and a switch has stored it here.
+  public boolean startedAsSource() {
+    LedgerEntry first =
+        LinkStore.get(image, HISTORY, key(1)) instanceof String json
+            ? ApiJson.read(LedgerEntry.class, json)
+            : last();
+    return first.sequence() == 1 && first.cause() == Cause.REMOTE;
+  }
+
   public boolean hasFailoverAfter(int decision) {
     return entries(MAX_ENTRIES).stream()
         .anyMatch(entry -> entry.cause() == Cause.FAILOVER && entry.decision() > decision);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.remote.Requests;
@@ -72,16 +73,29 @@ public record HeldOffsets(LinkHost host, Link link) {
     }
     return host.sourceInfo(link)
         .thenCompose(source ->
-            source.mirrors().stream().anyMatch(this::isOwnTopic)
+            source.mirrors().stream().anyMatch(this::isOppositeTopic)
                 ? rows().put(ENABLED, "true")
                 : completedFuture(null));
   }
 
-  private boolean isOwnTopic(String id) {
-    return host.image().topics().getTopic(Uuid.fromString(id)) instanceof TopicImage topic
-        && (LinkedTopic.of(host.image(), topic.name()) instanceof LinkedTopic linked
-            ? !linked.isMirror() && !linked.link().equals(link.name())
-            : !link.selectsTopic(topic.name()) || !link.prefix().isEmpty());
+  /// Whether this cluster writes the topic, and its link was created in the opposite direction.
+  /// Links that were created in one direction stay one-way while only some of them have switched.
+  private boolean isOppositeTopic(String id) {
+    if (!(host.image().topics().getTopic(Uuid.fromString(id)) instanceof TopicImage topic)) {
+      return false;
+    }
+    if (!(LinkedTopic.of(host.image(), topic.name()) instanceof LinkedTopic linked)) {
+      return (!link.selectsTopic(topic.name()) || !link.prefix().isEmpty())
+          && !host.ledger(link).startedAsSource();
+    }
+    if (linked.isMirror() || linked.link().equals(link.name())) {
+      return false;
+    }
+    boolean startedHere =
+        !(Link.find(host.image(), linked.link()) instanceof Link other)
+            || other.state() == LinkState.STOPPED
+            || host.ledger(other).startedAsSource();
+    return startedHere != host.ledger(link).startedAsSource();
   }
 
   /// Records the views, and removes the rows that the source no longer has.

@@ -80,6 +80,31 @@ public final class ActiveActiveScenes {
     assertThat(it.committed(eu, "search", eu)).isEqualTo(4);
   }
 
+  public static void linksOfOneDirectionKeepCopyingOffsetsWhileTheySwitchOneByOne() {
+    var it = new ActiveRegions(2, "eu", "us");
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.createTopic("payments", 1, Map.of());
+    eu.produce(orders(eu), "a", "b", "c", "d");
+    us.apply(LinkOperations.CREATE, LinkSpec.of("eu", "eu", List.of("eu.*")));
+    us.apply(LinkOperations.CREATE, LinkSpec.of("payments", "eu", List.of("payments")));
+    it.runSeconds(4);
+
+    for (Site primary : List.of(us, eu)) {
+      Site mirror = primary == us ? eu : us;
+      it.move(REVERSE, eu, primary);
+      it.runSeconds(4);
+      primary.apply(REVERSE, new LinkName("payments"));
+      it.runSeconds(4);
+      String group = "billing-" + primary.name;
+      it.admin(primary).commit(group, orders(eu), 3);
+      it.runSeconds(4);
+
+      assertThat(it.committed(mirror, group, eu)).isEqualTo(3);
+      assertThat(it.links(mirror)).allMatch(link -> link.problems().isEmpty());
+    }
+  }
+
   public static void aThirdRegionSavesTheRecordsThatTheNewOwnerLacks() {
     var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
     Site eu = it.clusters.site("eu");
