@@ -45,7 +45,7 @@ public final class LinkHealth {
           problem(
               link,
               ProblemKind.LINK_FAILING,
-              "has copied offsets with which groups can skip records",
+              "has copied offsets with which groups can skip records; link mesh prevents that",
               "status"));
     } else if (!link.problems().isEmpty()) {
       problems.add(

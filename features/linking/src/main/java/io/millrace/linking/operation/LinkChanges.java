@@ -16,6 +16,7 @@ import io.millrace.linking.coordinator.TopicModes;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.RemoteCommit;
+import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSync;
@@ -161,7 +162,18 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
           Risk.Kind.WEAKENS_GUARANTEE,
           "The source may stay read-only. A failover there makes it writable.");
     }
-    draft.step("Delete the link and its ledger, and keep its topics and group offsets.");
+    if (state.acceptsWrites() || new HeldOffsets(host, link).all().isEmpty()) {
+      draft.step("Delete the link and its ledger, and keep its topics and group offsets.");
+    } else {
+      draft.step("Delete the link and its ledger, and keep its topics.");
+      draft.add(
+          Review.of(
+              Risk.of(
+                      Risk.Kind.LOSES_OFFSETS,
+                      "link " + link.name(),
+                      "The group offsets that the ledger holds for a switch are lost. To keep them, promote or fail over before deleting the link.")
+                  .requiringConsent()));
+    }
     return completedFuture(draft.deletion());
   }
 

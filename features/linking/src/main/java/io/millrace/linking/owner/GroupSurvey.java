@@ -33,7 +33,6 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
   public static CompletableFuture<GroupSurvey> read(LinkHost host, LinkName request) {
     Link link = Link.require(host.image(), request.name());
     Set<String> topics = link.topics(host.image()).keySet();
-    boolean twoWay = new HeldOffsets(host, link).isEnabled();
     Map<Integer, Integer> led = Leaders.coordinators(host.image());
     led.values().removeIf(leader -> leader != host.broker().nodeId());
     return Requests.forAll(
@@ -49,11 +48,15 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
                                 groups.stream()
                                     .filter(group -> link.selectsGroup(group.id()))
                                     .map(group -> group.within(topics))
-                                    .map(group -> twoWay ? group.withoutOtherMembers() : group)
                                     .toList()),
                         host.loop())
                     .exceptionally(_ -> merge(List.of())))
         .thenApply(GroupSurvey::merge);
+  }
+
+  public GroupSurvey withoutOtherMembers() {
+    return new GroupSurvey(
+        shards, groups.stream().map(GroupActivity::withoutOtherMembers).toList());
   }
 
   /// False while a coordinator is unavailable, or runs an earlier release.

@@ -7,6 +7,7 @@ import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
+import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.remote.Requests;
@@ -32,6 +33,9 @@ import org.apache.kafka.image.TopicImage;
 /// them at their primary. Both look the same until the view has found the mirror, and a copied
 /// offset would make it skip records. So offsets stay in the ledger until a switch, and are dropped
 /// for groups that have consumed a mirror in either cluster.
+///
+/// Without a prefix, the clusters may be each other's standby. There this applies only to the
+/// groups that also run in this cluster, and the others are copied as in a one-way link.
 public record HeldOffsets(LinkHost host, Link link) {
   /// The groups that have consumed a mirror at the receiver, and that the caller may describe.
   public static final Operation<LinkName, List<String>> VIEWS =
@@ -45,6 +49,15 @@ public record HeldOffsets(LinkHost host, Link link) {
   private static final String ENABLED = "enabled";
   private static final String VIEW = "view ";
   private static final String OFFSET = "offset ";
+
+  /// The source's groups that need more than a copy of their offsets.
+  ///
+  /// @param held get their offsets at a switch
+  /// @param views never get them
+  /// @param canSkip may be views, so a copied offset can make them skip records
+  public record Groups(Set<String> held, Set<String> views, Set<String> canSkip) {
+    public static final Groups NONE = new Groups(Set.of(), Set.of(), Set.of());
+  }
 
   public static List<String> localViews(LinkHost host) {
     return Link.all(host.image()).stream()
@@ -98,30 +111,52 @@ public record HeldOffsets(LinkHost host, Link link) {
     return startedHere != host.ledger(link).startedAsSource();
   }
 
-  /// Records the views, and removes the rows that the source no longer has.
-  ///
-  /// @return the offsets of the other groups
-  public CompletableFuture<List<GroupOffset>> refresh(List<GroupOffset> atSource) {
+  /// Records the views, and removes the offsets that are no longer held.
+  public CompletableFuture<Groups> refresh(List<GroupOffset> atSource, GroupSurvey survey) {
     return new GroupOwners(host, link)
         .askPeer(VIEWS, new LinkName(link.name()))
         .thenCompose(remote -> {
-          Set<String> views = new HashSet<>(remote);
-          views.addAll(localViews(host));
+          Groups groups = classify(atSource, survey, Set.copyOf(remote));
           Set<String> keys =
               atSource.stream()
-                  .map(it -> views.contains(it.group()) ? VIEW + it.group() : key(it))
-                  .collect(Collectors.toCollection(TreeSet::new));
+                  .filter(it -> groups.held.contains(it.group()))
+                  .map(this::key)
+                  .collect(Collectors.toCollection(HashSet::new));
           keys.add(ENABLED);
           Map<String, String> next = rows().all();
           next.keySet().retainAll(keys);
-          keys.stream()
-              .filter(key -> key.startsWith(VIEW))
-              .limit(MAX_ROWS)
-              .forEach(key -> next.put(key, "true"));
-          return rows()
-              .replaceAll(next)
-              .thenApply(_ -> atSource.stream().filter(it -> !views.contains(it.group())).toList());
+          groups.views.stream().limit(MAX_ROWS).forEach(group -> next.put(VIEW + group, "true"));
+          return rows().replaceAll(next).thenApply(_ -> groups);
         });
+  }
+
+  private Groups classify(List<GroupOffset> atSource, GroupSurvey survey, Set<String> remoteViews) {
+    Set<String> localViews = Set.copyOf(localViews(host));
+    // In a former primary, the groups that have moved away have had members too.
+    boolean formerPrimary = link.isFormerPrimary(host.image());
+    Set<String> runningHere =
+        formerPrimary
+            ? localViews
+            : survey.groups().stream()
+                .filter(group -> !group.protocol().isEmpty())
+                .map(GroupActivity::id)
+                .collect(Collectors.toSet());
+    boolean complete = formerPrimary || survey.coversAll(host.image());
+    var owners = new GroupOwners(host, link);
+    var groups = new Groups(new TreeSet<>(), new TreeSet<>(), new HashSet<>(remoteViews));
+    for (String id : atSource.stream().map(GroupOffset::group).distinct().toList()) {
+      if (!owners.get(id).isCopied()) {
+        groups.views.add(id);
+      } else if (!link.prefix().isEmpty() || runningHere.contains(id)) {
+        (localViews.contains(id) || remoteViews.contains(id) ? groups.views : groups.held).add(id);
+        groups.canSkip.add(id);
+      } else if (!complete
+          && !survey.shards().contains(host.broker().groups().service().partitionFor(id))) {
+        // The group may run here, but its coordinator has not responded.
+        (isView(id) ? groups.views : groups.held).add(id);
+      }
+    }
+    return groups;
   }
 
   /// @return the offsets that were stored; the others must be offered again

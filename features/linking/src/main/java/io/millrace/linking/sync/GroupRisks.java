@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /// Finds the groups whose offsets in this cluster would not be the source's after a switch.
@@ -37,8 +38,29 @@ record GroupRisks(LinkHost host, Link link) {
         .fetch(false, new TreeSet<>())
         .thenApply(GroupRisks::index)
         .thenCompose(offsets ->
-            compare(
-                (group, commit) -> offsets.getOrDefault(new Key(group, commit.partition()), -1L)));
+            compare((group, commit) ->
+                    offsets.getOrDefault(new Key(group, commit.partition()), -1L))
+                .thenApply(risks ->
+                    Stream.concat(risks.stream(), droppedViews(offsets.keySet())).toList()));
+  }
+
+  /// The views of a two-way link that have no position of their own in its topics.
+  private Stream<Risk> droppedViews(Set<Key> atSource) {
+    var held = new HeldOffsets(host, link);
+    var owners = new GroupOwners(host, link);
+    return atSource.stream()
+        .map(Key::group)
+        .distinct()
+        .filter(group -> held.isView(group) && owners.get(group).isCopied())
+        .sorted()
+        .map(group ->
+            Risk.of(
+                    Risk.Kind.LOSES_OFFSETS,
+                    "group " + group,
+                    "Group "
+                        + group
+                        + " has consumed a mirror, so its offsets are not copied. Consumers that move here lose their position.")
+                .requiringConsent());
   }
 
   CompletableFuture<List<Risk>> beforeFailover() {
@@ -59,10 +81,11 @@ record GroupRisks(LinkHost host, Link link) {
                     "Some groups are unchecked: their coordinator is unavailable, or runs an earlier release."));
           }
           var observer = new GroupOwners(host, link).observer();
-          for (GroupActivity group : survey.groups()) {
+          boolean twoWay = new HeldOffsets(host, link).isEnabled();
+          for (GroupActivity group : (twoWay ? survey.withoutOtherMembers() : survey).groups()) {
             Owner owner = observer.apply(group).owner();
             // In a two-way link, a view is meant to keep its own offsets.
-            boolean view = owner == Owner.LOCAL && new HeldOffsets(host, link).isEnabled();
+            boolean view = owner == Owner.LOCAL && twoWay;
             if (owner != Owner.LINK && !view && !group.commits().isEmpty()) {
               risks.add(
                   describe(group, owner, commit -> sourceOffset.applyAsLong(group.id(), commit)));

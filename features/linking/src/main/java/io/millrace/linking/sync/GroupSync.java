@@ -60,7 +60,7 @@ public final class GroupSync {
   private final GroupPermissions permissions = new GroupPermissions();
   private Set<String> denied = Set.of();
   private boolean twoWay;
-  private List<String> heldGroups = List.of();
+  private HeldOffsets.Groups twoWayGroups = HeldOffsets.Groups.NONE;
 
   public GroupSync(LinkHost host) {
     this.host = host;
@@ -81,7 +81,7 @@ public final class GroupSync {
   public void onRewind(Map<TopicPartition, Long> limits) {
     shares.onRewind(limits);
     active.onRewind(limits);
-    copied.keySet().removeIf(key -> twoWay && limits.containsKey(key.partition));
+    copied.keySet().removeIf(key -> isHeld(key.group) && limits.containsKey(key.partition));
     copied.replaceAll((key, last) ->
         limits.get(key.partition) instanceof Long limit && last.offset > limit
             ? new Copied(limit, "", last.nanos)
@@ -107,11 +107,13 @@ public final class GroupSync {
         .forEach(group ->
             lines.add(
                 "Group " + group + " is not copied: the link lacks DESCRIBE on it at the source."));
-    heldGroups.forEach(group ->
-        lines.add(
-            "Group "
-                + group
-                + " is not copied: its kind is unknown, so it repeats the records if it reads the mirror. Otherwise a switch gives it the source's offsets."));
+    twoWayGroups
+        .held()
+        .forEach(group ->
+            lines.add(
+                "Group "
+                    + group
+                    + " is not copied: its kind is unknown, so it repeats the records if it reads the mirror. Otherwise a switch gives it the source's offsets."));
     Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->
             "Group "
@@ -132,7 +134,19 @@ public final class GroupSync {
         .thenCompose(offsets ->
             new GroupOwners(host, link)
                 .onMoved(active.deferred().stream().map(GroupOffset::group).distinct().toList())
-                .thenCompose(_ -> twoWay ? hold(link, offsets) : store(link, offsets)));
+                .thenCompose(_ -> holdOrStore(link, offsets)));
+  }
+
+  private boolean isHeld(String group) {
+    return twoWayGroups.held().contains(group);
+  }
+
+  private CompletableFuture<Boolean> holdOrStore(Link link, List<GroupOffset> offsets) {
+    List<GroupOffset> held = offsets.stream().filter(it -> isHeld(it.group())).toList();
+    List<GroupOffset> others = offsets.stream().filter(it -> !isHeld(it.group())).toList();
+    return held.isEmpty()
+        ? store(link, others)
+        : hold(link, held).thenCompose(_ -> store(link, others));
   }
 
   private CompletableFuture<Boolean> hold(Link link, List<GroupOffset> offsets) {
@@ -154,7 +168,7 @@ public final class GroupSync {
   /// A log that may still be truncated does not bound an offset, so that is not kept for a
   /// failover.
   private CompletableFuture<List<GroupOffset>> admit(Link link, List<GroupOffset> offsets) {
-    return offsets.stream().noneMatch(it -> twoWay || active.contains(it.group()))
+    return offsets.stream().noneMatch(it -> isHeld(it.group()) || active.contains(it.group()))
         ? completedFuture(offsets)
         : host.brokers()
             .partitions(link)
@@ -198,14 +212,12 @@ public final class GroupSync {
         .thenCombine(held.detect(), (offsets, _) -> offsets)
         .thenCompose(offsets -> {
           denied = unauthorized;
-          if (twoWay != held.isEnabled()) {
-            twoWay = !twoWay;
-            copied.clear();
-          }
+          twoWay = held.isEnabled();
           Set<String> groups = groupsOf(offsets);
           return owners
               .refresh()
-              .thenCompose(survey -> {
+              .thenCompose(full -> {
+                GroupSurvey survey = twoWay ? full.withoutOtherMembers() : full;
                 observe(link, survey);
                 return owners
                     .maybeAdopt(survey, groups)
@@ -213,21 +225,36 @@ public final class GroupSync {
                         link.isMesh()
                             ? RegionalGroups.withRemovals(
                                 new SourceGroups(host, link, source), offsets, survey)
-                            : completedFuture(offsets));
+                            : completedFuture(offsets))
+                    .thenCompose(all -> classify(link, all, full).thenApply(_ -> all));
               })
-              .thenCompose(all -> twoWay ? held.refresh(all) : completedFuture(all))
               .thenApply(all -> {
                 Set<String> local = Set.copyOf(owners.localGroups());
                 List<GroupOffset> owned =
-                    all.stream().filter(it -> !local.contains(it.group())).toList();
+                    all.stream()
+                        .filter(it ->
+                            !local.contains(it.group())
+                                && !twoWayGroups.views().contains(it.group()))
+                        .toList();
                 skipped.clear();
                 skipped.addAll(groups);
                 skipped.removeAll(groupsOf(owned));
-                heldGroups = twoWay ? groupsOf(owned).stream().sorted().toList() : List.of();
                 copied.keySet().retainAll(owned.stream().map(Key::new).collect(Collectors.toSet()));
                 return owned;
               });
         });
+  }
+
+  private CompletableFuture<?> classify(Link link, List<GroupOffset> offsets, GroupSurvey survey) {
+    CompletableFuture<HeldOffsets.Groups> classified =
+        twoWay
+            ? new HeldOffsets(host, link).refresh(offsets, survey)
+            : completedFuture(HeldOffsets.Groups.NONE);
+    return classified.thenAccept(next -> {
+      copied.keySet().removeIf(key -> isHeld(key.group) != next.held().contains(key.group));
+      twoWayGroups = next;
+      regional.observe(link, survey, next.canSkip());
+    });
   }
 
   private static Set<String> groupsOf(List<GroupOffset> offsets) {
@@ -235,10 +262,7 @@ public final class GroupSync {
   }
 
   private void observe(Link link, GroupSurvey survey) {
-    regional.observe(link, survey);
-    if (!twoWay) {
-      forgetDeleted(survey);
-    }
+    forgetDeleted(survey);
     if (link.isMesh()) {
       // A worker's commit at a mirror is replaced.
       survey
@@ -255,7 +279,7 @@ public final class GroupSync {
     if (survey.coversAll(host.image())) {
       Set<String> existing =
           survey.groups().stream().map(GroupActivity::id).collect(Collectors.toSet());
-      copied.keySet().removeIf(key -> !existing.contains(key.group));
+      copied.keySet().removeIf(key -> !existing.contains(key.group) && !isHeld(key.group));
     }
   }
 
@@ -317,7 +341,9 @@ public final class GroupSync {
         Math.min(offset.offset(), log.endOffset()),
         offset.offset() > log.endOffset() ? -1 : offset.leaderEpoch(),
         offset.metadata(),
-        !twoWay && copied.get(new Key(offset)) instanceof Copied last ? last.offset : -1);
+        !isHeld(offset.group()) && copied.get(new Key(offset)) instanceof Copied last
+            ? last.offset
+            : -1);
   }
 
   private CompletableFuture<?> send(TopicImage shards, OffsetImport request) {

@@ -44,7 +44,7 @@ final class RegionalGroups {
     return problems;
   }
 
-  void observe(Link link, GroupSurvey survey) {
+  void observe(Link link, GroupSurvey survey, Set<String> canSkip) {
     problems.clear();
     var held = new HeldOffsets(host, link);
     if (link.isMesh()) {
@@ -63,9 +63,13 @@ final class RegionalGroups {
     } else if (held.isEnabled()) {
       if (link.state() == LinkState.MIRRORING && !link.isFormerPrimary(host.image())) {
         report(
-            ids(survey, group -> !group.copiedTopics().isEmpty()),
+            ids(
+                survey,
+                group ->
+                    !group.copiedTopics().isEmpty()
+                        && (!link.prefix().isEmpty() || canSkip.contains(group.id()))),
             LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
-            "Delete their offsets of the mirrors in this cluster; a switch still sets them.");
+            "If they read the mirrors in this cluster, use link mesh, and delete those offsets.");
       }
       if (held.isFull()) {
         problems.add(

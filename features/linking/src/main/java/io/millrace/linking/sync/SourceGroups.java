@@ -130,7 +130,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   /// The groups that the link does not copy: those that it may not describe, and those outside its
-  /// filters that have offsets of its topics.
+  /// filters that have offsets of its topics. In a mesh, the latter are views, which need no copy.
   CompletableFuture<List<Risk>> missing() {
     Set<String> denied = new TreeSet<>();
     return committed(broker -> list(broker, _ -> true, _ -> true), Kind.COMMITTED, denied)
@@ -142,7 +142,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
                             group -> missing(group, "the link lacks DESCRIBE on it at the source")),
                     offsets.stream()
                         .map(GroupOffset::group)
-                        .filter(group -> !link.selectsGroup(group))
+                        .filter(group -> !link.isMesh() && !link.selectsGroup(group))
                         .distinct()
                         .sorted()
                         .map(group -> missing(group, "the link's filters exclude it")))

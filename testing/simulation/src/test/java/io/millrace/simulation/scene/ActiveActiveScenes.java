@@ -55,6 +55,7 @@ public final class ActiveActiveScenes {
       site.produce(orders(site), "a", "b", "c", "d");
       it.admin(site).commit("billing", orders(site), 2);
       it.admin(site).joinAndLeave("billing");
+      it.admin(site).joinAndLeave("search");
     }
     it.runSeconds(1);
     List.of(eu, us).forEach(home -> it.admin(eu).commit("search", orders(home), 4));
@@ -75,9 +76,65 @@ public final class ActiveActiveScenes {
     it.admin(us).commit("search", orders(eu), 1);
     it.converge(eu);
     SiteMember.join(eu, "billing", 0);
-    it.move(REVERSE, eu, eu);
+    it.move(REVERSE, eu, eu, "loses-offsets");
     assertThat(it.committed(eu, "billing", eu)).isEqualTo(3);
     assertThat(it.committed(eu, "search", eu)).isEqualTo(4);
+  }
+
+  public static void mutualStandbysCopyOffsetsBeforeAndAfterASwitch() {
+    var it =
+        new ActiveRegions(2, "eu", "us")
+            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    for (Site site : List.of(eu, us)) {
+      site.produce(orders(site), "a", "b", "c", "d");
+      it.admin(site).commit("shop-" + site.name, orders(site), 2);
+      it.admin(site).joinAndLeave("shop-" + site.name);
+    }
+    it.runSeconds(5);
+    assertThat(it.committed(us, "shop-eu", eu)).isEqualTo(2);
+    assertThat(it.committed(eu, "shop-us", us)).isEqualTo(2);
+    assertThat(it.links(us).getFirst().problems()).isEmpty();
+
+    List.of(eu, us).forEach(home -> it.admin(eu).commit("both", orders(home), 3));
+    it.runSeconds(5);
+    assertThat(it.links(us).getFirst().problems().toString())
+        .contains(LinkStatus.CAN_SKIP, "both", "link mesh")
+        .doesNotContain("shop");
+    it.admin(eu).commit("both", orders(eu), 4);
+    it.move(REVERSE, eu, us);
+    assertThat(it.committed(us, "both", eu)).isEqualTo(4);
+
+    it.runSeconds(4);
+    it.admin(us).commit("shop-eu", orders(eu), 4);
+    it.await(() -> it.committed(eu, "shop-eu", eu) == 4);
+
+    it.clusters.isolate(us);
+    eu.apply(LinkOperations.DELETE, new LinkName("us"));
+    assertThat(it.committed(eu, "shop-us", us)).isEqualTo(2);
+  }
+
+  public static void twoPlainLinksDropOffsetsOnlyWithConsent() {
+    var it =
+        new ActiveRegions(2, "eu", "us")
+            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    for (Site site : List.of(eu, us)) {
+      site.produce(orders(site), "a", "b");
+      it.admin(site).commit("billing", orders(site), 1);
+      List.of("billing", "search").forEach(it.admin(site)::joinAndLeave);
+    }
+    it.runSeconds(1);
+    List.of(eu, us).forEach(home -> it.admin(eu).commit("search", orders(home), 2));
+    it.runSeconds(5);
+
+    LinkPair.applyWithConsent(us, REVERSE, new LinkName("eu"), "loses-offsets");
+    it.await(() -> it.owns(us, eu));
+    assertThat(it.committed(us, "billing", eu)).isOne();
+    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+    LinkPair.applyWithConsent(eu, LinkOperations.DELETE, new LinkName("us"), "loses-offsets");
   }
 
   public static void linksOfOneDirectionKeepCopyingOffsetsWhileTheySwitchOneByOne() {
@@ -124,10 +181,13 @@ public final class ActiveActiveScenes {
     it.move(FAILOVER, eu, us);
     assertThat(it.clusters.world.nanos() - start).isLessThan(2 * LinkedClusters.SECOND);
     it.write(us, eu, "new");
+    it.admin(us).commit("search", orders(eu), 2);
     it.await(() -> ap.values(orders(eu)).equals(List.of("everywhere", "new")));
     assertThat(it.committed(ap, "search", eu)).isOne();
     assertThat(ap.values(new TopicPartition("eu.orders.diverged", 0))).containsExactly("in ap");
 
+    assertThat(ap.read(REVERSE, new LinkName("eu")).warnings())
+        .noneMatch(line -> line.contains("search"));
     it.move(REVERSE, eu, ap);
     assertThat(it.converge(eu).records()).isEqualTo(2);
     it.move(REVERSE, eu, eu);

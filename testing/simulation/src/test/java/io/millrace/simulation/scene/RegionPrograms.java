@@ -57,10 +57,18 @@ public final class RegionPrograms {
     forEachSeed(seed -> new ActiveRegions(seed, "eu", "us").mesh());
   }
 
+  /// Plain links protect only a view that has already run in each region.
   public static void twoPlainLinksProcessEveryOrder() {
-    forEachSeed(seed ->
-        new ActiveRegions(seed, "eu", "us")
-            .link(home -> LinkSpec.of(home, home, List.of(home + ".*"))));
+    forEachSeed(seed -> {
+      var regions =
+          new ActiveRegions(seed, "eu", "us")
+              .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+      for (Site site : regions.clusters.sites()) {
+        regions.admin(site).commit("search", orders(site), 0);
+        regions.admin(site).joinAndLeave("search");
+      }
+      return regions;
+    });
   }
 
   private static void forEachSeed(IntFunction<ActiveRegions> topology) {
