@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.traffic.ApplicationUsage;
@@ -78,21 +79,21 @@ final class ClientAccount {
     usage = connection.context().applications().connect(application, connection.peer());
     usage.onSoftware(software);
     identified = connection.isAuthenticated();
-    node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode());
+    node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode(Refusal.QUIET));
     publish();
   }
 
   void onFollowerFetch() {
-    if (!node && mayBeNode()) {
+    if (!node && mayBeNode(Refusal.LOGGED)) {
       node = true;
       publish();
     }
   }
 
   /// The quorum must form before the authorizer can start.
-  private boolean mayBeNode() {
+  private boolean mayBeNode(Refusal refusal) {
     return connection.listener().role() == ListenerRole.CONTROLLER
-        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null));
+        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null), refusal);
   }
 
   private void publish() {

@@ -179,9 +179,9 @@ public final class RequestPath {
     authorization = started;
   }
 
-  boolean mayActAsNode(Caller caller) {
+  boolean mayActAsNode(Caller caller, Authorization.Refusal refusal) {
     return authorization.allowsOnCluster(
-        caller, AclOperation.CLUSTER_ACTION, Authorization.Refusal.QUIET);
+        caller, AclOperation.CLUSTER_ACTION, refusal);
   }
 
   boolean isServing(Request.ListenerRole role) {
