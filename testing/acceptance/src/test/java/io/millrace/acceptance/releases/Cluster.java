@@ -1,5 +1,6 @@
 package io.millrace.acceptance.releases;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -123,6 +124,19 @@ final class Cluster implements AutoCloseable {
   /// Repeats a command until it succeeds and prints `text`.
   void awaitOutput(String line, String text) {
     Await.untilAsserted(line, () -> assertThat(run(line)).contains(text));
+  }
+
+  /// Log start offsets are checkpointed only periodically, so a kill could lose this line.
+  void awaitStoredStart(String line) {
+    Await.untilTrue(
+        "the start offset is on disk",
+        () -> {
+          StringBuilder all = new StringBuilder();
+          for (Path directory : logDirs()) {
+            all.append(Files.readString(directory.resolve("log-start-offset-checkpoint")));
+          }
+          return all.toString().contains(line);
+        });
   }
 
   /// Writes two records in one batch.

@@ -56,7 +56,7 @@ final class LinkedClusters implements AutoCloseable {
 
   /// Records new clusters. They are killed after a failover that `east` has not learned of.
   void record(Release release) throws IOException {
-    List.of(east, west, witness).forEach(cluster -> cluster.asNew().start());
+    List.of(east, west, witness).forEach(cluster -> cluster.with("log.flush.start.offset.checkpoint.interval.ms", "1000").asNew().start());
     var writing = new Writing(east.clients(), 1);
     for (String topic :
         List.of(
@@ -94,6 +94,7 @@ final class LinkedClusters implements AutoCloseable {
     west.run("link resume gapped --execute");
     west.awaitOutput("link status gapped", "gap:");
     Await.untilTrue("the rest is mirrored", () -> west.read("gapped").size() == 3);
+    west.awaitStoredStart("gapped 0 5");
 
     west.run("link reverse reversed --execute");
     west.run("link promote promoted --execute");

@@ -132,7 +132,6 @@ class Recording {
         size -> size <= 7);
   }
 
-  /// Where the log now begins is written down from time to time only.
   private static void trimmed(Cluster cluster, Writing writing) {
     writing.topic("trimmed", 1);
     writing.records("trimmed", 1, 0, 10);
@@ -143,15 +142,7 @@ class Recording {
             .admin()
             .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(4)))
             .all());
-    Await.untilTrue(
-        "the start offset is on disk",
-        () -> {
-          StringBuilder all = new StringBuilder();
-          for (Path directory : cluster.logDirs()) {
-            all.append(Files.readString(directory.resolve("log-start-offset-checkpoint")));
-          }
-          return all.toString().contains("trimmed 0 4");
-        });
+    cluster.awaitStoredStart("trimmed 0 4");
   }
 
   /// A group of the streams protocol (KIP-1071), with a changelog.
