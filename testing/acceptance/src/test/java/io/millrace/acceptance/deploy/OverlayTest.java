@@ -1,17 +1,18 @@
 package io.millrace.acceptance.deploy;
 
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import java.io.IOException;
+
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.LocalCluster;
-import io.millrace.acceptance.harness.Clients;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A node with its data on overlayfs, as in a container without a volume. It has the tag of the
 /// container tests, because it needs root too.
@@ -25,11 +26,13 @@ class OverlayTest {
 
   @Test
   void cachedRecordsAreReadOnce() throws IOException {
-    shell("mkdir lower upper work merged && mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work merged");
+    shell(
+        "mkdir lower upper work merged && mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work merged");
     LocalCluster node = LocalCluster.ofOne(directory.resolve("merged/node"));
     try {
       node.start();
-      try (var clients = new Clients(node.bootstrap()); var producer = clients.producer()) {
+      try (var clients = new Clients(node.bootstrap());
+          var producer = clients.producer()) {
         String topic = clients.topic("stacked", 1);
         for (int i = 0; i < RECORDS; i++) {
           Clients.get(producer.send(new ProducerRecord<>(topic, "x".repeat(RECORD_BYTES))));
@@ -38,7 +41,8 @@ class OverlayTest {
 
         assertThat(clients.readAll(topic)).hasSize(RECORDS);
 
-        assertThat((double) (bytesRead(node) - before) / (RECORDS * RECORD_BYTES)).isBetween(0.9, 1.5);
+        assertThat((double) (bytesRead(node) - before) / (RECORDS * RECORD_BYTES))
+            .isBetween(0.9, 1.5);
       } finally {
         node.stop();
       }

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.releases;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -12,6 +11,7 @@ import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.migration.Contents;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

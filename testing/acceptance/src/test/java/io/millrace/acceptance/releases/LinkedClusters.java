@@ -56,7 +56,9 @@ final class LinkedClusters implements AutoCloseable {
 
   /// Records new clusters. They are killed after a failover that `east` has not learned of.
   void record(Release release) throws IOException {
-    List.of(east, west, witness).forEach(cluster -> cluster.with("log.flush.start.offset.checkpoint.interval.ms", "1000").asNew().start());
+    List.of(east, west, witness)
+        .forEach(cluster ->
+            cluster.with("log.flush.start.offset.checkpoint.interval.ms", "1000").asNew().start());
     var writing = new Writing(east.clients(), 1);
     for (String topic :
         List.of(

@@ -1,11 +1,11 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.security.Authorization.Refusal;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.scheduling.WorkClass;
+import io.millrace.security.Authorization.Refusal;
 import io.millrace.security.ClientIdentity;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -79,7 +79,11 @@ final class ClientAccount {
     usage = connection.context().applications().connect(application, connection.peer());
     usage.onSoftware(software);
     identified = connection.isAuthenticated();
-    node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode(Refusal.QUIET));
+    node =
+        node
+            || (identified
+                && software.softwareName().equals(NODE_SOFTWARE)
+                && mayBeNode(Refusal.QUIET));
     publish();
   }
 

@@ -180,8 +180,7 @@ public final class RequestPath {
   }
 
   boolean mayActAsNode(Caller caller, Authorization.Refusal refusal) {
-    return authorization.allowsOnCluster(
-        caller, AclOperation.CLUSTER_ACTION, refusal);
+    return authorization.allowsOnCluster(caller, AclOperation.CLUSTER_ACTION, refusal);
   }
 
   boolean isServing(Request.ListenerRole role) {
