@@ -2,7 +2,6 @@ package io.millrace.log;
 
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochsView;
-import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.segment.AbortedTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +35,7 @@ public interface LogView {
   /// Bytes of all segments.
   long size();
 
-  /// Leader epoch of the last batch or of the last [LeaderEpochs#assign]; -1 when there is none.
+  /// Leader epoch of the last batch or of the last `LeaderEpochs.assign`; -1 when there is none.
   int latestEpoch();
 
   /// Counts cuts: what was copied before one may be gone.

@@ -1,7 +1,6 @@
 package io.millrace.metadata.peer;
 
 import io.millrace.metadata.peer.PeerFailure.Kind;
-import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Timer;
@@ -179,7 +178,7 @@ public final class PeerConnection {
   }
 
   /// For connections that carry records: each first [tries
-  /// BoringSSL][ConnectionHandler#triesFastTls]. If that ends before the first response, a second
+  /// BoringSSL]`ConnectionHandler.triesFastTls`. If that ends before the first response, a second
   /// attempt follows and no request fails.
   public void preferFastTls() {
     prefersFastTls = tls != null;

@@ -5,7 +5,6 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.group.Arrivals;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagSnapshot;
-import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.group.GroupView;
 import io.millrace.runtime.Clock;
 import io.millrace.spi.management.Deadlines;
@@ -29,7 +28,7 @@ public final class LagService {
   /// From the start of a request. Slower lookups continue, and serve the next request.
   private static final long ARRIVALS_TIMEOUT_NANOS = 1_800_000_000L;
 
-  /// Selects groups as [GroupCoordinatorHost#list] does.
+  /// Selects groups as `GroupCoordinatorHost.list` does.
   record Query(List<String> groups, List<String> topics, boolean arrivals) {
     boolean selectsAll() {
       return groups.isEmpty() && topics.isEmpty();
