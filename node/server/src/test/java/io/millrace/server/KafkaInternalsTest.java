@@ -75,9 +75,9 @@ class KafkaInternalsTest {
         .toList();
   }
 
-  /// The first column of the section's table.
+  /// The section's list, or the first column of its table.
   private static List<String> listed(String heading) throws IOException {
-    return matches("(?m)^\\| `([\\w.]+)`", section(heading));
+    return matches("(?m)^[|-] `([\\w.]+)`", section(heading));
   }
 
   private static String section(String heading) throws IOException {
