@@ -165,7 +165,7 @@ public final class RestoreCheck {
     Errors error = errorOf(reply);
     if (error == Errors.UNSUPPORTED_VERSION) {
       LOG.warn(
-          "The active controller runs Apache Kafka or an earlier release, and may reuse producer ids and leader epochs");
+          "The active controller runs Apache Kafka or a release before 0.3, and may reuse producer ids and leader epochs");
       onDone.run();
       return;
     }

@@ -21,27 +21,29 @@ import org.apache.kafka.server.common.MetadataVersion;
 /// any version store these unchanged. No capability is ever finalized, so none prevents a rollback.
 /// The constants' names are stored: do not rename them.
 public enum Capability {
-  QUEUE_SETTINGS("This share group setting"),
-  REGIONS("A region setting"),
-  LINKS("A cluster link"),
-  LINK_MESH("A mesh of links", false),
-  CONSENT("change.consent.required"),
-  TIER_STORE("Tiering to tier.store", false),
-  INITIAL_OFFSETS("Starting groups at offset 0 of added partitions"),
-  COMPACTED_MEMBERS("Compacting the member records of groups", false),
-  REASSIGNMENT_THROTTLES(ReassignmentThrottles.KEY);
+  QUEUE_SETTINGS("0.3", "This share group setting"),
+  REGIONS("0.3", "A region setting"),
+  LINKS("0.3", "A cluster link"),
+  LINK_MESH("0.6", "A mesh of links", false),
+  CONSENT("0.4", "change.consent.required"),
+  TIER_STORE("0.3", "Tiering to tier.store", false),
+  INITIAL_OFFSETS("0.6", "Starting groups at offset 0 of added partitions"),
+  COMPACTED_MEMBERS("0.6", "Compacting the member records of groups", false),
+  REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY);
 
   private static final String PREFIX = "millrace.";
 
+  private final String firstRelease;
   private final String description;
   private final boolean needsControllers;
   private final String feature = PREFIX + name().toLowerCase(Locale.ROOT);
 
-  Capability(String description) {
-    this(description, true);
+  Capability(String firstRelease, String description) {
+    this(firstRelease, description, true);
   }
 
-  Capability(String description, boolean needsControllers) {
+  Capability(String firstRelease, String description, boolean needsControllers) {
+    this.firstRelease = firstRelease;
     this.description = description;
     this.needsControllers = needsControllers;
   }
@@ -99,6 +101,8 @@ public enum Capability {
             description
                 + " requires support on all nodes, but nodes "
                 + lacking
-                + " run Apache Kafka or an earlier release. Upgrade or remove them first.");
+                + " run Apache Kafka or a release before "
+                + firstRelease
+                + ". Upgrade or remove them first.");
   }
 }

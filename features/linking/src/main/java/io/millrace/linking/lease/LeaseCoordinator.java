@@ -49,7 +49,7 @@ public final class LeaseCoordinator {
                 .exceptionallyCompose(failure -> {
                   LeaseGrantor.require(
                       !Requests.isUnknownOperation(failure),
-                      "The witness runs Apache Kafka or an earlier release, which cannot grant a lease.");
+                      "The witness runs Apache Kafka or a release before 0.3, which cannot grant a lease.");
                   return CompletableFuture.failedFuture(failure);
                 })
                 .thenCompose(_ ->

@@ -191,7 +191,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     require(link.prefix().isEmpty(), "A link with a prefix cannot be reversed.");
     require(
         link.remoteSupportsLinks(),
-        "The source cannot become a mirror: it runs Apache Kafka or an earlier release. Use promote.");
+        "The source cannot become a mirror: it runs Apache Kafka or a release before 0.3. Use promote.");
     CompletableFuture<Boolean> outdated =
         link.state() == LinkState.PRIMARY
             ? new OutdatedPrimary(host, link).exists()

@@ -45,7 +45,7 @@ record TierStoreCheck(LinkHost host, Link link) {
           Preflight.require(
               result.configs().stream()
                   .allMatch(it -> it.configSource() == ConfigSource.DEFAULT_CONFIG.id()),
-              "The source runs an earlier release, so the link cannot rule out that both clusters have the same tier.store. Upgrade the source, or add --exclude-settings remote.storage.enable.");
+              "The source runs a release before 0.3, so the link cannot rule out that both clusters have the same tier.store. Upgrade the source, or add --exclude-settings remote.storage.enable.");
           return result.errorCode() == Errors.NONE.code()
               ? completedFuture(List.<String>of())
               : requireNoTieredTopic(source)

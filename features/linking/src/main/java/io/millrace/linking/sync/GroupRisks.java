@@ -78,7 +78,7 @@ record GroupRisks(LinkHost host, Link link) {
                 Risk.of(
                     Risk.Kind.UNKNOWN,
                     "groups",
-                    "Some groups are unchecked: their coordinator is unavailable, or runs an earlier release."));
+                    "Some groups are unchecked: their coordinator is unavailable, or runs a release before 0.4."));
           }
           var observer = new GroupOwners(host, link).observer();
           boolean twoWay = new HeldOffsets(host, link).isEnabled();

@@ -54,7 +54,7 @@ public record LagHandler(OperationDispatcher dispatcher, BrokerFanOut brokers, L
         .thenApply(parts -> {
           if (parts.unavailable().containsValue(BrokerFanOut.UNSUPPORTED)) {
             throw new ResourceNotFoundException(
-                "A broker runs an earlier release. Use the operation lag.");
+                "A broker runs a release before 0.6. Use the operation lag.");
           }
           return merge(context, parts);
         });

@@ -51,7 +51,7 @@ class PreviousReleaseLinkTest {
 
       mirror.execute("create old --exclude-settings remote.storage.enable");
       mirror.awaitOutput("link status old", topic);
-      assertRefused("reverse old", "an earlier release");
+      assertRefused("reverse old", "a release before 0.3");
 
       try (var _ = startBroker()) {
         Await.until("the refusal", mirror.node::output, it -> it.contains("Broker 2 cannot join"));
