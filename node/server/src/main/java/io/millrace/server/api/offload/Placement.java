@@ -1,5 +1,7 @@
 package io.millrace.server.api.offload;
 
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import io.millrace.server.api.config.AlterConfigsHandler;
 import io.millrace.server.api.config.IncrementalAlterConfigsHandler;
 import io.millrace.server.api.data.ListOffsetsHandler;
@@ -90,6 +92,9 @@ enum Placement {
           ADD_OFFSETS_TO_TXN,
           END_TXN ->
           INLINE;
+      case ADD_PARTITIONS_TO_TXN -> isSmall((AddPartitionsToTxnRequestData) body) ? INLINE : PIPELINED;
+      // Without a transactional id, its authorization may search all ACLs.
+      case INIT_PRODUCER_ID -> ((InitProducerIdRequestData) body).transactionalId() != null ? INLINE : QUEUED;
       case LIST_GROUPS,
           DESCRIBE_GROUPS,
           CONSUMER_GROUP_DESCRIBE,
@@ -122,6 +127,20 @@ enum Placement {
     return body.topics() != null
         && body.groups().size() <= 1
         && body.groups().stream().allMatch(it -> it.topics() != null);
+  }
+
+  /// A small request may overtake a large one: a producer ends no transaction before the response.
+  private static boolean isSmall(AddPartitionsToTxnRequestData body) {
+    int partitions = 0;
+    for (var topic : body.v3AndBelowTopics()) {
+      partitions += topic.partitions().size();
+    }
+    for (var transaction : body.transactions()) {
+      for (var topic : transaction.topics()) {
+        partitions += topic.partitions().size();
+      }
+    }
+    return body.transactions().size() <= 1 && partitions <= MAX_INLINE_NAMES;
   }
 
   /// An empty list means all topics in version 0.

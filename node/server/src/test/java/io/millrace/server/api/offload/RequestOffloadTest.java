@@ -2,6 +2,8 @@ package io.millrace.server.api.offload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
@@ -61,6 +63,14 @@ class RequestOffloadTest {
     run(() -> connect().send("app", new HeartbeatRequestData()));
 
     assertThat(handled).containsExactly("false true", "true true");
+  }
+
+  @Test
+  void aTransactionReachesItsCoordinatorFromTheConnectionLoop() {
+    handler = _ -> handled.add("" + loop.inLoop());
+    run(() -> connect().send("app", new InitProducerIdRequestData().setTransactionalId("a")));
+    run(() -> connect().send("app", new AddPartitionsToTxnRequestData()));
+    assertThat(handled).containsExactly("true", "true");
   }
 
   @Test
