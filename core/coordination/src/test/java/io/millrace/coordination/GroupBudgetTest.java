@@ -2,6 +2,12 @@ package io.millrace.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.apache.kafka.common.Uuid;
+import java.util.stream.IntStream;
+import java.util.Map;
 import io.millrace.runtime.budget.BudgetUsage;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -141,6 +147,48 @@ class GroupBudgetTest {
     fill(state);
     assertThat(usage().used()).isLessThan(used + LIMIT / 64);
     assertThat(checkout.now(checkout.commit("checkout", 0, 1))).isEqualTo(Errors.NONE);
+  }
+
+  private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
+    return leaking.now(cluster.host().service().consumerGroupHeartbeat(leaking.context(ApiKeys.CONSUMER_GROUP_HEARTBEAT), request));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"subscription", "assignment", "pattern"})
+  void aMemberCannotOutgrowTheBudgetAndCanStillCommitAndLeave(String growing) {
+    String member = GroupClient.memberId(1);
+    int epoch = leaking.now(leaking.consumerHeartbeat("one", member, 0, List.of())).memberEpoch();
+    var request = new ConsumerGroupHeartbeatRequestData().setGroupId("one").setMemberId(member).setMemberEpoch(epoch);
+    List<String> names = IntStream.range(0, 400).mapToObj(it -> "t".repeat(240) + it).toList();
+    switch (growing) {
+      case "subscription" -> request.setSubscribedTopicNames(names);
+      case "assignment" -> {
+        cluster.addTopic("wide", new Uuid(8, 0), 6_000);
+        request.setSubscribedTopicNames(List.of("wide"));
+      }
+      default -> {
+        names.forEach(name -> cluster.addTopic(name, new Uuid(8, ++created), 1));
+        request.setSubscribedTopicRegex("t.*");
+      }
+    }
+    for (int i = 0; i < 12; i++) {
+      cluster.advance(5_000);
+      request.setMemberEpoch(Math.max(request.memberEpoch(), heartbeat(request).memberEpoch()));
+    }
+
+    assertThat(usage().refusals()).isGreaterThan(1);
+    assertThat(usage().used()).isLessThan(LIMIT / 10);
+    assertThat(leaking.now(leaking.commit("one", member, request.memberEpoch(), 0, 7))).isEqualTo(Errors.NONE);
+    assertThat(heartbeat(request.setMemberEpoch(-1)).errorCode()).isZero();
+  }
+
+  @Test
+  void aClassicAssignmentBeyondTheBudgetIsRefused() {
+    String member = leaking.joinAlone("one");
+    int generation = leaking.now(leaking.join("one", member)).generationId();
+    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT]))).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT / 2]))).isEqualTo(Errors.NONE);
+    assertThat(usage().used()).isBetween(LIMIT / 2L, LIMIT / 2L + 5_000);
   }
 
   @Test

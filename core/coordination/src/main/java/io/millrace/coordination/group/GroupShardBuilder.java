@@ -1,5 +1,6 @@
 package io.millrace.coordination.group;
 
+import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import io.millrace.coordination.group.budget.BudgetedGroupShard;
 import io.millrace.coordination.group.rebalance.RebalanceHistory;
 import io.millrace.coordination.group.rebalance.RebalanceRecorder;
@@ -31,6 +32,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private @Nullable RebalanceRecorder recorder;
   private @Nullable SnapshotRegistry snapshots;
   private @Nullable BudgetedGroupShard shard;
+  private @Nullable CoordinatorTimer<CoordinatorRecord> timer;
   private boolean expiring;
 
   GroupShardBuilder(
@@ -65,8 +67,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
         new BudgetedGroupShard(
             super.build(),
             Invariant.present(recorder, "log context"),
-            Invariant.present(snapshots, "snapshot registry"),
-            budget);
+            Invariant.present(snapshots, "snapshot registry"), budget, Invariant.present(timer, "timer"));
     return shard;
   }
 
@@ -90,7 +91,29 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   @Override
   public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withTimer(
       CoordinatorTimer<CoordinatorRecord> timer) {
+    this.timer = timer;
     return super.withTimer(new SwitchingTimer(timer));
+  }
+
+  /// Regular expressions are resolved there. A later heartbeat repeats a refused resolution.
+  @Override
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withExecutor(CoordinatorExecutor<CoordinatorRecord> executor) {
+    return super.withExecutor(new CoordinatorExecutor<>() {
+      @Override
+      public <R> boolean schedule(String key, TaskRunnable<R> task, TaskOperation<CoordinatorRecord, R> then) {
+        return executor.schedule(key, task, (result, failure) -> Invariant.present(shard, "shard").admitted(then.onComplete(result, failure)));
+      }
+
+      @Override
+      public boolean isScheduled(String key) {
+        return executor.isScheduled(key);
+      }
+
+      @Override
+      public void cancel(String key) {
+        executor.cancel(key);
+      }
+    });
   }
 
   private final class SwitchingTimer implements CoordinatorTimer<CoordinatorRecord> {

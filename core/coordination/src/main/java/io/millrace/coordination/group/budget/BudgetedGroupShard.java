@@ -1,5 +1,8 @@
 package io.millrace.coordination.group.budget;
 
+import org.apache.kafka.coordinator.group.GroupMetadataManager;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
+import java.util.function.Supplier;
 import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Application;
@@ -38,9 +41,12 @@ import org.apache.kafka.server.share.persister.InitializeShareGroupStateParamete
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses the groups, members and offsets that the budget does not admit, before Kafka's shard
-/// sees their requests. The error is COORDINATOR_LOAD_IN_PROGRESS, which clients retry after a
-/// backoff without looking for another coordinator. Confined to the shard's loop.
+/// Refuses the groups, members, subscriptions, assignments and offsets that the budget does not
+/// admit. The error is COORDINATOR_LOAD_IN_PROGRESS, which clients retry after a backoff without
+/// looking for another coordinator. Confined to the shard's loop.
+///
+/// Commits and classic groups change the shard directly, so their requests are checked first. Other
+/// operations are checked by their records, and Kafka sees a refusal as a failed write.
 public final class BudgetedGroupShard extends MeasuredGroupShard {
   /// An existing offset can always be committed with this much metadata.
   private static final int GUARANTEED_METADATA_BYTES = 128;
@@ -51,12 +57,15 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   /// The group whose JoinGroup request is being handled.
   private @Nullable String joining;
 
+  private final CoordinatorTimer<CoordinatorRecord> timer;
+
   public BudgetedGroupShard(
       GroupCoordinatorShard built,
       RebalanceRecorder rebalances,
       SnapshotRegistry snapshots,
-      CoordinatorBudget budget) {
+      CoordinatorBudget budget, CoordinatorTimer<CoordinatorRecord> timer) {
     super(built, rebalances, snapshots, budget);
+    this.timer = timer;
   }
 
   private void admit(AuthorizableRequestContext context, String group, long growth) {
@@ -78,27 +87,49 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
     }
   }
 
-  private void admitMember(
-      AuthorizableRequestContext context, String id, String member, int epoch) {
+  /// Returns the result if the budget admits its records, which belong to one group.
+  public <T> CoordinatorResult<T, CoordinatorRecord> admitted(CoordinatorResult<T, CoordinatorRecord> result) {
+    if (result.replayRecords()) {
+      for (CoordinatorRecord record : result.records()) {
+        if (RecordSize.of(record) instanceof RecordSize size) {
+          admit(size.group(), sizes.growth(result.records()));
+          break;
+        }
+      }
+    }
+    return result;
+  }
+
+  /// A refused member keeps its session and its assignment, and can always leave.
+  private <T> CoordinatorResult<T, CoordinatorRecord> heartbeat(
+      AuthorizableRequestContext context, String id, String member, int epoch,
+      Supplier<CoordinatorResult<T, CoordinatorRecord>> operation) {
     rebalances.onOperation();
-    boolean joins =
-        epoch == 0 && !(findGroup(id) instanceof Group group && group.hasMember(member));
-    admit(context, id, joins ? RecordSize.MEMBER_BYTES : 0);
+    admit(context, id, 0);
+    var result = operation.get();
+    try {
+      return owned(id, epoch < 0 ? result : admitted(result));
+    } catch (CoordinatorLoadInProgressException refusal) {
+      Group group = findGroup(id);
+      if (group == null || !group.hasMember(member)) {
+        timer.cancel(GroupMetadataManager.groupSessionTimeoutKey(id, member));
+        
+      }
+      throw refusal;
+    }
   }
 
   @Override
   public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord>
       consumerGroupHeartbeat(
           AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
-    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
-    return owned(request.groupId(), super.consumerGroupHeartbeat(context, request));
+    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.consumerGroupHeartbeat(context, request));
   }
 
   @Override
   public CoordinatorResult<StreamsGroupHeartbeatResult, CoordinatorRecord> streamsGroupHeartbeat(
       AuthorizableRequestContext context, StreamsGroupHeartbeatRequestData request) {
-    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
-    return owned(request.groupId(), super.streamsGroupHeartbeat(context, request));
+    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.streamsGroupHeartbeat(context, request));
   }
 
   @Override
@@ -107,8 +138,7 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
           CoordinatorRecord>
       shareGroupHeartbeat(
           AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
-    admitMember(context, request.groupId(), request.memberId(), request.memberEpoch());
-    return owned(request.groupId(), super.shareGroupHeartbeat(context, request));
+    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.shareGroupHeartbeat(context, request));
   }
 
   @Override
@@ -121,7 +151,7 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
       charges.claim(group, Application.UNKNOWN);
       admit(group, GroupSizes.OFFSET_BYTES);
     }
-    return owned(group, super.alterShareGroupOffsets(group, request));
+    return owned(group, admitted(super.alterShareGroupOffsets(group, request)));
   }
 
   @Override
@@ -137,11 +167,11 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
     rebalances.onOperation();
     joining = id;
     try {
-      return measured(super.classicGroupJoin(context, request, response, topologyDeleted));
+      return measured(admitted(super.classicGroupJoin(context, request, response, topologyDeleted)));
     } finally {
       joining = null;
       if (before > MAX_MEASURED_MEMBERS) {
-        charges.add(id, members(id) > before ? growth : 0);
+        charges.add(id, members(id) > before ? growth : growth - joinGrowth(request));
       } else {
         charges.update(id);
       }
@@ -170,6 +200,11 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
       AuthorizableRequestContext context,
       SyncGroupRequestData request,
       CompletableFuture<SyncGroupResponseData> response) {
+    long growth = syncGrowth(request);
+    if (!charges.admits(request.groupId(), growth)) {
+      // Kafka's consumer fails on COORDINATOR_LOAD_IN_PROGRESS here.
+      throw Errors.REBALANCE_IN_PROGRESS.exception();
+    }
     var result = measured(super.classicGroupSync(context, request, response));
     if (!result.records().isEmpty()) {
       var _ =
@@ -179,11 +214,16 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
             }
           });
       // The members get their assignments only when the record is committed.
-      charges.add(
-          request.groupId(),
-          request.assignments().stream().mapToLong(it -> it.assignment().length).sum());
+      charges.add(request.groupId(), growth);
     }
     return result;
+  }
+
+  private long syncGrowth(SyncGroupRequestData request) {
+    return findGroup(request.groupId()) instanceof ClassicGroup group && group.isLeader(request.memberId())
+        ? request.assignments().stream().mapToLong(it -> it.assignment().length).sum()
+            - group.allMembers().stream().mapToLong(it -> it.assignment().length).sum()
+        : 0;
   }
 
   @Override

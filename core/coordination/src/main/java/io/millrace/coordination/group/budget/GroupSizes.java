@@ -1,5 +1,8 @@
 package io.millrace.coordination.group.budget;
 
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import java.util.HashSet;
+import java.util.List;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,6 +30,7 @@ final class GroupSizes {
   private static final int PENDING_MEMBER_BYTES = 600;
 
   private static final int TOPIC_BYTES = 160;
+  private static final int SUBSCRIBED_TOPIC_BYTES = 100;
   private static final int PROTOCOL_BYTES = 120;
   private static final int STRING_BYTES = 40;
   private static final int BOX_BYTES = 16;
@@ -58,6 +62,8 @@ final class GroupSizes {
     long bytes = GROUP_BYTES + 2L * id.length() + byGroup.getOrDefault(id, 0L);
     if (group instanceof ClassicGroup classic) {
       bytes += (long) classic.numPendingJoinMembers() * (PENDING_MEMBER_BYTES + id.length());
+      bytes += classic.protocolType().map(String::length).orElse(0);
+      bytes += classic.subscribedTopics().map(it -> it.size() * SUBSCRIBED_TOPIC_BYTES).orElse(0);
       for (ClassicGroupMember member : classic.allMembers()) {
         bytes += CLASSIC_MEMBER_BYTES + id.length() + 3L * member.memberId().length();
         bytes += ofProtocols(member.supportedProtocols()) + member.assignment().length;
@@ -108,6 +114,18 @@ final class GroupSizes {
     } else {
       byGroup.put(group, sum);
     }
+  }
+
+  /// How much the replay of these records would add, apart from offsets and classic groups.
+  long growth(List<CoordinatorRecord> records) {
+    Set<ApiMessage> seen = new HashSet<>();
+    long growth = 0;
+    for (CoordinatorRecord record : records.reversed()) {
+      if (seen.add(record.key()) && RecordSize.of(record) instanceof RecordSize size) {
+        growth += size.bytes() - byRecordKey.getOrDefault(record.key(), 0L);
+      }
+    }
+    return growth;
   }
 
   void onRecord(ApiMessage key, RecordSize size) {

@@ -29,7 +29,7 @@ abstract class MeasuredGroupShard extends GroupShardBridge {
 
   final ShardCharges charges;
   final RebalanceRecorder rebalances;
-  private final GroupSizes sizes;
+  final GroupSizes sizes;
   private final Map<Uuid, Uuid> topicIds = new HashMap<>();
 
   MeasuredGroupShard(

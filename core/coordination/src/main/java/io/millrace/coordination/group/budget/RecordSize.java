@@ -24,16 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// The estimated heap that a group keeps for one record of its membership; 0 for a tombstone.
 record RecordSize(String group, long bytes) {
 
-  /// The least that the three records of a member take.
-  static final int MEMBER_BYTES = 1_200;
+  
 
   /// The content of a record determines how much larger it is on the heap than in the log.
   private enum Content {
     /// A classic group changes without records, so it is measured directly.
     CLASSIC(0, 0),
     GROUP(1_200, 1),
-    NAMES(MEMBER_BYTES / 3, 5),
-    PARTITIONS(MEMBER_BYTES / 3, 18),
+    NAMES(400, 5),
+    PARTITIONS(400, 18),
     /// Includes the state in the share coordinators, which is spread over the same brokers.
     SHARE_STATE(400, 150);
 
