@@ -2,16 +2,15 @@ package io.millrace.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.apache.kafka.common.Uuid;
-import java.util.stream.IntStream;
-import java.util.Map;
 import io.millrace.runtime.budget.BudgetUsage;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupBudgetTest {
   private static final int LIMIT = 400_000;
@@ -150,7 +150,11 @@ class GroupBudgetTest {
   }
 
   private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
-    return leaking.now(cluster.host().service().consumerGroupHeartbeat(leaking.context(ApiKeys.CONSUMER_GROUP_HEARTBEAT), request));
+    return leaking.now(
+        cluster
+            .host()
+            .service()
+            .consumerGroupHeartbeat(leaking.context(ApiKeys.CONSUMER_GROUP_HEARTBEAT), request));
   }
 
   @ParameterizedTest
@@ -158,7 +162,11 @@ class GroupBudgetTest {
   void aMemberCannotOutgrowTheBudgetAndCanStillCommitAndLeave(String growing) {
     String member = GroupClient.memberId(1);
     int epoch = leaking.now(leaking.consumerHeartbeat("one", member, 0, List.of())).memberEpoch();
-    var request = new ConsumerGroupHeartbeatRequestData().setGroupId("one").setMemberId(member).setMemberEpoch(epoch);
+    var request =
+        new ConsumerGroupHeartbeatRequestData()
+            .setGroupId("one")
+            .setMemberId(member)
+            .setMemberEpoch(epoch);
     List<String> names = IntStream.range(0, 400).mapToObj(it -> "t".repeat(240) + it).toList();
     switch (growing) {
       case "subscription" -> request.setSubscribedTopicNames(names);
@@ -178,7 +186,8 @@ class GroupBudgetTest {
 
     assertThat(usage().refusals()).isGreaterThan(1);
     assertThat(usage().used()).isLessThan(LIMIT / 10);
-    assertThat(leaking.now(leaking.commit("one", member, request.memberEpoch(), 0, 7))).isEqualTo(Errors.NONE);
+    assertThat(leaking.now(leaking.commit("one", member, request.memberEpoch(), 0, 7)))
+        .isEqualTo(Errors.NONE);
     assertThat(heartbeat(request.setMemberEpoch(-1)).errorCode()).isZero();
   }
 
@@ -186,8 +195,10 @@ class GroupBudgetTest {
   void aClassicAssignmentBeyondTheBudgetIsRefused() {
     String member = leaking.joinAlone("one");
     int generation = leaking.now(leaking.join("one", member)).generationId();
-    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT]))).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
-    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT / 2]))).isEqualTo(Errors.NONE);
+    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT])))
+        .isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+    assertThat(leaking.sync("one", member, generation, Map.of(member, new byte[LIMIT / 2])))
+        .isEqualTo(Errors.NONE);
     assertThat(usage().used()).isBetween(LIMIT / 2L, LIMIT / 2L + 5_000);
   }
 

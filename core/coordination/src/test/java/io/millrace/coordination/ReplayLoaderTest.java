@@ -44,6 +44,7 @@ final class ReplayLoaderTest {
   private final Set<Integer> late = new HashSet<>();
 
   private final Set<Integer> deposed = new HashSet<>();
+  private final Set<Integer> tooLarge = new HashSet<>();
   private final ReplayLoader loader =
       new ReplayLoader(
           new CoordinatorLogs() {
@@ -61,7 +62,8 @@ final class ReplayLoaderTest {
           node.workers(),
           new WorldTime(node.clock()),
           new GroupCoordinatorRecordSerde(),
-          4_096);
+          4_096,
+          (shard, _, _) -> !tooLarge.contains(shard.partition()));
 
   @BeforeEach
   void write() {
@@ -124,6 +126,20 @@ final class ReplayLoaderTest {
     late.remove(0);
     deposed.add(1);
     world.runFor(100_000_000);
+    assertThat(loads.get(0).join().numRecords()).isEqualTo(1);
+    assertThat(loads.get(1).exceptionNow()).isInstanceOf(NotLeaderOrFollowerException.class);
+  }
+
+  @Test
+  void aShardWaitsUntilItFitsTheHeapOrIsLedElsewhere() {
+    tooLarge.addAll(List.of(0, 1));
+    List<CompletableFuture<LoadSummary>> loads = loadAll();
+    assertThat(loads).map(CompletableFuture::isDone).containsExactly(false, false, true, true);
+
+    tooLarge.remove(0);
+    late.add(1);
+    deposed.add(1);
+    world.runFor(1_000_000_000);
     assertThat(loads.get(0).join().numRecords()).isEqualTo(1);
     assertThat(loads.get(1).exceptionNow()).isInstanceOf(NotLeaderOrFollowerException.class);
   }

@@ -113,7 +113,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
     AbstractConfig config = new LiveConfig(current);
     this.leadership = new ShardLeadership(Topic.GROUP_METADATA_TOPIC_NAME, nodeId);
     this.config = new GroupCoordinatorConfig(config);
-    this.budget = new CoordinatorBudget(world.budgets().heap("groups"));
+    this.budget = new CoordinatorBudget(world.budgets(), world.budgets().heap("groups"));
     this.rebalances = new RebalanceHistory(world.clock());
     ShareGroupConfig shareConfig = new ShareGroupConfig(config);
     this.groupConfigs = new GroupConfigManager(this.config, shareConfig);
@@ -149,7 +149,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),
-            metrics);
+            metrics,
+            budget);
     this.service =
         GroupServiceBridge.service(
             settings.logContext(),

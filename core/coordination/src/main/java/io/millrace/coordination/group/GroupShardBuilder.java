@@ -1,6 +1,5 @@
 package io.millrace.coordination.group;
 
-import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import io.millrace.coordination.group.budget.BudgetedGroupShard;
 import io.millrace.coordination.group.rebalance.RebalanceHistory;
 import io.millrace.coordination.group.rebalance.RebalanceRecorder;
@@ -11,6 +10,7 @@ import io.millrace.runtime.Invariant;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorShardBuilder;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
@@ -67,7 +67,9 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
         new BudgetedGroupShard(
             super.build(),
             Invariant.present(recorder, "log context"),
-            Invariant.present(snapshots, "snapshot registry"), budget, Invariant.present(timer, "timer"));
+            Invariant.present(snapshots, "snapshot registry"),
+            budget,
+            Invariant.present(timer, "timer"));
     return shard;
   }
 
@@ -97,23 +99,30 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
 
   /// Regular expressions are resolved there. A later heartbeat repeats a refused resolution.
   @Override
-  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withExecutor(CoordinatorExecutor<CoordinatorRecord> executor) {
-    return super.withExecutor(new CoordinatorExecutor<>() {
-      @Override
-      public <R> boolean schedule(String key, TaskRunnable<R> task, TaskOperation<CoordinatorRecord, R> then) {
-        return executor.schedule(key, task, (result, failure) -> Invariant.present(shard, "shard").admitted(then.onComplete(result, failure)));
-      }
+  public CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> withExecutor(
+      CoordinatorExecutor<CoordinatorRecord> executor) {
+    return super.withExecutor(
+        new CoordinatorExecutor<>() {
+          @Override
+          public <R> boolean schedule(
+              String key, TaskRunnable<R> task, TaskOperation<CoordinatorRecord, R> then) {
+            return executor.schedule(
+                key,
+                task,
+                (result, failure) ->
+                    Invariant.present(shard, "shard").admitted(then.onComplete(result, failure)));
+          }
 
-      @Override
-      public boolean isScheduled(String key) {
-        return executor.isScheduled(key);
-      }
+          @Override
+          public boolean isScheduled(String key) {
+            return executor.isScheduled(key);
+          }
 
-      @Override
-      public void cancel(String key) {
-        executor.cancel(key);
-      }
-    });
+          @Override
+          public void cancel(String key) {
+            executor.cancel(key);
+          }
+        });
   }
 
   private final class SwitchingTimer implements CoordinatorTimer<CoordinatorRecord> {

@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 /// 7. The replica may lead later than the metadata says. The load waits for that, since nobody
 ///    would ask for another.
 /// 8. Groups of the newer protocols are replayed last, in their final state ([DeferredGroups]).
+/// 9. It waits while the shard would exhaust the heap ([LoadAdmission]).
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
@@ -152,6 +153,8 @@ final class LogReplay {
         fail(notLeading());
       } else if (resumeAt >= 0) {
         readFrom(resumeAt);
+      } else if (!loader.fitsHeap(shard)) {
+        restFor(RETRY_NANOS);
       } else {
         startedAtMs = loader.time().milliseconds();
         readFrom(log.logStartOffset());

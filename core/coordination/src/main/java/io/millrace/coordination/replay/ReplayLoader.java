@@ -37,6 +37,7 @@ public final class ReplayLoader implements CoordinatorLoader<CoordinatorRecord> 
   private final Time time;
   private final Deserializer<CoordinatorRecord> deserializer;
   private final int readBytes;
+  private final LoadAdmission admission;
 
   private final ArrayDeque<LogReplay> waiting = new ArrayDeque<>();
   private final Map<TopicPartition, LogReplay> loads = new HashMap<>();
@@ -49,7 +50,9 @@ public final class ReplayLoader implements CoordinatorLoader<CoordinatorRecord> 
       Workers workers,
       Time time,
       Deserializer<CoordinatorRecord> deserializer,
-      int readBytes) {
+      int readBytes,
+      LoadAdmission admission) {
+    this.admission = admission;
     this.logs = logs;
     this.loops = loops;
     this.workers = workers;
@@ -94,6 +97,11 @@ public final class ReplayLoader implements CoordinatorLoader<CoordinatorRecord> 
 
   boolean isElected(TopicPartition shard) {
     return !closed && logs.isElected(shard);
+  }
+
+  /// For a replay that has its turn.
+  synchronized boolean fitsHeap(TopicPartition shard) {
+    return admission.admits(shard, running - 1, waiting.stream().map(LogReplay::shard).toList());
   }
 
   Workers workers() {

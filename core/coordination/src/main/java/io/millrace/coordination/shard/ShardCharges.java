@@ -58,7 +58,6 @@ public final class ShardCharges {
     this.snapshots = snapshots;
     this.heapBytes = heapBytes;
     this.keptChanges = new TimelineLong(snapshots);
-    coordinator.countShards(1, 0);
   }
 
   /// A group shard is also told this after a failed append.
@@ -66,7 +65,7 @@ public final class ShardCharges {
     followRollback();
     if (!loaded && !closed) {
       loaded = true;
-      coordinator.countShards(-1, 1);
+      coordinator.countLoaded(1);
     }
   }
 
@@ -186,8 +185,8 @@ public final class ShardCharges {
 
   /// The shard is unloaded. An abandoned load may still replay records.
   public void close() {
-    if (!closed) {
-      coordinator.countShards(loaded ? 0 : -1, loaded ? -1 : 0);
+    if (loaded && !closed) {
+      coordinator.countLoaded(-1);
     }
     closed = true;
     charges.values().forEach(Charge::close);

@@ -5,6 +5,7 @@ import io.millrace.coordination.execution.ShardTimer;
 import io.millrace.coordination.execution.WorkerService;
 import io.millrace.coordination.execution.WorldTime;
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.coordination.replay.LoadAdmission;
 import io.millrace.coordination.replay.ReplayLoader;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -102,7 +103,8 @@ public final class ShardHosting {
           CoordinatorShardBuilderSupplier<S, CoordinatorRecord> shards,
           CoordinatorRecordSerde serde,
           Deserializer<CoordinatorRecord> stored,
-          CoordinatorMetrics metrics) {
+          CoordinatorMetrics metrics,
+          LoadAdmission admission) {
     return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()
         .withLogPrefix(settings.name())
         .withLogContext(settings.logContext())
@@ -112,7 +114,7 @@ public final class ShardHosting {
         .withPartitionWriter(writer)
         .withLoader(
             new ReplayLoader(
-                logs, loops, world.workers(), time, stored, settings.loadBufferBytes()))
+                logs, loops, world.workers(), time, stored, settings.loadBufferBytes(), admission))
         .withCoordinatorShardBuilderSupplier(shards)
         .withWriteTimeout(settings.writeTimeout())
         .withCoordinatorRuntimeMetrics(loadTimes)

@@ -1,6 +1,7 @@
 package io.millrace.coordination.share;
 
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.coordination.replay.LoadAdmission;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
@@ -78,7 +79,8 @@ final class ShareShards {
             () -> new HistoryShard.Builder(config, metrics, hosting.time()),
             records,
             records,
-            metrics);
+            metrics,
+            LoadAdmission.ALWAYS);
     service =
         new ShareCoordinatorService(
             settings.logContext(),

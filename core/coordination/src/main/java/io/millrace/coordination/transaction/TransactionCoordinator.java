@@ -99,7 +99,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.hosting = new ShardHosting(world, shardLoops, logs);
     this.leadership = new ShardLeadership(Topic.TRANSACTION_STATE_TOPIC_NAME, nodeId);
     this.producerIds = producerIds;
-    this.budget = new CoordinatorBudget(world.budgets().heap("transactions"));
+    this.budget = new CoordinatorBudget(world.budgets(), world.budgets().heap("transactions"));
     this.loop = shardLoops.getFirst();
     Supplier<MetadataImage> newest = () -> image;
     this.links =
@@ -115,7 +115,8 @@ public final class TransactionCoordinator implements AutoCloseable {
             () -> new TransactionShardBuilder(surroundings, budget),
             records,
             records,
-            new QuietShardMetrics());
+            new QuietShardMetrics(),
+            budget);
     this.operations =
         new TransactionOperations(
             runtime,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.budget.Budget;
+import io.millrace.runtime.budget.Budgets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,10 @@ class TransactionShardTest implements ShardSurroundings {
 
   private TransactionShard empty() {
     return new TransactionShard(
-        SHARD, new SnapshotRegistry(new LogContext()), this, new CoordinatorBudget(budget));
+        SHARD,
+        new SnapshotRegistry(new LogContext()),
+        this,
+        new CoordinatorBudget(new Budgets(0), budget));
   }
 
   @Override

@@ -96,9 +96,10 @@ public final class Budget {
     return limit - limit / (freeMultiple + 1);
   }
 
-  /// Keeps space for this multiple of the state, which a failover can bring to this node.
+  /// Counts the state with this factor: above 1 to keep space for state that is still to be loaded,
+  /// and below 1 while the node holds a failed broker's state.
   public void reserveFor(double factor) {
-    reserveFactor = Math.max(1, factor);
+    reserveFactor = factor;
   }
 
   long reserved() {
@@ -171,7 +172,7 @@ public final class Budget {
 
   /// State that returns to an earlier size may use the failover reserve, and an eighth more.
   boolean admitsReturn(long amount) {
-    return used + amount <= capacity.getAsLong() * 9 / 8;
+    return used + amount <= Math.max(capacity.getAsLong(), limit()) * 9 / 8;
   }
 
   synchronized void add(Account account, long amount) {

@@ -1,5 +1,6 @@
 package io.millrace.runtime.budget;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +13,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class Budgets {
   public static final String MAX_BYTES = "client.state.max.bytes";
 
+  /// After a failover, client state may take this multiple of its limit.
+  public static final double FAILOVER_FACTOR = 1.25;
+
+  /// More than this multiple of the default limit would exhaust the heap.
+  private static final double EXHAUSTED_FACTOR = 1.3;
+
   /// The heap of a node without clients.
   private static final long BASE_BYTES = 48L << 20;
 
@@ -19,11 +26,13 @@ public final class Budgets {
 
   private final Map<String, Budget> byName = new ConcurrentSkipListMap<>();
   private volatile Budget[] ofHeap = {};
+  private final long defaultMaxBytes;
   private volatile long maxBytes;
 
   /// The rest of the heap is left to replicas, requests, compaction and the garbage collector.
   public Budgets(long heapBytes) {
-    maxBytes = Math.max(heapBytes / 3, (heapBytes - BASE_BYTES) / 5 * 3);
+    defaultMaxBytes = Math.max(heapBytes / 3, (heapBytes - BASE_BYTES) / 5 * 3);
+    maxBytes = defaultMaxBytes;
   }
 
   /// Applies [#MAX_BYTES].
@@ -57,6 +66,13 @@ public final class Budgets {
       left -= other.name().equals(name) ? 0 : other.reserved();
     }
     return Math.max(left, maxBytes / GUARANTEED_PART);
+  }
+
+  /// Whether the heap can hold so many more bytes of a budget, regardless of its limit.
+  public boolean fitsHeap(Budget budget, long bytes) {
+    long most = Math.max(maxBytes, defaultMaxBytes);
+    return budget.used() + bytes <= most / GUARANTEED_PART
+        || Arrays.stream(ofHeap).mapToLong(Budget::used).sum() + bytes <= most * EXHAUSTED_FACTOR;
   }
 
   /// The heap that is charged to this creator alone, by budget.

@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 ///
 /// 1. During a flood, a cluster without faults responds to another application within
 ///    [#MAX_WAIT_MS].
-/// 2. The cluster accepts no more made-up ids than one broker could load.
+/// 2. The cluster accepts no more made-up ids than it could load without one broker.
 /// 3. Another application can then still create a group and a transactional id.
 public final class OthersContinue {
   /// A small part of the time that a flood's queued requests take.

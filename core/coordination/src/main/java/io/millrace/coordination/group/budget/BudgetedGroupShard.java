@@ -1,14 +1,12 @@
 package io.millrace.coordination.group.budget;
 
-import org.apache.kafka.coordinator.group.GroupMetadataManager;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
-import java.util.function.Supplier;
 import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
 import io.millrace.runtime.Application;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
@@ -30,9 +28,11 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer.TimeoutOperation;
 import org.apache.kafka.coordinator.group.Group;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.GroupMetadataManager;
 import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
@@ -63,7 +63,8 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
       GroupCoordinatorShard built,
       RebalanceRecorder rebalances,
       SnapshotRegistry snapshots,
-      CoordinatorBudget budget, CoordinatorTimer<CoordinatorRecord> timer) {
+      CoordinatorBudget budget,
+      CoordinatorTimer<CoordinatorRecord> timer) {
     super(built, rebalances, snapshots, budget);
     this.timer = timer;
   }
@@ -88,7 +89,8 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   }
 
   /// Returns the result if the budget admits its records, which belong to one group.
-  public <T> CoordinatorResult<T, CoordinatorRecord> admitted(CoordinatorResult<T, CoordinatorRecord> result) {
+  public <T> CoordinatorResult<T, CoordinatorRecord> admitted(
+      CoordinatorResult<T, CoordinatorRecord> result) {
     if (result.replayRecords()) {
       for (CoordinatorRecord record : result.records()) {
         if (RecordSize.of(record) instanceof RecordSize size) {
@@ -102,7 +104,10 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
 
   /// A refused member keeps its session and its assignment, and can always leave.
   private <T> CoordinatorResult<T, CoordinatorRecord> heartbeat(
-      AuthorizableRequestContext context, String id, String member, int epoch,
+      AuthorizableRequestContext context,
+      String id,
+      String member,
+      int epoch,
       Supplier<CoordinatorResult<T, CoordinatorRecord>> operation) {
     rebalances.onOperation();
     admit(context, id, 0);
@@ -113,7 +118,6 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
       Group group = findGroup(id);
       if (group == null || !group.hasMember(member)) {
         timer.cancel(GroupMetadataManager.groupSessionTimeoutKey(id, member));
-        
       }
       throw refusal;
     }
@@ -123,13 +127,23 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   public CoordinatorResult<ConsumerGroupHeartbeatResponseData, CoordinatorRecord>
       consumerGroupHeartbeat(
           AuthorizableRequestContext context, ConsumerGroupHeartbeatRequestData request) {
-    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.consumerGroupHeartbeat(context, request));
+    return heartbeat(
+        context,
+        request.groupId(),
+        request.memberId(),
+        request.memberEpoch(),
+        () -> super.consumerGroupHeartbeat(context, request));
   }
 
   @Override
   public CoordinatorResult<StreamsGroupHeartbeatResult, CoordinatorRecord> streamsGroupHeartbeat(
       AuthorizableRequestContext context, StreamsGroupHeartbeatRequestData request) {
-    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.streamsGroupHeartbeat(context, request));
+    return heartbeat(
+        context,
+        request.groupId(),
+        request.memberId(),
+        request.memberEpoch(),
+        () -> super.streamsGroupHeartbeat(context, request));
   }
 
   @Override
@@ -138,7 +152,12 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
           CoordinatorRecord>
       shareGroupHeartbeat(
           AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
-    return heartbeat(context, request.groupId(), request.memberId(), request.memberEpoch(), () -> super.shareGroupHeartbeat(context, request));
+    return heartbeat(
+        context,
+        request.groupId(),
+        request.memberId(),
+        request.memberEpoch(),
+        () -> super.shareGroupHeartbeat(context, request));
   }
 
   @Override
@@ -167,7 +186,8 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
     rebalances.onOperation();
     joining = id;
     try {
-      return measured(admitted(super.classicGroupJoin(context, request, response, topologyDeleted)));
+      return measured(
+          admitted(super.classicGroupJoin(context, request, response, topologyDeleted)));
     } finally {
       joining = null;
       if (before > MAX_MEASURED_MEMBERS) {
@@ -220,7 +240,8 @@ public final class BudgetedGroupShard extends MeasuredGroupShard {
   }
 
   private long syncGrowth(SyncGroupRequestData request) {
-    return findGroup(request.groupId()) instanceof ClassicGroup group && group.isLeader(request.memberId())
+    return findGroup(request.groupId()) instanceof ClassicGroup group
+            && group.isLeader(request.memberId())
         ? request.assignments().stream().mapToLong(it -> it.assignment().length).sum()
             - group.allMembers().stream().mapToLong(it -> it.assignment().length).sum()
         : 0;

@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// The estimated heap that a group keeps for one record of its membership; 0 for a tombstone.
 record RecordSize(String group, long bytes) {
 
-  
-
   /// The content of a record determines how much larger it is on the heap than in the log.
   private enum Content {
     /// A classic group changes without records, so it is measured directly.

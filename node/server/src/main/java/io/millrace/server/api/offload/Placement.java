@@ -1,16 +1,16 @@
 package io.millrace.server.api.offload;
 
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import io.millrace.server.api.config.AlterConfigsHandler;
 import io.millrace.server.api.config.IncrementalAlterConfigsHandler;
 import io.millrace.server.api.data.ListOffsetsHandler;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -92,9 +92,11 @@ enum Placement {
           ADD_OFFSETS_TO_TXN,
           END_TXN ->
           INLINE;
-      case ADD_PARTITIONS_TO_TXN -> isSmall((AddPartitionsToTxnRequestData) body) ? INLINE : PIPELINED;
+      case ADD_PARTITIONS_TO_TXN ->
+          isSmall((AddPartitionsToTxnRequestData) body) ? INLINE : PIPELINED;
       // Without a transactional id, its authorization may search all ACLs.
-      case INIT_PRODUCER_ID -> ((InitProducerIdRequestData) body).transactionalId() != null ? INLINE : QUEUED;
+      case INIT_PRODUCER_ID ->
+          ((InitProducerIdRequestData) body).transactionalId() != null ? INLINE : QUEUED;
       case LIST_GROUPS,
           DESCRIBE_GROUPS,
           CONSUMER_GROUP_DESCRIBE,

@@ -2,8 +2,6 @@ package io.millrace.server.api.offload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
@@ -20,9 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;

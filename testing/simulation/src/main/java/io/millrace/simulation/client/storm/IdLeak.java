@@ -59,7 +59,8 @@ final class IdLeak {
   }
 
   long acceptedBytes() {
-    return accepted * PADDING.length();
+    // A group's id is also the key of its offsets.
+    return accepted * PADDING.length() * (type == CoordinatorType.GROUP ? 2 : 1);
   }
 
   void stop() {

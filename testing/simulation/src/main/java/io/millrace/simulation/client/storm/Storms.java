@@ -2,6 +2,7 @@ package io.millrace.simulation.client.storm;
 
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.runtime.budget.Budgets;
 import io.millrace.simulation.audit.AnsweredSoon;
 import io.millrace.simulation.audit.OthersContinue;
 import io.millrace.simulation.audit.Timeline;
@@ -12,6 +13,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.scenario.Workload;
 import io.millrace.virtual.VirtualNode;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -168,9 +170,15 @@ public final class Storms implements SimulatedClient {
   public void stop() {
     stopped = true;
     leak.stop();
-    // In a larger cluster, no broker replicates all shards.
+    // While shards move, a broker cannot know which ones it will have to take over.
+    boolean reserves =
+        scenario.nodes() > 1
+            && scenario.replicas() > 1
+            && cluster.faultLog().injections().isEmpty()
+            && !scenario.workloads().contains(Workload.OPERATOR);
+    int brokers = scenario.nodes() - (reserves ? 1 : 0);
     OthersContinue.checkAccepted(
-        leak.acceptedBytes(), BUDGET_BYTES * scenario.nodes() / scenario.replicas());
+        leak.acceptedBytes(), (long) (BUDGET_BYTES * Budgets.FAILOVER_FACTOR * brokers));
     loop.execute(() ->
         other.awaitTopic(
             PARTITION.topic(),
