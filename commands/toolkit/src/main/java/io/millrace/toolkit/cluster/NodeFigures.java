@@ -20,14 +20,18 @@ public record NodeFigures(Map<String, Double> sums) {
 
   /// Null where nobody answers.
   public static @Nullable NodeFigures of(ClusterNode node) {
+    return of(node, TIMEOUT_MS);
+  }
+
+  public static @Nullable NodeFigures of(ClusterNode node, int timeoutMs) {
     try {
       var connection =
           (HttpURLConnection)
               URI.create("http://" + ClusterNode.HOST + ":" + node.ports().metrics() + "/metrics")
                   .toURL()
                   .openConnection();
-      connection.setConnectTimeout(TIMEOUT_MS);
-      connection.setReadTimeout(TIMEOUT_MS);
+      connection.setConnectTimeout(timeoutMs);
+      connection.setReadTimeout(timeoutMs);
       try (InputStream in = connection.getInputStream()) {
         return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
       }

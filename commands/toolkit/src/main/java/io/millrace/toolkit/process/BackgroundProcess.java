@@ -33,7 +33,7 @@ public record BackgroundProcess(String name, OsProcess process, Path log) {
     return CommandFailure.failed(name + " " + problem, details.toString());
   }
 
-  private List<String> tail() {
+  public List<String> tail() {
     try (InputStream in = Files.newInputStream(log)) {
       in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
       List<String> lines =

@@ -11,14 +11,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Starts every background process: nodes, the region proxy, Connect workers and the demos'
-/// servers.
+/// Starts every background process: nodes, also those of benchmarks, the region proxy, Connect
+/// workers and the demos' servers.
 ///
 /// The process gets its own session, so it survives Ctrl-C and a closed terminal. Each wrapper uses
 /// `exec`, so the pid is that of the program.
 public final class Launcher {
   private final String name;
   private final Path log;
+  private final List<String> command;
   private final ProcessBuilder builder;
 
   /// @param name identifies the process in errors
@@ -26,6 +27,7 @@ public final class Launcher {
   public Launcher(String name, List<String> command, Path log) {
     this.name = name;
     this.log = log;
+    this.command = command;
     this.builder =
         new ProcessBuilder(Stream.concat(ownSession().stream(), command.stream()).toList())
             .redirectInput(new File("/dev/null"))
@@ -33,6 +35,12 @@ public final class Launcher {
             .redirectErrorStream(true);
     // A child runs the same build as this process.
     builder.environment().put("MILLRACE_SKIP_BUILD", "1");
+  }
+
+  /// Keeps the process in this session: Ctrl-C ends it, and Linux gives it no separate CPU share.
+  public Launcher attached() {
+    builder.command(command);
+    return this;
   }
 
   public Launcher in(Path workingDirectory) {
@@ -101,6 +109,11 @@ public final class Launcher {
     return List.of("perl", "-MPOSIX=setsid", "-e", "setsid(); exec @ARGV or die $!;");
   }
 
+  /// The executable of this JVM.
+  public static String java() {
+    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+  }
+
   /// The command line of `millrace` with these arguments.
   public static List<String> millrace(List<String> arguments) {
     return Stream.concat(millrace().stream(), arguments.stream()).toList();
@@ -113,7 +126,7 @@ public final class Launcher {
       return List.of(launcher);
     }
     return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        java(),
         "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow",
         "-cp",

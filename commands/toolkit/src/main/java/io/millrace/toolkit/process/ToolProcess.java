@@ -24,7 +24,7 @@ public final class ToolProcess {
   public static int run(List<String> jvmFlags, String mainClass, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(Launcher.java());
     command.addAll(jvmFlags);
     command.addAll(List.of("-cp", classPath(), mainClass));
     command.addAll(arguments);

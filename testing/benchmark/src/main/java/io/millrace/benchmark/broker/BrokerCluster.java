@@ -104,10 +104,7 @@ public final class BrokerCluster implements AutoCloseable {
 
   /// Ends all nodes together with SIGTERM and waits for them.
   public void stop() throws IOException {
-    nodes.forEach(BrokerUnderTest::terminate);
-    for (BrokerUnderTest node : nodes) {
-      node.stop();
-    }
+    BrokerUnderTest.stopAll(nodes);
   }
 
   /// Ends all nodes together with SIGKILL.

@@ -2,13 +2,13 @@ package io.millrace.benchmark.broker;
 
 import io.millrace.benchmark.proc.ProcStat;
 import io.millrace.benchmark.proc.ProcessSnapshot;
-import java.io.File;
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.cluster.NodeFigures;
+import io.millrace.toolkit.process.BackgroundProcess;
+import io.millrace.toolkit.process.Launcher;
+import io.millrace.toolkit.process.OsProcess;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.LockSupport;
 
 /// One broker of the comparison: a process on a data directory, started and ended as often as the
 /// rows need it. Used by one thread.
@@ -27,23 +27,30 @@ public final class BrokerUnderTest implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);
   private static final int SETTLE_POLL_MS = 50;
-  private static final long TAIL_BYTES = 2_000;
-  private static final String FAULTS = "millrace_handler_faults_total ";
+  private static final OsProcess STOPPED = new OsProcess(0, "");
 
   private final String name;
-  private final String version;
-  private final Launch launch;
-  private final ClusterRecipe recipe;
+  private final Product product;
+  private final ClusterNode node;
+  private final List<String> command;
+  private final boolean servesMetrics;
   private final Map<String, String> addedEnvironment = new HashMap<>();
   private final Thread killer = new Thread(this::kill, "end the broker");
-  private volatile @Nullable Process process;
+  private volatile OsProcess process = STOPPED;
 
-  public BrokerUnderTest(String name, String version, Launch launch, ClusterRecipe recipe) {
+  BrokerUnderTest(
+      String name, Product product, ClusterNode node, List<String> command, boolean servesMetrics) {
     this.name = name;
-    this.version = version;
-    this.launch = launch;
-    this.recipe = recipe;
+    this.product = product;
+    this.node = node;
+    this.command = command;
+    this.servesMetrics = servesMetrics;
     Runtime.getRuntime().addShutdownHook(killer);
+  }
+
+  /// The same node with another command line.
+  BrokerUnderTest startedBy(Product newProduct, List<String> newCommand) {
+    return new BrokerUnderTest(name, newProduct, node, newCommand, servesMetrics);
   }
 
   /// What starting took.
@@ -57,33 +64,29 @@ public final class BrokerUnderTest implements AutoCloseable {
   }
 
   public String version() {
-    return version;
+    return product.version();
   }
 
   /// The JVM options that set the heap size and the garbage collector.
   public List<String> heapAndCollector() {
-    return launch.command().stream()
-        .filter(word -> word.matches("-Xm[sx].*|-XX:\\+Use\\w+GC"))
-        .toList();
+    return command.stream().filter(word -> word.matches("-Xm[sx].*|-XX:\\+Use\\w+GC")).toList();
   }
 
   public InetSocketAddress address() {
-    return launch.address();
+    return new InetSocketAddress(ClusterNode.HOST, node.ports().client());
   }
 
   public Path logDirectory() {
-    return launch.logDirectory();
+    return Product.logDirectory(node);
   }
 
   public boolean isRunning() {
-    Process current = process;
-    return current != null && current.isAlive();
+    return process.isAlive();
   }
 
   /// Whether it ended without being told to.
   public boolean hasDied() {
-    Process current = process;
-    return current != null && !current.isAlive();
+    return !process.equals(STOPPED) && !process.isAlive();
   }
 
   /// The process id of the running broker.
@@ -94,8 +97,8 @@ public final class BrokerUnderTest implements AutoCloseable {
   /// Starts the process and waits until it answers Metadata completely.
   public Start start() throws IOException {
     long begin = System.nanoTime();
-    Process started = begin();
-    if (!Readiness.await(launch.address(), READY_TIMEOUT, started::isAlive)) {
+    OsProcess started = begin();
+    if (!Readiness.await(address(), READY_TIMEOUT, started::isAlive)) {
       String reason = started.isAlive() ? "did not get ready" : "ended while starting";
       kill();
       throw new IOException(name + " " + reason + "; its output ends:\n" + tail());
@@ -106,47 +109,31 @@ public final class BrokerUnderTest implements AutoCloseable {
   }
 
   /// Starts the process and does not wait for it.
-  Process begin() throws IOException {
+  OsProcess begin() {
     if (isRunning()) {
       throw new IllegalStateException(name + " runs already");
     }
-    ProcessBuilder builder =
-        new ProcessBuilder(launch.command())
-            .directory(launch.workingDirectory().toFile())
-            .redirectErrorStream(true)
-            .redirectInput(new File("/dev/null"))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(launch.output().toFile()));
-    builder.environment().putAll(launch.environment());
-    builder.environment().putAll(addedEnvironment);
-    Process started = builder.start();
-    process = started;
-    return started;
+    Launcher launcher = new Launcher(name, command, output()).attached().in(node.dir());
+    addedEnvironment.forEach(launcher::withVariable);
+    process = launcher.start().process();
+    return process;
+  }
+
+  private Path output() {
+    return node.dir().resolve("output.log");
   }
 
   /// Starts MirrorMaker 2 with the JVM flags of this Kafka broker.
   public BrokerUnderTest startMirrorMaker(Path properties) throws IOException {
     KafkaLibrary library = KafkaLibrary.mirrorMaker();
-    List<String> command =
-        new ArrayList<>(launch.command().subList(0, launch.command().indexOf("-cp")));
-    command.addAll(
+    List<String> words = new ArrayList<>(command.subList(0, command.indexOf("-cp")));
+    words.addAll(
         List.of(
             "-cp",
             library.classPath(),
             "org.apache.kafka.connect.mirror.MirrorMaker",
             properties.toString()));
-    var tool =
-        new BrokerUnderTest(
-            "MirrorMaker",
-            library.version(),
-            new Launch(
-                command,
-                launch.workingDirectory(),
-                launch.environment(),
-                Path.of(properties + ".log"),
-                launch.address(),
-                launch.logDirectory(),
-                0),
-            recipe);
+    var tool = new BrokerUnderTest("MirrorMaker", product, node, words, false);
     tool.begin();
     return tool;
   }
@@ -157,17 +144,12 @@ public final class BrokerUnderTest implements AutoCloseable {
 
   /// Freezes it with SIGSTOP.
   public void freeze() throws IOException {
-    signal("STOP");
+    running().signal("STOP");
   }
 
   /// Lets a frozen one go on.
   public void thaw() throws IOException {
-    signal("CONT");
-  }
-
-  private void signal(String signal) throws IOException {
-    Command.run(
-        List.of("/bin/sh", "-c", "kill -" + signal + " " + pid()), launch.workingDirectory());
+    running().signal("CONT");
   }
 
   /// A new, formatted cluster of the same make below this broker's directory, not started yet.
@@ -182,12 +164,7 @@ public final class BrokerUnderTest implements AutoCloseable {
 
   /// The same with settings of its own.
   BrokerCluster cluster(String directory, int nodes, ClusterSettings settings) throws IOException {
-    List<BrokerUnderTest> members = new ArrayList<>();
-    for (Launch node :
-        recipe.nodes(launch.workingDirectory().resolve(directory), nodes, settings)) {
-      members.add(new BrokerUnderTest(name + "-" + (members.size() + 1), version, node, recipe));
-    }
-    return new BrokerCluster(members);
+    return product.cluster(node.dir().resolve(directory), nodes, settings);
   }
 
   /// Starts it unless it runs.
@@ -199,33 +176,33 @@ public final class BrokerUnderTest implements AutoCloseable {
 
   /// Ends it cleanly with SIGTERM.
   public void stop() throws IOException {
-    Process current = process;
-    if (current == null) {
-      return;
-    }
-    current.destroy();
-    if (!waitFor(current, STOP_TIMEOUT)) {
-      kill();
-      throw new IOException(name + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
-    }
-    process = null;
+    stopAll(List.of(this));
   }
 
-  /// Tells it to end, with SIGTERM, and does not wait for it.
-  void terminate() {
-    Process current = process;
-    if (current != null) {
-      current.destroy();
+  static void stopAll(List<BrokerUnderTest> brokers) throws IOException {
+    try {
+      List<OsProcess> killed =
+          OsProcess.stopAll(brokers.stream().map(it -> it.process).toList(), STOP_TIMEOUT);
+      for (BrokerUnderTest broker : brokers) {
+        if (killed.contains(broker.process)) {
+          throw new IOException(
+              broker.name + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
+        }
+        broker.process = STOPPED;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 
   /// Ends it with SIGKILL.
   public void kill() {
-    Process current = process;
-    if (current != null) {
-      current.destroyForcibly();
-      waitFor(current, STOP_TIMEOUT);
-      process = null;
+    try {
+      process.kill();
+      process = STOPPED;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -235,79 +212,46 @@ public final class BrokerUnderTest implements AutoCloseable {
   public void settle() throws IOException {
     long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
     while (isRunning() && deletes() && System.nanoTime() < deadline) {
-      pause();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SETTLE_POLL_MS));
     }
-    Process sync =
-        new ProcessBuilder("sync", "-f", launch.logDirectory().toString()).inheritIO().start();
-    waitFor(sync, SETTLE_TIMEOUT);
+    Command.run(List.of("sync", "-f", "."), node.dir());
   }
 
   /// Has the kernel forget the segments of a topic, as far as they are written back.
   public void dropFromPageCache(String topic) throws IOException {
     String drop = "for f in \"$0\"-*/*.log; do dd if=\"$f\" iflag=nocache count=0 || exit; done";
-    Command.run(List.of("/bin/sh", "-c", drop, topic), launch.logDirectory());
+    Command.run(List.of("/bin/sh", "-c", drop, topic), logDirectory());
   }
 
   /// Requests that met a bug in the broker since it started, by its own figures; 0 where it tells
   /// none.
   public long faults() throws IOException {
-    if (launch.metricsPort() == 0 || !isRunning()) {
+    if (!servesMetrics || !isRunning()) {
       return 0;
     }
-    URLConnection page =
-        URI.create("http://127.0.0.1:" + launch.metricsPort() + "/metrics")
-            .toURL()
-            .openConnection();
-    page.setReadTimeout(Math.toIntExact(STOP_TIMEOUT.toMillis()));
-    try (InputStream in = page.getInputStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> line.startsWith(FAULTS))
-          .mapToLong(line -> Math.round(Double.parseDouble(line.substring(FAULTS.length()))))
-          .sum();
+    if (NodeFigures.of(node, Math.toIntExact(STOP_TIMEOUT.toMillis()))
+        instanceof NodeFigures figures) {
+      return figures.faults();
     }
+    throw new IOException(name + " does not serve its metrics");
   }
 
   /// The last lines of the broker's output.
   public String tail() {
-    try {
-      String text = Files.readString(launch.output());
-      return text.substring((int) Math.max(0, text.length() - TAIL_BYTES));
-    } catch (IOException e) {
-      return "(" + launch.output() + " cannot be read: " + e.getMessage() + ")";
-    }
+    return String.join("\n", new BackgroundProcess(name, process, output()).tail());
   }
 
   private boolean deletes() throws IOException {
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(launch.logDirectory(), "*-delete")) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(logDirectory(), "*-delete")) {
       return entries.iterator().hasNext();
     }
   }
 
-  private Process running() {
-    Process current = process;
-    if (current == null || !current.isAlive()) {
+  private OsProcess running() {
+    if (!isRunning()) {
       throw new IllegalStateException(name + " does not run; its output ends:\n" + tail());
     }
-    return current;
-  }
-
-  private static void pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(SETTLE_POLL_MS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static boolean waitFor(Process process, Duration timeout) {
-    try {
-      return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return process;
   }
 
   @Override

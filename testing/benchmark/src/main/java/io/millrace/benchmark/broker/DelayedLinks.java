@@ -1,6 +1,7 @@
 package io.millrace.benchmark.broker;
 
 import io.millrace.runtime.real.proxy.DelayProxy;
+import io.millrace.toolkit.process.FreePorts;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -30,15 +31,17 @@ public final class DelayedLinks implements AutoCloseable {
   public DelayedLinks(BrokerCluster cluster, Duration roundTrip) throws IOException {
     for (int id = 1; id <= cluster.size(); id++) {
       Path file = cluster.node(id).logDirectory().resolveSibling("server.properties");
-      int[] ports = Ports.free(2);
+      List<Integer> ports = FreePorts.choose(2);
       var properties = new Properties();
       properties.load(new StringReader(Files.readString(file)));
       String listeners = properties.getProperty("listeners");
       Files.writeString(
-          file, LISTENERS.formatted(listeners, ports[0], ports[1]), StandardOpenOption.APPEND);
-      proxies.add(new DelayProxy(ports[1], ports[0], roundTrip.dividedBy(2)));
+          file,
+          LISTENERS.formatted(listeners, ports.get(0), ports.get(1)),
+          StandardOpenOption.APPEND);
+      proxies.add(new DelayProxy(ports.get(1), ports.get(0), roundTrip.dividedBy(2)));
       proxies.getLast().listen();
-      addresses.add("127.0.0.1:" + ports[1]);
+      addresses.add("127.0.0.1:" + ports.get(1));
     }
   }
 

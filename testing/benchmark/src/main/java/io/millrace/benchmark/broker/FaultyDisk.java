@@ -1,7 +1,6 @@
 package io.millrace.benchmark.broker;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +20,7 @@ public final class FaultyDisk {
   /// Before the cluster starts.
   public BrokerCluster install(BrokerCluster cluster) throws IOException {
     Files.createDirectories(home);
-    try (InputStream source = FaultyDisk.class.getResourceAsStream(SOURCE)) {
-      Files.write(home.resolve(SOURCE), source.readAllBytes());
-    }
+    Files.writeString(home.resolve(SOURCE), Product.resource(SOURCE));
     Command.run(List.of("cc", "-O", "-shared", "-fPIC", "-o", "library.so", SOURCE), home);
     for (int id = 1; id <= cluster.size(); id++) {
       cluster

@@ -1,11 +1,12 @@
 package io.millrace.benchmark.broker;
 
+import io.millrace.toolkit.cluster.ClusterNode;
+import io.millrace.toolkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /// Apache Kafka as it ships: the flags of its start script, the settings of its
@@ -30,69 +31,38 @@ public final class KafkaBroker {
   /// Writes the configuration below `directory`, formats the log directory and says how to start.
   public static BrokerUnderTest prepare(
       KafkaLibrary library, Path directory, List<String> moreJvmFlags) throws IOException {
-    NodePlan single = NodePlan.single(directory);
-    return new BrokerUnderTest(
-        NAME,
-        "Apache Kafka " + library.version(),
-        launch(
-            library,
-            List.of(single),
-            single,
-            List.of("--standalone", "-t", Uuid.randomUuid().toString()),
-            "",
-            moreJvmFlags),
-        (home, nodes, settings) -> cluster(library, home, nodes, settings, moreJvmFlags));
+    return new Product(
+            NAME,
+            "Apache Kafka " + library.version(),
+            Product.resource("kafka-server.properties"),
+            false,
+            (_, node, options) -> format(library, node, options, moreJvmFlags))
+        .standalone(directory);
   }
 
-  private static List<Launch> cluster(
-      KafkaLibrary library,
-      Path directory,
-      int nodes,
-      ClusterSettings settings,
-      List<String> moreJvmFlags)
+  /// Returns the command that starts the node.
+  private static List<String> format(
+      KafkaLibrary library, ClusterNode node, List<String> options, List<String> moreJvmFlags)
       throws IOException {
-    List<NodePlan> plans = NodePlan.of(directory, nodes);
+    Path properties = Product.propertiesFile(node);
+    Path logging = node.dir().resolve("log4j2.properties");
+    Files.writeString(logging, Product.resource("kafka-log4j2.properties"));
     List<String> format =
         new ArrayList<>(
             List.of(
-                "-t",
-                Uuid.randomUuid().toString(),
-                "--initial-controllers",
-                NodePlan.voters(plans)));
-    format.addAll(settings.format());
-    List<Launch> launches = new ArrayList<>();
-    for (NodePlan plan : plans) {
-      launches.add(launch(library, plans, plan, format, settings.properties(), moreJvmFlags));
-    }
-    return launches;
-  }
-
-  private static Launch launch(
-      KafkaLibrary library,
-      List<NodePlan> cluster,
-      NodePlan node,
-      List<String> quorum,
-      String settings,
-      List<String> moreJvmFlags)
-      throws IOException {
-    Path properties =
-        node.writeProperties(
-            "kafka-server.properties", NodePlan.bootstrap(cluster), cluster.size(), settings);
-    Path logging = node.directory().resolve("log4j2.properties");
-    Files.writeString(logging, Template.of("kafka-log4j2.properties", Map.of()));
-    List<String> format =
-        new ArrayList<>(
-            List.of(
-                Java.executable(),
+                Launcher.java(),
                 "-cp",
                 library.classPath(),
                 "kafka.tools.StorageTool",
                 "format",
                 "-c",
                 properties.toString()));
-    format.addAll(quorum);
-    Command.run(format, node.directory());
-    List<String> command = new ArrayList<>(List.of(Java.executable()));
+    format.addAll(options);
+    if (node.formatOptions().isEmpty()) {
+      format.addAll(List.of("--standalone", "--cluster-id", Uuid.randomUuid().toString()));
+    }
+    Command.run(format, node.dir());
+    List<String> command = new ArrayList<>(List.of(Launcher.java()));
     command.addAll(JVM_FLAGS);
     command.addAll(moreJvmFlags);
     command.addAll(
@@ -102,7 +72,6 @@ public final class KafkaBroker {
             library.classPath(),
             "kafka.Kafka",
             properties.toString()));
-    return new Launch(
-        command, node.directory(), Map.of(), node.output(), node.address(), node.logs(), 0);
+    return command;
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.benchmark.broker;
 
+import io.millrace.toolkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,7 @@ final class NodeCertificate {
     this.store = home.resolve("node.p12");
     Command.run(
         List.of(
-            Path.of(Java.executable()).resolveSibling("keytool").toString(),
+            Path.of(Launcher.java()).resolveSibling("keytool").toString(),
             "-genkeypair",
             "-alias",
             "node",

@@ -1,5 +1,6 @@
 package io.millrace.benchmark.broker;
 
+import io.millrace.toolkit.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,7 @@ public final class SecuredNode implements AutoCloseable {
       throws IOException {
     Path home = Files.createTempDirectory(make.logDirectory().resolveSibling(""), name);
     NodeCertificate certificate = new NodeCertificate(home);
-    int[] ports = Ports.free(2);
+    List<Integer> ports = FreePorts.choose(2);
     String listeners =
         """
 
@@ -43,12 +44,12 @@ public final class SecuredNode implements AutoCloseable {
         """
             .formatted(
                 "PLAINTEXT://127.0.0.1:${port},TLS://127.0.0.1:%d,USERS://127.0.0.1:%d"
-                    .formatted(ports[0], ports[1]),
+                    .formatted(ports.get(0), ports.get(1)),
                 certificate.shown());
     return new SecuredNode(
         make.cluster(name, 1, new ClusterSettings(listeners + settings, List.of())),
-        ports[0],
-        ports[1]);
+        ports.get(0),
+        ports.get(1));
   }
 
   /// The node itself, whose address is that of the plain listener.

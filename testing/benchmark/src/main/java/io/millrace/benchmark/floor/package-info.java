@@ -1,6 +1,14 @@
-/// The floor: a trivial program that moves the same bytes as a broker, between the same sockets and
-/// files. It checks nothing, has no index on disk, and understands only what the load sends. What
-/// it costs is nearly all the kernel's.
+/// The floor: one or more nodes that serve the same clients as the brokers do, and make only the
+/// system calls that this takes.
+///
+/// A leader writes each batch to its partition's file with one `pwrite`, and forwards the request
+/// unchanged. Each other node writes the batches too, and acknowledges with one byte. The leader
+/// then responds to the producer, and from memory to the partition's waiting consumers. In a turn
+/// of the event loop, a socket gets at most one read, unless that fills the buffer, and one write.
+///
+/// There are no checksums, sequence checks, indexes, elections or consumer groups. Every node has
+/// every partition, and all its state belongs to one thread, apart from the `Flusher`. Produce 13
+/// and Fetch 18 are decoded in place.
 @NullMarked
 package io.millrace.benchmark.floor;
 

@@ -1,7 +1,6 @@
 package io.millrace.benchmark.link;
 
 import io.millrace.admin.client.Futures;
-import io.millrace.benchmark.broker.Ports;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.proc.ClusterMeter;
 import io.millrace.benchmark.proc.Usage;
@@ -10,11 +9,13 @@ import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Filled;
 import io.millrace.benchmark.row.Trial;
 import io.millrace.runtime.real.proxy.DelayProxy;
+import io.millrace.toolkit.process.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 
@@ -44,14 +45,14 @@ public final class LinkThroughputRow extends LinkRow {
 
   private static double streamSeconds(long bytes) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int[] ports = Ports.free(2);
-    try (var server = new ServerSocket(ports[0], 1, loopback);
-        var proxy = new DelayProxy(ports[1], ports[0], DISTANT.dividedBy(2))) {
+    List<Integer> ports = FreePorts.choose(2);
+    try (var server = new ServerSocket(ports.get(0), 1, loopback);
+        var proxy = new DelayProxy(ports.get(1), ports.get(0), DISTANT.dividedBy(2))) {
       proxy.listen();
       long startNs = System.nanoTime();
       var sender = new FutureTask<>(() -> send(server, bytes));
       Thread.ofPlatform().daemon().start(sender);
-      try (var client = new Socket(loopback, ports[1])) {
+      try (var client = new Socket(loopback, ports.get(1))) {
         if (client.getInputStream().transferTo(OutputStream.nullOutputStream())
             != Futures.get(sender)) {
           throw new LoadException("the plain stream is incomplete");

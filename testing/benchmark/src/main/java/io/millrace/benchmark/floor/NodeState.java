@@ -1,4 +1,4 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,12 +52,14 @@ final class NodeState {
       Map.of(ApiKeys.PRODUCE, (short) 13, ApiKeys.FETCH, (short) 18);
 
   private final Path directory;
+  private final Flusher flusher;
   private final List<Integer> ports;
   private final Map<String, MetadataResponseData.MetadataResponseTopic> topics = new HashMap<>();
   private final Map<Uuid, List<Replica>> replicas = new HashMap<>();
 
   /// @param ports of all nodes' client listeners, in the order of their ids
-  NodeState(Path directory, List<Integer> ports) {
+  NodeState(Path directory, List<Integer> ports, Flusher flusher) {
+    this.flusher = flusher;
     this.directory = directory;
     this.ports = ports;
   }
@@ -72,7 +74,7 @@ final class NodeState {
       case MetadataRequestData _ -> metadata();
       case InitProducerIdRequestData _ -> new InitProducerIdResponseData().setProducerId(0);
       case CreateTopicsRequestData create -> create(create.topics().iterator().next());
-      case DeleteTopicsRequestData delete -> delete(delete.topics().getFirst().name());
+      case DeleteTopicsRequestData delete -> delete(delete.topics().getFirst());
       case ListOffsetsRequestData list -> offsets(list.topics().getFirst());
       default -> throw new IOException("unsupported request: " + ApiKeys.forId(request.apiKey()));
     };
@@ -131,7 +133,9 @@ final class NodeState {
                     .setLeaderId(nodes.getFirst())
                     .setReplicaNodes(nodes)
                     .setIsrNodes(nodes));
-        created.add(new Replica(id, index, Files.createTempFile(directory, null, null)));
+        Path file = Files.createTempFile(directory, null, null);
+        created.add(new Replica(id, index, file));
+        flusher.add(created.getLast(), file);
       }
       topics.put(wanted.name(), topic);
       replicas.put(id, created);
@@ -141,14 +145,13 @@ final class NodeState {
     return response;
   }
 
-  private ApiMessage delete(String name) throws IOException {
-    for (Replica replica : replicas.getOrDefault(id(name), List.of())) {
-      replica.delete();
-    }
-    replicas.remove(id(name));
-    topics.remove(name);
+  private ApiMessage delete(DeleteTopicsRequestData.DeleteTopicState topic) throws IOException {
+    Uuid id = topic.name() == null ? topic.topicId() : id(topic.name());
+    flusher.delete(replicas.getOrDefault(id, List.of()));
+    replicas.remove(id);
+    topics.values().removeIf(it -> it.topicId().equals(id));
     var response = new DeleteTopicsResponseData();
-    response.responses().add(new DeletableTopicResult().setName(name));
+    response.responses().add(new DeletableTopicResult().setName(topic.name()).setTopicId(id));
     return response;
   }
 

@@ -1,7 +1,8 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
-import io.millrace.benchmark.wire.Batch;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.FileRegion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,10 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /// A file of batches, with the offset and position of each in memory.
 final class Replica {
-  private static final Batch BATCH = new Batch();
   private static final RecentBytes RECENT = new RecentBytes();
 
   private final Uuid topicId;
@@ -29,16 +30,12 @@ final class Replica {
   private long[] recentPositions = new long[16];
   private int appended;
   private int committed;
+  private volatile long size;
 
   Replica(Uuid topicId, int index, Path path) throws IOException {
     this.topicId = topicId;
     this.index = index;
-    file =
-        FileChannel.open(
-            path,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
   Uuid topicId() {
@@ -64,15 +61,21 @@ final class Replica {
       positions = Arrays.copyOf(positions, offsets.length);
       recentPositions = Arrays.copyOf(recentPositions, offsets.length);
     }
-    BATCH.over(bytes, 0, bytes.limit()).next();
-    offsets[appended + 1] = offsets[appended] + BATCH.count();
+    offsets[appended + 1] =
+        offsets[appended] + bytes.getInt(DefaultRecordBatch.RECORDS_COUNT_OFFSET);
     positions[appended + 1] = positions[appended] + bytes.limit();
     bytes.putLong(0, offsets[appended]);
     recentPositions[appended] = subscriptions.isEmpty() ? RecentBytes.ABSENT : RECENT.add(bytes);
     while (bytes.hasRemaining()) {
       file.write(bytes, positions[appended] + bytes.position());
     }
+    size = positions[appended + 1];
     return offsets[appended++];
+  }
+
+  /// Of the file. Any thread.
+  long size() {
+    return size;
   }
 
   /// Batches are committed in the order of their appends.
@@ -105,6 +108,16 @@ final class Replica {
     }
   }
 
+  /// The same bytes for `sendfile`.
+  FileRegion region(long offset, int bytes) {
+    return new DefaultFileRegion(file, positions[batchAt(offset)], bytes) {
+      @Override
+      protected void deallocate() {
+        // The file stays open.
+      }
+    };
+  }
+
   private void readFile(long from, long to, ByteBuf out) {
     try {
       for (long position = from; position < to; ) {
@@ -132,7 +145,7 @@ final class Replica {
     return end;
   }
 
-  void delete() throws IOException {
+  void close() throws IOException {
     file.close();
   }
 }

@@ -1,4 +1,4 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -37,7 +37,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
       this.appended = appended;
     }
 
-    /// A follower has acknowledged it.
+    /// This node or a follower has applied it.
     @Override
     public void run() {
       if (--missingAcknowledgements == 0) {
@@ -94,7 +94,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void replicate(ByteBuf frame, Pending request) {
     pending.add(request);
-    request.missingAcknowledgements = followers.size();
+    request.missingAcknowledgements = followers.size() + 1;
+    request.run();
     for (FollowerConnection follower : followers) {
       follower.forward(frame, request);
     }
@@ -117,8 +118,11 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
     while (pending.peek() instanceof Pending next
         && (next.response == null ? session.canRespond() : next.missingAcknowledgements == 0)) {
       pending.remove();
-      channel.write(
-          next.response == null ? session.respond() : next.response, channel.voidPromise());
+      if (next.response == null) {
+        session.respond(channel);
+      } else {
+        channel.write(next.response, channel.voidPromise());
+      }
       hasWritten = true;
     }
     if (hasWritten) {

@@ -1,4 +1,4 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,4 +1,4 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -13,7 +13,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -44,13 +43,14 @@ public final class FloorNode {
 
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("loop"), EpollIoHandler.newFactory());
+          1, new DefaultThreadFactory("loop", true), EpollIoHandler.newFactory());
   private @Nullable SslContext serverTls;
   private @Nullable SslContext clientTls;
 
   private FloorNode() {}
 
-  /// @param args the path of a file made from `floor.properties`
+  /// @param args a `server.properties`, in which a key store enables TLS; then the client ports and
+  ///   the peer ports of all nodes, each separated by commas
   public static void main(String[] args)
       throws IOException, GeneralSecurityException, InterruptedException {
     var settings = new Properties();
@@ -59,10 +59,10 @@ public final class FloorNode {
     if (settings.getProperty("ssl.keystore.location") instanceof String store) {
       node.enableTls(new File(store), settings.getProperty("ssl.keystore.password").toCharArray());
     }
-    node.start(
+    node.run(
         Integer.parseInt(settings.getProperty("node.id")) - 1,
-        ports(settings.getProperty("client.ports")),
-        ports(settings.getProperty("peer.ports")),
+        ports(args[1]),
+        ports(args[2]),
         Path.of(settings.getProperty("log.dirs")));
   }
 
@@ -83,10 +83,11 @@ public final class FloorNode {
             .build();
   }
 
-  /// Clients can connect only when all other nodes are connected.
-  private void start(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
-      throws InterruptedException {
-    var state = new NodeState(directory, clientPorts);
+  /// Clients can connect only when all other nodes are connected. A failed flush ends the process.
+  private void run(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
+      throws IOException, InterruptedException {
+    var flusher = new Flusher(directory);
+    var state = new NodeState(directory, clientPorts, flusher);
     listen(peerPorts.get(self), _ -> new LeaderConnection(state));
     List<FollowerConnection> followers = new ArrayList<>();
     for (int i = 0; i < peerPorts.size(); i++) {
@@ -96,6 +97,7 @@ public final class FloorNode {
     }
     var turn = new Turn(loop.next(), followers);
     listen(clientPorts.get(self), channel -> new ClientConnection(channel, state, followers, turn));
+    flusher.run();
   }
 
   private void listen(int port, Function<Channel, ChannelHandler> handler)
@@ -109,12 +111,7 @@ public final class FloorNode {
         .childHandler(
             initializer(
                 serverTls,
-                channel ->
-                    channel
-                        .pipeline()
-                        .addLast(
-                            new LengthFieldBasedFrameDecoder(Integer.MAX_VALUE, 0, Integer.BYTES),
-                            handler.apply(channel))))
+                channel -> channel.pipeline().addLast(new FrameSplitter(), handler.apply(channel))))
         .bind(HOST, port)
         .sync();
   }

@@ -1,7 +1,9 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import io.millrace.toolkit.load.wire.Wire;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.Uuid;
 final class FetchSession {
   private static final int SESSION_ID = 1;
   private static final int BYTES_PER_PARTITION = 48;
+  private static final int MAX_COPIED_BYTES = 16 << 10;
   private static final Wire WIRE = new Wire();
 
   private final Runnable onReady;
@@ -24,6 +27,7 @@ final class FetchSession {
   private final List<Subscription> marked = new ArrayList<>();
 
   private int correlationId;
+  private int sessionId;
   private long deadlineNanos;
   private boolean isWaiting;
   private boolean isFull;
@@ -33,6 +37,9 @@ final class FetchSession {
     private final Replica replica;
     private long offset;
     private int maxBytes;
+    private int responseBytes;
+    private boolean usesSendfile;
+    private int responsePosition;
     private boolean isMarked;
 
     private Subscription(Replica replica) {
@@ -63,7 +70,9 @@ final class FetchSession {
     ByteBuffer in = Request.body(frame, WIRE);
     deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(in.getInt());
     WIRE.skip(3 * Integer.BYTES + 1); // least and most bytes, isolation level, session id
-    isFull = in.getInt() <= 0;
+    int epoch = in.getInt();
+    sessionId = epoch < 0 ? 0 : SESSION_ID;
+    isFull = epoch <= 0;
     isWaiting = true;
     isExpired = false;
     if (isFull) {
@@ -131,14 +140,34 @@ final class FetchSession {
     return isFull || isExpired || !marked.isEmpty();
   }
 
-  ByteBuf respond() {
+  /// Large reads leave by `sendfile`, unless they must be encrypted.
+  void respond(Channel channel) {
     isWaiting = false;
     int size = 0;
+    int fileBytes = 0;
     for (Subscription each : marked) {
-      size += BYTES_PER_PARTITION + each.replica.readableBytes(each.offset, each.maxBytes);
+      each.responseBytes = each.replica.readableBytes(each.offset, each.maxBytes);
+      each.usesSendfile =
+          each.responseBytes > MAX_COPIED_BYTES && channel.pipeline().get(SslHandler.class) == null;
+      size += BYTES_PER_PARTITION + each.responseBytes;
+      fileBytes += each.usesSendfile ? each.responseBytes : 0;
     }
+    ByteBuf out = encode(size - fileBytes);
+    out.setInt(0, out.getInt(0) + fileBytes);
+    for (Subscription each : marked) {
+      if (each.usesSendfile) {
+        channel.write(
+            out.readRetainedSlice(each.responsePosition - out.readerIndex()),
+            channel.voidPromise());
+        channel.write(each.replica.region(each.offset, each.responseBytes), channel.voidPromise());
+      }
+    }
+    channel.write(out, channel.voidPromise());
+  }
+
+  private ByteBuf encode(int size) {
     var response = new Response(correlationId, size);
-    ByteBuf out = response.bytes().writeInt(0).writeShort(0).writeInt(SESSION_ID);
+    ByteBuf out = response.bytes().writeInt(0).writeShort(0).writeInt(sessionId);
     if (marked.isEmpty()) {
       return response.putLength(0).end();
     }
@@ -149,8 +178,11 @@ final class FetchSession {
       out.writeLong(replica.highWatermark()).writeLong(0); // last stable and log start offsets
       response.putLength(-1); // aborted transactions
       out.writeInt(-1); // preferred read replica
-      response.putLength(replica.readableBytes(subscription.offset, subscription.maxBytes));
-      replica.read(subscription.offset, subscription.maxBytes, out);
+      response.putLength(subscription.responseBytes);
+      subscription.responsePosition = out.writerIndex();
+      if (!subscription.usesSendfile) {
+        replica.read(subscription.offset, subscription.maxBytes, out);
+      }
       response.putNoTags();
     }
     response.putNoTags();

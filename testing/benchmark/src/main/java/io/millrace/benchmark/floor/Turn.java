@@ -1,4 +1,4 @@
-package io.millrace.benchmark.floor.cluster;
+package io.millrace.benchmark.floor;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
