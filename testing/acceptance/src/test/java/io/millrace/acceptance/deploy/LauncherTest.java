@@ -41,6 +41,8 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({
     "MILLRACE_OPTS, -Xmx6g, G1, MaxHeapSize=6442450944",
+    "MILLRACE_OPTS, -Xmx2g, G1, MaxNewSize=268435456",
+    "JAVA_TOOL_OPTIONS, -Xmx2g -XX:MaxGCPauseMillis=50, G1, MaxGCPauseMillis=50",
     "MILLRACE_OPTS, -Xmx6g -Xmx32m, Serial, MaxHeapSize=33554432",
     "MILLRACE_OPTS, -Xmx256m -XX:-UseSerialGC, G1, MaxHeapSize=268435456",
     "MILLRACE_OPTS, @jvm.options, Parallel, MaxHeapSize=1073741824",
@@ -103,6 +105,14 @@ class LauncherTest {
 
     assertThat(remote.values())
         .containsExactlyInAnyOrder(expected == null ? new String[0] : expected.split(" "));
+  }
+
+  @Test
+  void startBeginsWithItsWholeHeapAndDevWithASmallOne() throws IOException {
+    assertThat(javaArguments("start", "MILLRACE_OPTS=")).containsPattern("-Xmx(\\d+m) -Xms\\1 ");
+    assertThat(javaArguments("start", "MILLRACE_OPTS=-Xmx96m")).contains("-Xms96m");
+    assertThat(javaArguments("start", "MILLRACE_OPTS=-Xmx1t")).containsPattern("-Xms\\d{2,4}m");
+    assertThat(javaArguments("dev", "MILLRACE_OPTS=")).contains("-Xms64m");
   }
 
   @Test
