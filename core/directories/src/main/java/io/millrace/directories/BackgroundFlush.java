@@ -1,5 +1,6 @@
 package io.millrace.directories;
 
+import java.util.concurrent.TimeUnit;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.DiskFile;
@@ -17,16 +18,17 @@ import java.util.function.Consumer;
 /// after a power failure.
 ///
 /// A round has [#SLOTS] slots, and each log has a fixed one, so that the syncs do not come in a
-/// burst. A few logs, and enough logs to share a sync of their volume, all use the last slot.
+/// burst. A sync of the volume is such a burst, during which appends wait for locked pages. So it is used only if a single slot has enough logs for one, or if the device is too slow for single syncs. All logs then use the last slot, as a few logs do.
 ///
 /// Recovery rebuilds indexes and producer state from the records. So a log gets a full flush only
 /// in every [#ROUNDS_PER_FULL_FLUSH]th round, or when it exceeds its share of
 /// [#MAX_DEFERRED_BYTES]. Used by one worker at a time.
 final class BackgroundFlush {
 
-  static final int SLOTS = 10;
+  private static final int SLOTS = 10;
   private static final int ROUNDS_PER_FULL_FLUSH = 6;
   private static final int MIN_SPREAD_LOGS = 8;
+  private static final int SLOW_DEVICE_ROUNDS = 6;
 
   /// Limits the synced bytes that await a full flush, and also those that await a checkpoint.
   /// Recovery reads both again.
@@ -41,6 +43,7 @@ final class BackgroundFlush {
   private final World world;
   private final LogDirectories owner;
   private final LogDirectory directory;
+  private final long slotMs;
   private final ActiveLogs active;
   private final Visitor visitor;
   private final Consumer<Runnable> checkpoint;
@@ -52,18 +55,26 @@ final class BackgroundFlush {
   private long round;
   private int slot;
   private boolean spread;
+
+  /// Whether this round is spread although its logs could share a sync of the volume.
+  private boolean avoidsVolumeSync;
+
+  private long slowUntilRound;
+  private volatile long lastSlotMs;
   private long uncheckpointedBytes;
 
   BackgroundFlush(
       World world,
       LogDirectories owner,
       LogDirectory directory,
+      long roundMs,
       ActiveLogs active,
       Visitor visitor,
       Consumer<Runnable> checkpoint) {
     this.world = world;
     this.owner = owner;
     this.directory = directory;
+    this.slotMs = roundMs / SLOTS;
     this.active = active;
     this.visitor = visitor;
     this.checkpoint = checkpoint;
@@ -74,8 +85,26 @@ final class BackgroundFlush {
     roundRequested = true;
   }
 
+  /// The time until the next slot. Avoiding a sync of the volume must not lengthen the round.
+  long delayMs() {
+    return Math.max(0, slotMs - lastSlotMs);
+  }
+
   /// Runs the next slot. On a worker.
   void runSlot(Runnable done) {
+    long startNanos = world.clock().nanos();
+    boolean timed = avoidsVolumeSync && !roundRequested;
+    flushSlot(() -> {
+      lastSlotMs = timed ? TimeUnit.NANOSECONDS.toMillis(world.clock().nanos() - startNanos) : 0;
+      if (lastSlotMs > slotMs / 2) {
+        slowUntilRound = round + SLOW_DEVICE_ROUNDS;
+        requestRound();
+      }
+      done.run();
+    });
+  }
+
+  private void flushSlot(Runnable done) {
     if (roundRequested) {
       roundRequested = false;
       spread = false;
@@ -112,9 +141,10 @@ final class BackgroundFlush {
           idle.forEach(DiskFile::release);
         },
         () -> {
-          boolean spreadsNext =
-              written.size() >= MIN_SPREAD_LOGS
-                  && world.disk().volumeToSync(directory.path(), files(written)) == null;
+          boolean many = written.size() >= MIN_SPREAD_LOGS;
+          boolean canShareSync = many && canShareSync(written.size());
+          avoidsVolumeSync = canShareSync && round >= slowUntilRound && !canShareSync(Math.ceilDiv(written.size(), SLOTS));
+          boolean spreadsNext = many && (!canShareSync || avoidsVolumeSync);
           // A change of mode flushes all logs, or some would wait for longer than a round.
           if (spread && spreadsNext) {
             last.logs.keySet().removeIf(entry -> !isInSlot(entry));
@@ -128,6 +158,10 @@ final class BackgroundFlush {
             checkpointIf(!logs.isEmpty(), done);
           });
         });
+  }
+
+  private boolean canShareSync(int logs) {
+    return world.disk().volumeToSync(directory.path(), files(logs)) != null;
   }
 
   private boolean isInSlot(LogEntry entry) {
@@ -151,8 +185,8 @@ final class BackgroundFlush {
   }
 
   /// As if each log synced its segment and two indexes, since each does sooner or later.
-  private static int files(Set<LogEntry> logs) {
-    return 3 * logs.size();
+  private static int files(int logs) {
+    return 3 * logs;
   }
 
   /// The flushes of one slot.
@@ -188,7 +222,7 @@ final class BackgroundFlush {
               logs.keySet(),
               entry -> Objects.requireNonNull(logs.get(entry)).full(),
               _ -> then.run())
-          .run(files(logs.keySet()));
+          .run(files(logs.size()));
     }
   }
 

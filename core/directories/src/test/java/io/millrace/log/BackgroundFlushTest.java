@@ -55,8 +55,10 @@ class BackgroundFlushTest {
     assertThat(ofLogs(synced)).isBetween(6L * LOGS, (6L + 2) * LOGS);
   }
 
-  @Test
-  void theSyncsAreSpreadOverTheRound() {
+  @ParameterizedTest
+  @ValueSource(ints = {LOGS, Integer.MAX_VALUE})
+  void theSyncsAreSpreadOverTheRound(int volumeSyncFiles) {
+    on.disk().faults().syncsVolumeFrom(volumeSyncFiles);
     start();
     write(all, 25, RECORDS);
 
@@ -66,6 +68,24 @@ class BackgroundFlushTest {
       assertThat(synced.stream().filter(path -> path.toString().endsWith(".log")))
           .hasSize(LOGS / ROUND_SECONDS);
     }
+  }
+
+  @Test
+  void aSlowDeviceGetsSyncsOfItsVolumeUntilItRecovers() {
+    on.disk().faults().syncsVolumeFrom(LOGS);
+    start();
+    write(all, 25, RECORDS);
+    on.disk().faults().syncNanos(200_000_000);
+    write(all, 5, RECORDS);
+
+    List<Path> synced = on.watchSyncs();
+    write(all, 3 * ROUND_SECONDS, RECORDS);
+    assertThat(ofLogs(synced)).isZero();
+    assertThat(all).allMatch(partition -> on.log(partition).recoveryPoint() >= 45L * RECORDS);
+
+    on.disk().faults().syncNanos(300_000);
+    write(all, 6 * ROUND_SECONDS, RECORDS);
+    assertThat(ofLogs(synced)).isGreaterThanOrEqualTo(LOGS);
   }
 
   @Test
@@ -101,7 +121,7 @@ class BackgroundFlushTest {
   @ParameterizedTest
   @ValueSource(ints = {27, 46, 68, 99})
   void aPowerFailureLosesAtMostOneRound(int failureSecond) {
-    on.disk().faults().syncsVolumeFrom(3 * LOGS);
+    on.disk().faults().syncsVolumeFrom(3 * LOGS / ROUND_SECONDS);
     start();
     List<List<Long>> ends = new ArrayList<>();
     int[] writtenLogs = {20, 20, LOGS, LOGS, 20, 20, 3, 3, 20, 20};

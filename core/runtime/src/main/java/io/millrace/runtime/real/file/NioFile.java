@@ -37,6 +37,7 @@ public final class NioFile implements DiskFile {
   /// So much is handed to the device at a time. A disk of 500 MB/s needs 2 ms for it.
   private static final int PIECE_BYTES = 1 << 20;
 
+  private static final int PAGE_BYTES = 4096;
   private static final int FEW_BYTES = 64 << 10;
   private static final int LONG_PASS_BYTES = 8 * PIECE_BYTES;
   private static final int MOST_PASSES = 4;
@@ -288,7 +289,8 @@ public final class NioFile implements DiskFile {
     long end = recentEnd;
     long start = pendingFrom(end);
     writtenBack = end;
-    handOver(open, start, end);
+    // The kernel locks a page while it submits it, and the next append needs the last one.
+    handOver(open, start, end - end % PAGE_BYTES);
     return end - start;
   }
 

@@ -103,7 +103,7 @@ final class RawFile {
     }
     try {
       for (long at = start / pieceBytes * pieceBytes; at < end; at += pieceBytes) {
-        if (LibC.writeBack(target, at, pieceBytes) != 0) {
+        if (LibC.writeBack(target, at, Math.min(pieceBytes, end - at)) != 0) {
           return false;
         }
       }
