@@ -1,6 +1,5 @@
 package io.millrace.directories;
 
-import java.util.concurrent.TimeUnit;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.DiskFile;
@@ -12,13 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Syncs the records of each written log of a directory once per *round*, which bounds the loss
 /// after a power failure.
 ///
 /// A round has [#SLOTS] slots, and each log has a fixed one, so that the syncs do not come in a
-/// burst. A sync of the volume is such a burst, during which appends wait for locked pages. So it is used only if a single slot has enough logs for one, or if the device is too slow for single syncs. All logs then use the last slot, as a few logs do.
+/// burst. A sync of the volume is such a burst, during which appends wait for locked pages. So it
+/// is used only if a single slot has enough logs for one, or if the device is too slow for single
+/// syncs. All logs then use the last slot, as a few logs do.
 ///
 /// Recovery rebuilds indexes and producer state from the records. So a log gets a full flush only
 /// in every [#ROUNDS_PER_FULL_FLUSH]th round, or when it exceeds its share of
@@ -143,7 +145,10 @@ final class BackgroundFlush {
         () -> {
           boolean many = written.size() >= MIN_SPREAD_LOGS;
           boolean canShareSync = many && canShareSync(written.size());
-          avoidsVolumeSync = canShareSync && round >= slowUntilRound && !canShareSync(Math.ceilDiv(written.size(), SLOTS));
+          avoidsVolumeSync =
+              canShareSync
+                  && round >= slowUntilRound
+                  && !canShareSync(Math.ceilDiv(written.size(), SLOTS));
           boolean spreadsNext = many && (!canShareSync || avoidsVolumeSync);
           // A change of mode flushes all logs, or some would wait for longer than a round.
           if (spread && spreadsNext) {

@@ -90,9 +90,16 @@ final class DirectoryDuties {
     space.onOutdated(measurement::runSoon);
     dueFlush =
         every(() -> Math.min(config.flushSchedulerIntervalMs(), MAX_FLUSH_LOOK_MS), this::flushDue);
-    rounds = new BackgroundFlush(world, owner, directory, config.backgroundFlushIntervalMs(), active, this::each, this::checkpoint);
-    backgroundFlush =
-        every(rounds::delayMs, rounds::runSlot);
+    rounds =
+        new BackgroundFlush(
+            world,
+            owner,
+            directory,
+            config.backgroundFlushIntervalMs(),
+            active,
+            this::each,
+            this::checkpoint);
+    backgroundFlush = every(rounds::delayMs, rounds::runSlot);
     long retentionMs = config.retentionCheckIntervalMs();
     retention =
         every(

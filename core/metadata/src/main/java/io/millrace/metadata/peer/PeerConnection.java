@@ -177,8 +177,8 @@ public final class PeerConnection {
     this.observer = observer;
   }
 
-  /// For connections that carry records: each first tries BoringSSL. If that ends before the first response, a second
-  /// attempt follows and no request fails.
+  /// For connections that carry records: each first tries BoringSSL. If that ends before the first
+  /// response, a second attempt follows and no request fails.
   public void preferFastTls() {
     prefersFastTls = tls != null;
   }
