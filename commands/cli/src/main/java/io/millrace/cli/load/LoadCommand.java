@@ -12,15 +12,21 @@ import io.millrace.toolkit.Progress;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.RateSearch;
 import io.millrace.toolkit.load.Step;
-import io.millrace.toolkit.load.client.Verdict;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `millrace load`.
 @Command(
@@ -36,8 +42,35 @@ public final class LoadCommand implements Callable<Integer> {
   /// Outlasts a failover of Kafka, which waits 9 s for a broker's session to expire.
   private static final int DEFAULT_TIMEOUT_SECONDS = 45;
 
+  private static final Set<String> MERGE_OPTIONS =
+      Set.of("--merge", "--expect", "--json", "--html");
+
+  /// Client properties that the generator does not read, and the options that replace them.
+  private static final Map<String, String> REPLACED_PROPERTIES =
+      Map.of(
+          "compression.type",
+          "--compression",
+          "batch.size",
+          "--batch-records",
+          "linger.ms",
+          "--batch-records",
+          "group.id",
+          "--groups",
+          "auto.commit.interval.ms",
+          "--commit-interval");
+
   private final Console console;
+
+  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin LoadOptions options = new LoadOptions();
+
+  @Option(
+      names = "--merge",
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "Run no load, but merge the --json results of several machines.")
+  List<Path> merged = List.of();
+
   @Mixin JsonOption json = new JsonOption();
   @Mixin HtmlOption html = new HtmlOption();
   @Mixin ClientOptions client = new ClientOptions();
@@ -48,12 +81,20 @@ public final class LoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    options.validate();
     html.validate();
+    if (!merged.isEmpty()) {
+      return merge() ? ExitCode.OK : ExitCode.FAILED;
+    }
+    options.validate();
     Logging.forCommand(console.err());
     // The load has its own time-out, and an expired deadline would abandon its topic.
     Deadline.current().lift();
     Map<String, Object> config = client.connect();
+    REPLACED_PROPERTIES.forEach((property, option) -> {
+      if (config.containsKey(property)) {
+        note("the client property " + property + " has no effect here; use " + option);
+      }
+    });
     int timeoutSeconds = client.hasTimeout() ? client.timeoutSeconds() : DEFAULT_TIMEOUT_SECONDS;
     var load =
         new LoadRun(
@@ -74,34 +115,56 @@ public final class LoadCommand implements Callable<Integer> {
     return passed ? ExitCode.OK : ExitCode.FAILED;
   }
 
+  private boolean merge() {
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!MERGE_OPTIONS.contains(option.longestName())) {
+        throw CommandFailure.usage(
+            "--merge runs no load, so " + option.longestName() + " does not apply",
+            "it takes --expect, --json and --html");
+      }
+    }
+    LoadReport report = new MergedResults(merged).report();
+    note(report.description);
+    return print(report);
+  }
+
   private boolean measure(LoadRun load) {
     LoadReport report;
     try (var _ = Progress.show(console, load::progress)) {
-      int replicas = load.createTopic(options.replicas);
-      report = new LoadReport(load.topic(), options.shape(), replicas);
+      int replicas = load.createTopic(options.replicas, options.settings);
+      report = LoadReport.of(load.topic(), options.shape(), replicas, options.settings);
       announce(report, replicas);
       load.connect(options.threads);
       try {
         runSteps(load, report);
+        report.latencyMicros = load.latencyMicros();
+        report.commits = load.commit();
       } catch (CommandFailure failure) {
         report.failure = failure;
       }
       load.stop();
     }
-    Verdict verdict = load.verdict();
+    report.verdict = load.verdict();
+    report.timeline = load.timeline();
+    return print(report);
+  }
+
+  /// Returns whether the load has passed.
+  private boolean print(LoadReport report) {
+    report.expectation = options.expectation().orElse(null);
     if (json.wanted()) {
-      console.json(report.json(verdict));
+      console.json(report.json());
     } else {
-      report.lines(verdict).forEach(console::line);
+      report.lines().forEach(console::line);
     }
-    Optional<CommandFailure> problem = report.problem(verdict);
+    Optional<CommandFailure> problem = report.problem();
     problem.ifPresent(console::failure);
-    html.maybeWrite(() -> report.page(verdict, load.timeline()));
+    html.maybeWrite(report::page);
     return problem.isEmpty();
   }
 
   private void announce(LoadReport report, int replicas) {
-    note(report.description());
+    note(report.description);
     double megabytes = options.firstRate() * options.recordBytes * replicas / 1e6;
     note(
         options.search().isPresent()
@@ -122,7 +185,7 @@ public final class LoadCommand implements Callable<Integer> {
           load.search(
               search, options.firstRate(), options.seconds, listener.andThen(report.steps::add));
     } else {
-      report.steps.add(load.run(options.rate, options.seconds));
+      report.steps.add(load.run(options.firstRate(), options.seconds));
     }
   }
 

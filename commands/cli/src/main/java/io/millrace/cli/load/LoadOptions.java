@@ -1,13 +1,20 @@
 package io.millrace.cli.load;
 
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.text.Counts;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.RateSearch;
 import io.millrace.toolkit.load.client.LoadShape;
+import io.millrace.toolkit.load.wire.BatchFormat;
 import io.millrace.toolkit.load.wire.Batches;
+import io.millrace.toolkit.load.wire.Keys;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,6 +25,8 @@ final class LoadOptions {
   private static final int MAX_RATE = 100_000_000;
   private static final int MAX_COUNT = 1_000_000;
   private static final int MAX_RECORD_BYTES = 1_000_000;
+  private static final int MAX_BATCH_BYTES = 8_000_000;
+  private static final int DEFAULT_COMMIT_INTERVAL_MS = 5_000;
   private static final int MAX_SECONDS = 86_400;
   private static final int MAX_THREADS = 32;
 
@@ -26,7 +35,14 @@ final class LoadOptions {
       paramLabel = "N/S",
       description =
           "Records per second, over all producers (default: 2000). With --p99, the first rate.")
-  double rate = DEFAULT_RATE;
+  @Nullable Double rate;
+
+  @Option(
+      names = "--expect",
+      paramLabel = "RATE@P99",
+      description =
+          "Run at this rate, and fail unless the end-to-end p99 is below this latency, e.g. 20k@10ms.")
+  @Nullable String expected;
 
   @Option(
       names = "--p99",
@@ -58,8 +74,21 @@ final class LoadOptions {
   @Option(
       names = "--consumers",
       paramLabel = "N",
-      description = "Default: two per partition. With fewer than partitions, each reads several.")
+      description =
+          "Over all groups (default: one per partition and group, or two per partition without groups).")
   @Nullable Integer consumers;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      description = "Consumer groups, which each read every record and commit (default: none).")
+  int groups;
+
+  @Option(
+      names = "--commit-interval",
+      paramLabel = "MS",
+      description = "How often each member of a group commits (default: 5000).")
+  @Nullable Integer commitIntervalMs;
 
   @Option(
       names = {"-p", "--partitions"},
@@ -78,6 +107,30 @@ final class LoadOptions {
       paramLabel = "BYTES",
       description = "The size of a value (default: ${DEFAULT-VALUE}).")
   int recordBytes = LoadShape.FLEET.recordBytes();
+
+  @Option(
+      names = "--batch-records",
+      paramLabel = "N",
+      description = "Records per batch and request (default: 1).")
+  int batchRecords = 1;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Distinct keys, whose hash selects the partition (default: no keys).")
+  int keys;
+
+  @Option(
+      names = {"-z", "--compression"},
+      paramLabel = "CODEC",
+      description = "none, gzip, snappy, lz4 or zstd (default: none).")
+  String compression = "none";
+
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "KEY=VALUE",
+      description = "A setting of the topic, e.g. flush.messages=1. Repeatable.")
+  Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
       names = "--topic-prefix",
@@ -104,12 +157,54 @@ final class LoadOptions {
     require("--replication-factor", replicas, 1, Short.MAX_VALUE);
     require("--record-bytes", recordBytes, Batches.MIN_VALUE_BYTES, MAX_RECORD_BYTES);
     require("--threads", threads, 1, MAX_THREADS);
+    require("--groups", groups, 0, MAX_COUNT / partitions);
+    require("--commit-interval", commitIntervalMs, 1, 1_000 * MAX_SECONDS);
+    require("--batch-records", batchRecords, 1, MAX_COUNT);
+    require("--keys", keys, 0, Keys.MAX_COUNT);
+    expectation().ifPresent(this::validate);
+    validate(shape());
+    settings = SettingUnits.convert(settings);
     if (maxRate != null && targetMs == null) {
       throw CommandFailure.usage("--max-rate needs --p99", "for a fixed rate, use --rate");
     }
     if (!topicPrefix.matches("[\\w.-]{0,200}")) {
       throw CommandFailure.usage(
           "--topic-prefix " + topicPrefix, "allowed: up to 200 letters, digits, '.', '_' and '-'");
+    }
+  }
+
+  private void validate(Expectation expectation) {
+    require("the rate of --expect", expectation.rate(), 1, MAX_RATE);
+    if (targetMs != null) {
+      throw CommandFailure.usage(
+          "--expect tests one rate, and --p99 searches for one", "use one of them");
+    }
+    if (rate != null && rate < expectation.rate()) {
+      throw CommandFailure.usage("--rate is below the rate of --expect", "leave --rate out");
+    }
+  }
+
+  private void validate(LoadShape shape) {
+    if (shape.consumers() < groups) {
+      throw CommandFailure.usage(
+          "--consumers %d cannot form %d groups".formatted(consumers, groups),
+          "--consumers counts the members of all groups");
+    }
+    if (commitIntervalMs != null && groups == 0) {
+      throw CommandFailure.usage("--commit-interval needs --groups", "add --groups 1");
+    }
+    if (shape.batch().maxBytes() > MAX_BATCH_BYTES) {
+      throw CommandFailure.usage(
+          "a batch would exceed " + Counts.grouped(MAX_BATCH_BYTES) + " bytes",
+          "lower --batch-records or --record-bytes");
+    }
+    if (batchRecords > Math.max(1, firstRate() * seconds)) {
+      throw CommandFailure.usage(
+          "the whole measurement would not fill one batch",
+          "lower --batch-records, or raise --rate or --duration");
+    }
+    if (keys == 0 && settings.getOrDefault("cleanup.policy", "").contains("compact")) {
+      throw CommandFailure.usage("a compacted topic needs records with keys", "add --keys N");
     }
   }
 
@@ -122,12 +217,29 @@ final class LoadOptions {
   }
 
   LoadShape shape() {
+    CompressionType codec =
+        Stream.of(CompressionType.values())
+            .filter(type -> type.name.equalsIgnoreCase(compression))
+            .findAny()
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "--compression " + compression, "allowed: none, gzip, snappy, lz4, zstd"));
     return new LoadShape(
-        producers, Objects.requireNonNullElse(consumers, 2 * partitions), partitions, recordBytes);
+        producers,
+        Objects.requireNonNullElse(consumers, (groups == 0 ? 2 : groups) * partitions),
+        partitions,
+        new BatchFormat(recordBytes, batchRecords, keys, codec),
+        groups,
+        groups == 0 ? 0 : Objects.requireNonNullElse(commitIntervalMs, DEFAULT_COMMIT_INTERVAL_MS));
+  }
+
+  Optional<Expectation> expectation() {
+    return Optional.ofNullable(expected).map(Expectation::parse);
   }
 
   double firstRate() {
-    return maxRate == null ? rate : Math.min(rate, maxRate);
+    double first = rate != null ? rate : expectation().map(Expectation::rate).orElse(DEFAULT_RATE);
+    return maxRate == null ? first : Math.min(first, maxRate);
   }
 
   /// Empty for a fixed rate.

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// The outcome of a load, as text, JSON or a page.
@@ -32,24 +33,45 @@ final class LoadReport {
   /// What has ended the load early.
   @Nullable CommandFailure failure;
 
-  private final String topic;
-  private final LoadShape shape;
-  private final int replicas;
+  @Nullable Expectation expectation;
+  Verdict verdict = new Verdict(0, 0, 0, 0, 0, 0);
+  long commits;
 
-  LoadReport(String topic, LoadShape shape, int replicas) {
-    this.topic = topic;
-    this.shape = shape;
-    this.replicas = replicas;
+  /// Of the last step.
+  @Nullable Histogram latencyMicros;
+
+  /// Null in a merged report.
+  @Nullable Timeline timeline;
+
+  final String description;
+  private final Map<String, Object> setup;
+
+  /// @param setup the fields of the JSON that describe the load
+  LoadReport(String description, Map<String, Object> setup) {
+    this.description = description;
+    this.setup = setup;
   }
 
-  String description() {
-    return "topic %s: %s x %s"
-        .formatted(topic, shape.description(), Counts.of(replicas, "replica"));
+  static LoadReport of(String topic, LoadShape shape, int replicas, Map<String, String> settings) {
+    Map<String, Object> setup = Json.object("topic", topic);
+    setup.put("producers", shape.producers());
+    setup.put("consumers", shape.consumers());
+    setup.put("groups", shape.groups());
+    setup.put("partitions", shape.partitions());
+    setup.put("replication_factor", replicas);
+    setup.put("record_bytes", shape.recordBytes());
+    setup.put("batch_records", shape.batch().records());
+    setup.put("keys", shape.batch().keys());
+    setup.put("compression", shape.batch().compression().name);
+    setup.put("config", settings);
+    return new LoadReport(
+        "topic %s: %s x %s".formatted(topic, shape.description(), Counts.of(replicas, "replica")),
+        setup);
   }
 
   /// The step at the fixed rate or at the rate that was found, or else the last one tried.
   private Optional<Step> result() {
-    return steps.isEmpty() || failure != null ? Optional.empty() : Optional.of(steps.getLast());
+    return latencyMicros == null ? Optional.empty() : Optional.of(steps.getLast());
   }
 
   private boolean isLimitedByGenerator() {
@@ -59,7 +81,7 @@ final class LoadReport {
   }
 
   /// The reason for a failing exit status.
-  Optional<CommandFailure> problem(Verdict verdict) {
+  Optional<CommandFailure> problem() {
     if (failure != null) {
       return Optional.of(failure);
     }
@@ -68,6 +90,9 @@ final class LoadReport {
     }
     if (search != null) {
       return search.best() == null ? failed("the latency was not reached", "") : Optional.empty();
+    }
+    if (expectation != null && result().filter(expectation::isMetBy).isEmpty()) {
+      return failed("expected " + expectation.description(), "");
     }
     return result().filter(step -> step.unsent() > 0).isPresent()
         ? failed("the rate was not reached", "lower --rate, or find a rate with --p99")
@@ -78,7 +103,7 @@ final class LoadReport {
     return Optional.of(CommandFailure.failed(message, remedy));
   }
 
-  List<String> lines(Verdict verdict) {
+  List<String> lines() {
     List<String> lines = new ArrayList<>();
     if (search != null) {
       lines.add(search.description());
@@ -88,21 +113,24 @@ final class LoadReport {
       lines.add(GENERATOR_REMEDY);
     }
     lines.add(verdict.description());
+    if (commits > 0) {
+      lines.add(Counts.of(commits, "offset commit"));
+    }
+    if (expectation != null) {
+      lines.add((problem().isEmpty() ? "met: " : "not met: ") + expectation.description());
+    }
     return lines;
   }
 
-  Map<String, Object> json(Verdict verdict) {
-    Optional<CommandFailure> problem = problem(verdict);
-    Map<String, Object> json =
-        Json.object(
-            "ok", problem.isEmpty(),
-            "topic", topic,
-            "producers", shape.producers(),
-            "consumers", shape.consumers(),
-            "partitions", shape.partitions(),
-            "replication_factor", replicas,
-            "record_bytes", shape.recordBytes(),
-            "limited_by_generator", isLimitedByGenerator());
+  Map<String, Object> json() {
+    Optional<CommandFailure> problem = problem();
+    Map<String, Object> json = Json.object("ok", problem.isEmpty());
+    json.putAll(setup);
+    json.put("commits", commits);
+    json.put("limited_by_generator", isLimitedByGenerator());
+    if (expectation != null) {
+      json.put("expected", Json.object("rate", expectation.rate(), "p99_ms", expectation.p99Ms()));
+    }
     problem.ifPresent(found -> json.put("error", found.message()));
     if (search != null) {
       json.put("target_p99_ms", search.targetMs());
@@ -119,6 +147,10 @@ final class LoadReport {
             "reordered", verdict.reordered(),
             "corrupt", verdict.corrupt(),
             "unread", verdict.unread()));
+    if (latencyMicros != null) {
+      json.put("started_ms", latencyMicros.getStartTimeStamp());
+      json.put("latency_histogram", SavedResult.encode(latencyMicros));
+    }
     return json;
   }
 
@@ -142,19 +174,21 @@ final class LoadReport {
     return json;
   }
 
-  Page page(Verdict verdict, Timeline timeline) {
-    Optional<CommandFailure> problem = problem(verdict);
+  Page page() {
+    Optional<CommandFailure> problem = problem();
     var page = new Page("Load test");
     problem.ifPresent(found -> page.lead(found.message(), false));
-    lines(verdict).forEach(line -> page.lead(line, problem.isEmpty()));
-    page.note(description());
-    page.section("Latency").plot(timeline.latency());
-    page.section("Throughput").plot(timeline.throughput());
-    List<TimePlot.Mark> marks = timeline.latency().marks();
-    page.note(
-        IntStream.range(0, marks.size())
-            .mapToObj(i -> (i + 1) + ": " + marks.get(i).text())
-            .collect(Collectors.joining("; ")));
+    lines().forEach(line -> page.lead(line, problem.isEmpty()));
+    page.note(description);
+    if (timeline != null) {
+      page.section("Latency").plot(timeline.latency());
+      page.section("Throughput").plot(timeline.throughput());
+      List<TimePlot.Mark> marks = timeline.latency().marks();
+      page.note(
+          IntStream.range(0, marks.size())
+              .mapToObj(i -> (i + 1) + ": " + marks.get(i).text())
+              .collect(Collectors.joining("; ")));
+    }
     List<List<Html>> rows =
         steps.stream().map(step -> List.of(Html.text(step.description()))).toList();
     return page.section("Steps").table(1, List.of("after the warm-up"), rows);

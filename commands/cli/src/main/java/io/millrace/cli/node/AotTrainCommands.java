@@ -84,7 +84,7 @@ public final class AotTrainCommands implements Callable<Integer> {
   private void load() {
     var load = new LoadRun(Map.of("bootstrap.servers", at), LOAD, "load-", LOAD_TIMEOUT);
     try {
-      load.createTopic(LoadRun.DEFAULT_REPLICAS);
+      load.createTopic(LoadRun.DEFAULT_REPLICAS, Map.of());
       load.connect(1);
       console.note(load.run(LOAD_RATE, LOAD_SECONDS).description());
     } catch (CommandFailure e) {

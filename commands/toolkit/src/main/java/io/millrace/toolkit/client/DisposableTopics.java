@@ -18,7 +18,7 @@ public final class DisposableTopics {
   public static void create(Admin admin, NewTopic topic) {
     Map<String, String> settings = topic.configs();
     Map<String, String> withoutTrash = new HashMap<>(settings);
-    withoutTrash.put("trash.enable", "false");
+    withoutTrash.putIfAbsent("trash.enable", "false");
     try {
       request(admin, topic.configs(withoutTrash));
     } catch (CommandFailure e) {

@@ -4,7 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.admin.text.Counts;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.load.client.LoadShape;
-import io.millrace.toolkit.load.wire.Requests;
+import io.millrace.toolkit.load.wire.Batches;
 import java.lang.management.ManagementFactory;
 
 /// Refuses a load for which this process has too few file descriptors or too little heap.
@@ -36,10 +36,13 @@ final class ClientResources {
     }
     // Each producer has a counter and a reference per partition, and each reader a counter for it.
     long state = (2L * shape.partitions() + shape.subscriptions()) * shape.producers() * 4;
-    long responses = (long) shape.consumers() * Math.max(Requests.FETCH_BYTES, shape.recordBytes());
+    long responses =
+        shape.fetchConnections(brokers) * Math.max(Batches.FETCH_BYTES, shape.batch().maxBytes());
+    long keys = 2L * Integer.BYTES * shape.batch().keys();
     long needed =
         BASE_BYTES
             + state
+            + keys
             + responses
             + connections * (tls ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
     if (needed > Runtime.getRuntime().maxMemory()) {

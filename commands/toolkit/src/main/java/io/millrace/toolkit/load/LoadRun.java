@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,14 @@ public final class LoadRun implements AutoCloseable {
   private final Duration timeout;
   private final Admin admin;
   private final LoadTopic topic;
+  private final LoadGroups groups;
   private final Timeline timeline = new Timeline();
   private final Tally tally = new Tally();
   private volatile @Nullable Fleet fleet;
   private volatile String progress = "connecting";
   private volatile boolean isDeleted;
   private boolean hasStalled;
+  private long stepStartMs;
 
   /// @param config the properties of a Kafka client
   /// @param timeout how long the load may make no progress
@@ -67,6 +70,7 @@ public final class LoadRun implements AutoCloseable {
     consenting.put("request.timeout.ms", timeoutMs);
     admin = Failures.call("client properties", () -> Admin.create(consenting));
     topic = new LoadTopic(admin, topicPrefix);
+    groups = new LoadGroups(admin, topic.name(), shape.groups());
   }
 
   /// Half of the cores, which leaves the others to the kernel's network work.
@@ -81,8 +85,9 @@ public final class LoadRun implements AutoCloseable {
   /// Checks the cluster and this process, and creates the topic.
   ///
   /// @param replicas null for [#DEFAULT_REPLICAS], or fewer in a smaller cluster
+  /// @param settings of the topic
   /// @return the replication factor
-  public int createTopic(@Nullable Integer replicas) {
+  public int createTopic(@Nullable Integer replicas, Map<String, String> settings) {
     String servers = String.valueOf(config.get("bootstrap.servers"));
     int brokers = Failures.await(servers, admin.describeCluster().nodes()).size();
     int factor = replicas == null ? Math.clamp(brokers, 1, DEFAULT_REPLICAS) : replicas;
@@ -92,14 +97,21 @@ public final class LoadRun implements AutoCloseable {
               .formatted(factor, brokers),
           "start more brokers, or lower --replication-factor");
     }
+    String minInSync = settings.getOrDefault("min.insync.replicas", "").strip();
+    if (minInSync.matches("\\d{1,9}") && Integer.parseInt(minInSync) > factor) {
+      throw CommandFailure.usage(
+          "min.insync.replicas=%s exceeds the replication factor of %d"
+              .formatted(minInSync, factor),
+          "lower it, or raise --replication-factor");
+    }
     String protocol = String.valueOf(config.get("security.protocol")).toUpperCase(Locale.ROOT);
     ClientResources.require(shape, brokers, protocol.contains("SSL"));
     progress = "creating topic " + topic.name();
-    topic.create(shape.partitions(), factor);
+    topic.create(shape.partitions(), factor, settings);
     return factor;
   }
 
-  /// Returns when every client is connected, and every leader has responded to a fetch.
+  /// Returns when all clients are connected, all groups have formed, and all leaders serve fetches.
   public void connect(int threads) {
     long progressNanos = System.nanoTime();
     Optional<TopicDescription> described = topic.describe();
@@ -143,12 +155,15 @@ public final class LoadRun implements AutoCloseable {
   /// Ends early once the p99 is certain to miss the target, which also spares the cluster.
   private Step runWithin(double rate, double seconds, double targetMs) {
     double allowedLate =
-        0.01 * records(rate, seconds) * Math.ceilDiv(shape.subscriptions(), shape.partitions());
+        0.01
+            * batches(rate, seconds)
+            * shape.batch().records()
+            * Math.ceilDiv(shape.subscriptions(), shape.partitions());
     return run(rate, seconds, () -> tally.slowerThan(targetMs) > allowedLate);
   }
 
-  private static long records(double rate, double seconds) {
-    return Math.max(1, Math.round(rate * seconds));
+  private long batches(double rate, double seconds) {
+    return Math.max(1, Math.round(rate * seconds / shape.batch().records()));
   }
 
   /// @param endsEarly called after each sample; it may read the [#timeline]
@@ -159,7 +174,8 @@ public final class LoadRun implements AutoCloseable {
     tally.reset();
     long[] cpuBefore = clients.cpuNanos();
     long startNanos = System.nanoTime();
-    clients.start(rate, records(rate, seconds));
+    stepStartMs = System.currentTimeMillis();
+    clients.start(rate / shape.batch().records(), batches(rate, seconds));
     long progressNanos = startNanos;
     for (var backlog = new Fleet.Backlog(true, false, 0); !backlog.isEmpty(); ) {
       pause(progressNanos, ExitCode.FAILED);
@@ -227,6 +243,26 @@ public final class LoadRun implements AutoCloseable {
     }
   }
 
+  /// Commits the positions of the groups, and checks the stored offsets. Call it between steps.
+  ///
+  /// @return the number of commits so far
+  public long commit() {
+    Fleet clients = Objects.requireNonNull(fleet, "not connected");
+    progress = "committing offsets";
+    for (long startNanos = System.nanoTime(); clients.flushCommits() > 0; ) {
+      pause(startNanos, ExitCode.FAILED);
+    }
+    groups.requireCommitted(clients.endOffsets());
+    return clients.commits();
+  }
+
+  /// A copy of the last step's latencies, with the wall-clock time of its start.
+  public Histogram latencyMicros() {
+    Histogram copy = tally.latencyMicros().copy();
+    copy.setStartTimeStamp(stepStartMs);
+    return copy;
+  }
+
   /// The check of all steps so far. Call it between steps, or after [#stop].
   public Verdict verdict() {
     return fleet instanceof Fleet clients
@@ -254,7 +290,7 @@ public final class LoadRun implements AutoCloseable {
     return isDeleted;
   }
 
-  /// Stops the clients and deletes the topic.
+  /// Stops the clients and deletes the topic and the groups.
   ///
   /// @throws CommandFailure if the topic may remain
   @Override
@@ -262,7 +298,10 @@ public final class LoadRun implements AutoCloseable {
     stop();
     progress = "deleting topic " + topic.name();
     try {
-      isDeleted |= topic.delete();
+      if (topic.delete()) {
+        isDeleted = true;
+        groups.delete();
+      }
     } finally {
       admin.close(Duration.ZERO);
     }

@@ -45,12 +45,18 @@ final class LoadTopic {
     return name;
   }
 
-  synchronized void create(int partitions, int replicas) {
+  synchronized void create(int partitions, int replicas, Map<String, String> overrides) {
     Map<String, String> settings = new HashMap<>();
     settings.put("cleanup.policy", "delete");
     settings.put("min.insync.replicas", Integer.toString(Math.min(2, replicas)));
     // Frees the disks even if this process is killed.
     settings.put("retention.ms", Long.toString(TimeUnit.HOURS.toMillis(1)));
+    if (overrides.getOrDefault("cleanup.policy", "").contains("compact")
+        && !overrides.containsKey("max.compaction.lag.ms")) {
+      // A record that is compacted before it is read would count as lost.
+      settings.put("min.compaction.lag.ms", "60000");
+    }
+    settings.putAll(overrides);
     if (isClosed) {
       throw CommandFailure.failed("the load was stopped", "");
     }
@@ -70,7 +76,7 @@ final class LoadTopic {
     }
   }
 
-  /// Empty while the broker that responds does not know the topic.
+  /// Empty while the broker that responds knows no leader of the topic.
   ///
   /// @throws CommandFailure if the user could not write, read or delete it
   Optional<TopicDescription> describe() {
@@ -88,7 +94,10 @@ final class LoadTopic {
               .formatted(NEEDED.stream().filter(each -> !allowed.contains(each)).toList(), name),
           ACL_REMEDY);
     }
-    return Optional.of(topic);
+    return Optional.of(topic)
+        .filter(_ ->
+            topic.partitions().stream()
+                .anyMatch(each -> each.leader() != null && !each.leader().isEmpty()));
   }
 
   /// Returns whether it has deleted the topic. Afterwards none is created.

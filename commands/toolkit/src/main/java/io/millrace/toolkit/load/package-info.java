@@ -1,5 +1,5 @@
 /// Puts a load of many small clients on any Kafka-compatible cluster, and checks every record.
-/// `millrace load` and the benchmark's row `fleet` both run it.
+/// `millrace load` and the benchmark both run it.
 @NullMarked
 package io.millrace.toolkit.load;
 

@@ -11,6 +11,7 @@ import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,6 +44,25 @@ class LoadCommandTest {
     assertThat(report.path("result").path("p99_ms").asDouble()).isPositive();
     assertThat(page).content().contains("<svg", "0 lost");
     Await.untilTrue("only its topic is gone", () -> topics(existing).equals(List.of(existing)));
+  }
+
+  @Test
+  void groupsReadAndCommitCompressedBatchesWithKeys(@TempDir Path directory) throws IOException {
+    String options =
+        "--duration 1 --json --keys 50 --batch-records 5 -z lz4 -c cleanup.policy=compact --groups 2 --consumers 3 --expect 100@0.001ms";
+    Program.Ended ended = Commands.run(load("application-", options.split(" ")));
+
+    JsonNode report = new ObjectMapper().readTree(ended.out());
+    assertThat(report.path("error").asText())
+        .as(ended.err())
+        .isEqualTo("expected 100 records/s with a p99 below 0.001 ms");
+    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(report.path("commits").asLong()).isGreaterThanOrEqualTo(2);
+
+    Path saved = Files.writeString(directory.resolve("a.json"), ended.out());
+    Program.Ended merged = Commands.run(List.of("load", "--json", "--merge", saved.toString()));
+    assertThat(new ObjectMapper().readTree(merged.out()).at("/result/p99_ms"))
+        .isEqualTo(report.at("/result/p99_ms"));
   }
 
   @Test

@@ -34,7 +34,7 @@ public final class FleetLoad implements SteadyLoad {
     }
     var generator = new LoadRun(cluster.clientSettings(), shape, name + "-", TIMEOUT);
     try {
-      generator.createTopic(cluster.size());
+      generator.createTopic(cluster.size(), Map.of());
       generator.connect(LoadRun.defaultThreads());
     } catch (RuntimeException e) {
       generator.stop();

@@ -3,6 +3,7 @@ package io.millrace.toolkit.load.client;
 import io.millrace.runtime.Backoff;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.load.client.Leaders.Broker;
 import io.millrace.toolkit.load.wire.Responses;
 import java.io.IOException;
@@ -12,9 +13,11 @@ import java.nio.channels.SelectionKey;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.network.KafkaChannel;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// One client's connection to one broker. It reconnects for as long as it is needed.
@@ -42,7 +45,7 @@ abstract class Connection {
   }
 
   final LoadLoop loop;
-  final Broker broker;
+  Broker broker;
 
   /// Whether the loop will call [#advance] in this turn.
   boolean isAwake;
@@ -168,7 +171,8 @@ abstract class Connection {
     if (inFlight() == 0 || in.getInt() != responses++) {
       throw new IllegalArgumentException("an unexpected correlation id");
     }
-    waitingSinceNanos = LoadLoop.nowNanos();
+    loop.receivedNanos = LoadLoop.nowNanos();
+    waitingSinceNanos = loop.receivedNanos;
     if (state == State.READY) {
       onResponse(in);
       return;
@@ -205,10 +209,18 @@ abstract class Connection {
     close();
     loop.onProblem(broker, Objects.requireNonNullElse(cause.getMessage(), cause));
     loop.pause(this, BACKOFF.delayNanos(retries++));
-    onClosed();
     if (wasInHandshake) {
       loop.handshakes.release(this);
     }
+    onClosed();
+  }
+
+  /// @throws CommandFailure unless a retry may overcome the error
+  final void requireRetriable(String action, Errors error) {
+    if (!(error.exception() instanceof RetriableException)) {
+      throw Failures.of(action + " on " + broker, error.exception());
+    }
+    loop.onProblem(broker, error);
   }
 
   final void close() {

@@ -2,9 +2,12 @@ package io.millrace.toolkit.load.client;
 
 import io.millrace.toolkit.load.client.Leaders.Broker;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The consumers of one loop. Each has a connection to every leader of its partitions.
 final class Consumers {
@@ -12,17 +15,67 @@ final class Consumers {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final Map<Route, FetchConnection> connections = new HashMap<>();
 
+  /// By consumer; empty without groups.
+  private final Map<Integer, GroupMember> members = new HashMap<>();
+
+  private @Nullable Schedule replay;
+
   private record Route(int consumer, Broker broker) {}
 
   /// Has every `stride`th consumer, beginning with `first`.
   Consumers(LoadLoop loop, LoadShape shape, int first, int stride) {
     this.loop = loop;
+    for (int i = first; shape.commitIntervalMs() > 0 && i < shape.consumers(); i += stride) {
+      members.put(i, new GroupMember(loop, shape, i % shape.groups()));
+    }
     for (int i = 0; i < shape.subscriptions(); i++) {
-      int consumer = i % shape.consumers();
+      int consumer = shape.consumer(i);
       if (consumer % stride == first) {
         subscriptions.add(
             new Subscription(loop, consumer, i % shape.partitions(), shape.producers()));
+        if (members.get(consumer) instanceof GroupMember member) {
+          member.subscriptions.add(subscriptions.getLast());
+        }
       }
+    }
+  }
+
+  Collection<GroupMember> members() {
+    return members.values();
+  }
+
+  /// From now on they fetch only as a schedule allows, and start again at the end of a partition.
+  void replay(Schedule schedule) {
+    replay = schedule;
+    connections.values().forEach(loop::wake);
+  }
+
+  boolean isReplaying() {
+    return replay != null;
+  }
+
+  boolean hasReplayed() {
+    return replay != null
+        && replay.remaining() == 0
+        && connections.values().stream().allMatch(each -> each.inFlight() == 0);
+  }
+
+  /// If not, the connection is woken when it may.
+  boolean mayFetch(FetchConnection connection, int consumer) {
+    if (replay == null) {
+      return members.isEmpty() || Objects.requireNonNull(members.get(consumer)).isAssigned();
+    }
+    long nowNanos = LoadLoop.nowNanos();
+    if (replay.remaining() > 0 && replay.nextDueNanos() > nowNanos) {
+      loop.pause(connection, replay.nextDueNanos() - nowNanos);
+      return false;
+    }
+    return replay.tryTake(nowNanos);
+  }
+
+  void onFetched(long requestedNanos) {
+    if (isReplaying()) {
+      loop.tally.addRequestLatency(loop.receivedNanos - requestedNanos, 1);
     }
   }
 

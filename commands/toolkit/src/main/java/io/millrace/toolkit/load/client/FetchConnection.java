@@ -21,6 +21,7 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
   private final List<Subscription> subscriptions = new ArrayList<>(1);
 
   private short version;
+  private long requestedNanos;
   private int sessionId;
 
   /// 0 makes the next request a full one, which replaces the session.
@@ -86,9 +87,12 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
 
   @Override
   void writeRequests(ByteBuffer out) {
-    if (inFlight() > 0 || subscriptions.isEmpty()) {
+    if (inFlight() > 0
+        || subscriptions.isEmpty()
+        || !loop.consumers.mayFetch(this, subscriptions.getFirst().consumer)) {
       return;
     }
+    requestedNanos = LoadLoop.nowNanos();
     if (hasChanged) {
       hasChanged = false;
       sessionEpoch = 0;
@@ -119,10 +123,11 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
   void onResponse(ByteBuffer in) {
     Responses response = loop.responses;
     response.readFetch(in, version, this);
+    loop.consumers.onFetched(requestedNanos);
     onThrottle(response.throttleMs());
     if (response.error() == Errors.NONE) {
       if (response.throttleMs() == 0) {
-        respondedNanos = LoadLoop.nowNanos();
+        respondedNanos = loop.receivedNanos;
       }
       sessionId = response.sessionId();
       sessionEpoch = sessionId == 0 ? 0 : Math.max(1, sessionEpoch + 1);
@@ -141,8 +146,12 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
     Subscription subscription = subscriptions.get(index);
     subscription.isServed = error == Errors.NONE;
     if (subscription.isServed) {
+      loop.tally.fetchedBytes += records.remaining();
       subscription.position = loop.batches.read(records, subscription.position, subscription);
       subscription.isAtEnd = subscription.position >= highWatermark;
+      if (subscription.isAtEnd && loop.consumers.isReplaying()) {
+        subscription.position = 0;
+      }
     } else {
       subscription.isAtEnd = error == Errors.OFFSET_OUT_OF_RANGE;
       onError(error);

@@ -1,6 +1,8 @@
 package io.millrace.toolkit.load.client;
 
 import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.load.wire.Batches;
+import io.millrace.toolkit.load.wire.Keys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -47,10 +50,19 @@ public final class Fleet implements AutoCloseable {
       int threads) {
     this.shape = shape;
     leaders = new Leaders(admin, topic);
+    var keys = new Keys(shape.batch().keys(), shape.partitions());
     int count = Math.min(threads, shape.producers());
     try {
       for (int i = 0; i < count; i++) {
-        loops.add(new LoadLoop(config, shape, topic, leaders, i, count));
+        loops.add(
+            new LoadLoop(
+                config,
+                shape,
+                ProducerMode.IDEMPOTENT,
+                new Batches(shape.batch(), keys),
+                leaders,
+                i,
+                count));
       }
     } catch (IOException | KafkaException e) {
       close();
@@ -63,25 +75,36 @@ public final class Fleet implements AutoCloseable {
     return loops.stream().mapToLong(loop -> loop.call(loop::unready)).sum();
   }
 
-  /// Makes this many records due, at `rate` per second from now.
-  public void start(double rate, long records) {
+  /// Makes this many batches due, at `rate` per second from now.
+  public void start(double rate, long batches) {
     long startNanos = LoadLoop.nowNanos() + START_DELAY_NANOS;
     for (int i = 0; i < loops.size(); i++) {
-      var schedule = new Schedule(startNanos, rate, records, i, loops.size());
-      run(loops.get(i), producers -> producers.start(schedule));
+      var schedule = new Schedule(startNanos, rate, batches, i, loops.size());
+      LoadLoop loop = loops.get(i);
+      loop.execute(() -> loop.producers.start(schedule));
     }
   }
 
   /// No further record becomes due.
   public void cancel() {
-    loops.forEach(loop -> run(loop, Producers::cancel));
+    loops.forEach(loop -> loop.execute(loop.producers::cancel));
   }
 
-  private static void run(LoadLoop loop, Consumer<Producers> action) {
-    loop.call(() -> {
-      action.accept(loop.producers);
-      return true;
-    });
+  /// Has the groups commit their positions, and returns how many members have yet to do so.
+  public long flushCommits() {
+    return sumOverMembers(member -> member.flush() ? 0 : 1);
+  }
+
+  /// The acknowledged OffsetCommit requests so far.
+  public long commits() {
+    return sumOverMembers(member -> member.commits);
+  }
+
+  private long sumOverMembers(ToLongFunction<GroupMember> value) {
+    return loops.stream()
+        .mapToLong(
+            loop -> loop.call(() -> loop.consumers.members().stream().mapToLong(value).sum()))
+        .sum();
   }
 
   public Backlog backlog() {
@@ -109,13 +132,7 @@ public final class Fleet implements AutoCloseable {
   /// Passes on what each loop has counted since the last call. The tally is reused afterwards.
   public void collect(Consumer<Tally> receiver) {
     for (LoadLoop loop : loops) {
-      Tally empty = spare;
-      spare =
-          loop.call(() -> {
-            Tally filled = loop.tally;
-            loop.tally = empty;
-            return filled;
-          });
+      spare = loop.swapTally(spare);
       acknowledged += spare.acknowledged;
       receiver.accept(spare);
       spare.reset();
@@ -138,8 +155,7 @@ public final class Fleet implements AutoCloseable {
   /// @param hasStalled whether the consumers have made no progress for a long time. Only then does
   ///   a leader's lower end offset show a loss: it lags briefly after an election.
   public Verdict verdict(boolean hasStalled) {
-    long[] endOffsets = new long[shape.partitions()];
-    loops.forEach(loop -> raise(endOffsets, loop.producers.endOffsets()));
+    long[] endOffsets = endOffsets();
     long uncollected = loops.stream().mapToLong(loop -> loop.tally.acknowledged).sum();
     Verdict verdict = new Verdict(acknowledged + uncollected, 0, 0, 0, 0, 0);
     for (LoadLoop loop : loops) {
@@ -154,6 +170,13 @@ public final class Fleet implements AutoCloseable {
       }
     }
     return verdict;
+  }
+
+  /// By partition, the offset behind the last acknowledged record. Call it as [#verdict].
+  public long[] endOffsets() {
+    long[] endOffsets = new long[shape.partitions()];
+    loops.forEach(loop -> raise(endOffsets, loop.producers.endOffsets()));
+    return endOffsets;
   }
 
   private int acknowledged(int producer, int partition) {

@@ -4,18 +4,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The leader of each partition. Its own thread asks the cluster again when a client has met an
@@ -24,14 +28,17 @@ final class Leaders implements AutoCloseable {
   private static final int REQUEST_TIMEOUT_MS = 2_000;
   private static final long MIN_INTERVAL_MS = 50;
 
+  final String topic;
+  final Uuid topicId;
+
   private final Admin admin;
-  private final String topic;
-  private final Map<Integer, Broker> brokers = new HashMap<>();
+  private final Map<Integer, Broker> brokers = new ConcurrentHashMap<>();
+  private final AtomicInteger nextIndex = new AtomicInteger();
   private final Thread thread = Thread.ofPlatform().name("leaders").daemon().unstarted(this::run);
   private volatile @Nullable Broker[] byPartition;
   private volatile boolean isStale;
 
-  /// A broker that has been a leader.
+  /// A broker that has been a leader or a group coordinator.
   static final class Broker {
     final int id;
 
@@ -56,6 +63,7 @@ final class Leaders implements AutoCloseable {
   Leaders(Admin admin, TopicDescription topic) {
     this.admin = admin;
     this.topic = topic.name();
+    topicId = Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
     byPartition = new Broker[topic.partitions().size()];
     update(topic);
     thread.start();
@@ -64,6 +72,17 @@ final class Leaders implements AutoCloseable {
   /// Null for a partition without a leader. The array is replaced, and never changed.
   @Nullable Broker[] byPartition() {
     return byPartition;
+  }
+
+  /// A random one. The topic must have had a leader.
+  Broker anyBroker() {
+    List<Broker> known = List.copyOf(brokers.values());
+    return known.get(ThreadLocalRandom.current().nextInt(known.size()));
+  }
+
+  /// Waits for DNS only if that broker leads no partition.
+  Broker coordinator(Node node) {
+    return brokers.get(node.id()) instanceof Broker known && known.isLeader ? known : broker(node);
   }
 
   void requestRefresh() {
@@ -122,15 +141,16 @@ final class Leaders implements AutoCloseable {
   private Broker broker(Node node) {
     var address = resolve(node);
     Broker broker =
-        brokers.computeIfAbsent(node.id(), id -> new Broker(id, brokers.size(), address));
+        brokers.computeIfAbsent(
+            node.id(), id -> new Broker(id, nextIndex.getAndIncrement(), address));
     if (!address.equals(broker.address)) {
       broker.address = address;
     }
     return broker;
   }
 
-  /// No loop waits for DNS. The address keeps the advertised name, which TLS verifies; Kafka's SASL
-  /// client would replace that of an IP address by a reverse lookup.
+  /// The address keeps the advertised name, which TLS verifies; Kafka's SASL client would replace
+  /// that of an IP address by a reverse lookup.
   private static InetSocketAddress resolve(Node node) {
     try {
       byte[] ip = InetAddress.getByName(node.host()).getAddress();

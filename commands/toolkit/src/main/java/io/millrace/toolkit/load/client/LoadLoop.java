@@ -1,9 +1,10 @@
 package io.millrace.toolkit.load.client;
 
+import io.millrace.runtime.CacheLines;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.load.client.Leaders.Broker;
-import io.millrace.toolkit.load.wire.Batches;
+import io.millrace.toolkit.load.wire.BatchCodec;
 import io.millrace.toolkit.load.wire.Requests;
 import io.millrace.toolkit.load.wire.Responses;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,20 +29,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// One thread with a selector, and its share of the clients. Other threads reach them through
-/// [#call].
+/// [#call], except for a thread in [#pace], which shares this object's lock with the loop.
 final class LoadLoop {
-  /// Over all loops. Further due records are dropped.
-  static final int MAX_PENDING_RECORDS = 1_000_000;
+  /// Over all loops. Further due batches are dropped.
+  static final int MAX_PENDING_BATCHES = 1_000_000;
 
   private static final long ORIGIN_NANOS = System.nanoTime();
   private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
@@ -50,7 +51,8 @@ final class LoadLoop {
   /// slices that bound how late it sees a response.
   private static final long MAX_SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
-  private static final int MAX_RESPONSE_BYTES = 8 << 20;
+  private static final int READ_BYTES = 512 * 1024;
+  private static final int ASSIGNMENT_BYTES_PER_MEMBER = 320;
   private static final int REQUEST_OVERHEAD = 64 * 1024;
   private static final int FETCH_BYTES_PER_PARTITION = 40;
 
@@ -58,33 +60,39 @@ final class LoadLoop {
   final Channels channels;
   final Leaders leaders;
   final Handshakes handshakes = new Handshakes();
-  final Batches batches;
+  final BatchCodec batches;
+  final int maxProduceBytes;
   final Requests requests;
   final Responses responses = new Responses();
-  final ByteBuffer in = ByteBuffer.allocateDirect(MAX_RESPONSE_BYTES);
+  final ByteBuffer in = CacheLines.allocate(READ_BYTES);
   final ByteBuffer out;
   final Producers producers;
   final Consumers consumers;
   Tally tally = new Tally();
 
+  /// When the current response was read.
+  long receivedNanos;
+
   private final List<Connection> connections = new ArrayList<>();
   private final Queue<Connection> awake = new ArrayDeque<>();
   private final Queue<Connection> paused =
       new PriorityQueue<>(Comparator.comparingLong(connection -> connection.pausedUntilNanos));
-  private final Consumer<SelectionKey> dispatcher =
-      key -> ((Connection) key.attachment()).onSelected(key);
+  private final Consumer<SelectionKey> dispatcher = this::onSelected;
   private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
   private @Nullable Broker[] leaderByPartition = {};
   private long superviseNanos;
+  private boolean isPaced;
+  private Runnable afterTurn = () -> {};
   private volatile String lastProblem = "";
   private volatile boolean isClosed;
 
   LoadLoop(
       Map<String, Object> config,
       LoadShape shape,
-      TopicDescription topic,
+      ProducerMode mode,
+      BatchCodec batches,
       Leaders leaders,
       int index,
       int loops)
@@ -92,15 +100,17 @@ final class LoadLoop {
     this.leaders = leaders;
     channels = new Channels(config);
     selector = Selector.open();
-    batches = new Batches(shape.recordBytes());
+    this.batches = batches;
+    maxProduceBytes = batches.maxBytes() + REQUEST_OVERHEAD;
     String clientId = String.valueOf(config.getOrDefault("client.id", "millrace-load"));
-    Uuid topicId = Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
-    requests = new Requests(clientId, topic.name(), topicId, batches);
+    requests = new Requests(clientId, leaders.topic, leaders.topicId, batches.fetchBytes());
+    int members = shape.groups() == 0 ? 0 : shape.members(0);
     out =
         ByteBuffer.allocateDirect(
-            ProduceConnection.MAX_IN_FLIGHT * (batches.batchBytes() + REQUEST_OVERHEAD)
+            ProduceConnection.MAX_IN_FLIGHT * maxProduceBytes
+                + (ASSIGNMENT_BYTES_PER_MEMBER + clientId.length()) * members
                 + FETCH_BYTES_PER_PARTITION * shape.partitions());
-    producers = new Producers(this, shape, index, loops);
+    producers = new Producers(this, shape, mode, index, loops);
     consumers = new Consumers(this, shape, index, loops);
     thread = Thread.ofPlatform().name("load-" + index).daemon().start(this::run);
   }
@@ -126,6 +136,16 @@ final class LoadLoop {
   }
 
   private void turn() throws IOException {
+    long waitNanos = work() - nowNanos();
+    if (waitNanos >= MILLISECOND) {
+      selector.select(dispatcher, waitNanos / MILLISECOND);
+    } else if (selector.selectNow(dispatcher) == 0 && waitNanos > 0) {
+      LockSupport.parkNanos(Math.min(waitNanos, MAX_SLEEP_NANOS));
+    }
+  }
+
+  /// Returns when to call again.
+  private synchronized long work() {
     if (leaders.byPartition() != leaderByPartition) {
       onLeadersChanged();
     }
@@ -140,21 +160,60 @@ final class LoadLoop {
       paused.remove().pausedUntilNanos = 0;
       wake(next);
     }
-    long nextNanos = Math.min(superviseNanos, producers.send(nowNanos));
-    while (awake.poll() instanceof Connection connection) {
-      connection.isAwake = false;
-      connection.advance();
-    }
+    long nextNanos = Math.min(superviseNanos, isPaced ? Long.MAX_VALUE : producers.send(nowNanos));
+    advanceConnections();
     handshakes.start();
     if (paused.peek() instanceof Connection next) {
       nextNanos = Math.min(nextNanos, next.pausedUntilNanos);
     }
-    long waitNanos = nextNanos - nowNanos();
-    if (waitNanos >= MILLISECOND) {
-      selector.select(dispatcher, waitNanos / MILLISECOND);
-    } else if (selector.selectNow(dispatcher) == 0 && waitNanos > 0) {
-      LockSupport.parkNanos(Math.min(waitNanos, MAX_SLEEP_NANOS));
+    afterTurn.run();
+    return nextNanos;
+  }
+
+  private void advanceConnections() {
+    while (awake.poll() instanceof Connection connection) {
+      connection.isAwake = false;
+      connection.advance();
     }
+  }
+
+  private synchronized void onSelected(SelectionKey key) {
+    if (key.isValid()) {
+      ((Connection) key.attachment()).onSelected(key);
+    }
+  }
+
+  /// Sends the batches of a schedule from the calling thread. The loop then never sleeps, and sees
+  /// each response at once, for the price of more wake-ups.
+  ///
+  /// @param lingerNanos lets batches that are due in quick succession share a write
+  void pace(Schedule schedule, long lingerNanos) {
+    synchronized (this) {
+      producers.start(schedule);
+    }
+    for (long next = sendDue(); next != Long.MAX_VALUE && !ended.isDone(); next = sendDue()) {
+      LockSupport.parkNanos(next + lingerNanos - nowNanos());
+    }
+  }
+
+  private synchronized long sendDue() {
+    long nextNanos = producers.send(nowNanos());
+    advanceConnections();
+    isPaced = nextNanos != Long.MAX_VALUE;
+    return nextNanos;
+  }
+
+  /// Waits until `condition`, which the loop tests in each turn, holds. False after the time-out.
+  boolean await(BooleanSupplier condition, Duration timeout) {
+    var result = new CompletableFuture<Boolean>();
+    execute(() ->
+        afterTurn =
+            () -> {
+              if (!result.isDone() && condition.getAsBoolean()) {
+                result.complete(true);
+              }
+            });
+    return join(result.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   private void supervise(long nowNanos) {
@@ -199,6 +258,13 @@ final class LoadLoop {
     paused.add(connection);
   }
 
+  /// Ends a pause.
+  void resume(Connection connection) {
+    paused.remove(connection);
+    connection.pausedUntilNanos = 0;
+    wake(connection);
+  }
+
   /// Notes an error that a retry may overcome.
   void onProblem(Broker broker, Object problem) {
     lastProblem = broker + ": " + problem;
@@ -228,6 +294,27 @@ final class LoadLoop {
     var result = new CompletableFuture<T>();
     calls.add(() -> result.complete(task.get()));
     selector.wakeup();
+    return join(result);
+  }
+
+  /// As [#call], without a result.
+  void execute(Runnable task) {
+    call(() -> {
+      task.run();
+      return true;
+    });
+  }
+
+  /// Returns the counts since the last call, and continues in `empty`.
+  Tally swapTally(Tally empty) {
+    return call(() -> {
+      Tally filled = tally;
+      tally = empty;
+      return filled;
+    });
+  }
+
+  private <T> T join(CompletableFuture<T> result) {
     try {
       CompletableFuture.anyOf(result, ended).join();
       return result.join();

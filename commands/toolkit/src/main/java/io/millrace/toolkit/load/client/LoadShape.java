@@ -1,19 +1,55 @@
 package io.millrace.toolkit.load.client;
 
 import io.millrace.admin.text.Counts;
-import java.util.Locale;
+import io.millrace.toolkit.load.wire.BatchFormat;
 
 /// The clients of a load and their topic.
 ///
-/// @param consumers each reads one partition, or several if there are fewer than partitions
-/// @param recordBytes the size of a value
-public record LoadShape(int producers, int consumers, int partitions, int recordBytes) {
+/// @param consumers over all groups; consumer `c` is a member of group `c % groups`
+/// @param groups each reads every partition. With 0, a consumer reads one partition, or several if
+///   there are fewer consumers than partitions.
+/// @param commitIntervalMs 0 if the consumers neither join their groups nor commit
+public record LoadShape(
+    int producers,
+    int consumers,
+    int partitions,
+    BatchFormat batch,
+    int groups,
+    int commitIntervalMs) {
   /// The load of the benchmark's row `fleet`, and the default of `millrace load`.
   public static final LoadShape FLEET = new LoadShape(1_000, 400, 200, 1_000);
 
-  /// Subscription `s` is consumer `s % consumers` reading partition `s % partitions`.
+  /// One record per request, and no groups.
+  public LoadShape(int producers, int consumers, int partitions, int recordBytes) {
+    this(producers, consumers, partitions, BatchFormat.single(recordBytes), 0, 0);
+  }
+
+  public int recordBytes() {
+    return batch.valueBytes();
+  }
+
+  /// Subscription `s` reads partition `s % partitions`.
   public int subscriptions() {
-    return Math.max(consumers, partitions);
+    if (groups > 0) {
+      return groups * partitions;
+    }
+    return consumers == 0 ? 0 : Math.max(consumers, partitions);
+  }
+
+  int consumer(int subscription) {
+    if (groups == 0) {
+      return subscription % consumers;
+    }
+    int group = subscription / partitions;
+    return group + groups * (subscription % partitions % members(group));
+  }
+
+  int members(int group) {
+    return Math.ceilDiv(consumers - group, groups);
+  }
+
+  public static String groupId(String topic, int group) {
+    return topic + "-" + group;
   }
 
   /// The consumers that read a partition.
@@ -23,18 +59,22 @@ public record LoadShape(int producers, int consumers, int partitions, int record
 
   /// The most connections that the clients need.
   public long connections(int brokers) {
-    int partitionsPerConsumer = Math.ceilDiv(partitions, consumers);
     return (long) producers * Math.min(brokers, partitions)
-        + (long) consumers * Math.min(brokers, partitionsPerConsumer);
+        + fetchConnections(brokers)
+        + (commitIntervalMs == 0 ? 0 : consumers);
+  }
+
+  public long fetchConnections(int brokers) {
+    return Math.min(subscriptions(), (long) consumers * brokers);
   }
 
   public String description() {
-    return String.format(
-        Locale.ROOT,
-        "%s with acks=all and one record of %,d B per request, %s, %s",
-        Counts.of(producers, "idempotent producer"),
-        recordBytes,
-        Counts.of(consumers, "consumer"),
-        Counts.of(partitions, "partition"));
+    return "%s with acks=all and %s, %s%s, %s"
+        .formatted(
+            Counts.of(producers, "idempotent producer"),
+            batch.description(),
+            Counts.of(consumers, "consumer"),
+            groups == 0 ? "" : " in " + Counts.of(groups, "group"),
+            Counts.of(partitions, "partition"));
   }
 }

@@ -1,14 +1,12 @@
 package io.millrace.toolkit.load.client;
 
 import io.millrace.toolkit.CommandFailure;
-import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.load.client.Leaders.Broker;
 import io.millrace.toolkit.load.client.Producers.Pending;
 import io.millrace.toolkit.load.client.Producers.Producer;
 import io.millrace.toolkit.load.wire.Responses;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -54,7 +52,11 @@ final class ProduceConnection extends Connection {
 
   @Override
   boolean isReady() {
-    return super.isReady() && producer.hasId();
+    return super.isReady() && !needsId();
+  }
+
+  private boolean needsId() {
+    return producers.isIdempotent() && !producer.hasId();
   }
 
   @Override
@@ -65,7 +67,7 @@ final class ProduceConnection extends Connection {
 
   @Override
   void writeRequests(ByteBuffer out) {
-    if (!producer.hasId()) {
+    if (needsId()) {
       if (!awaitsId) {
         awaitsId = true;
         var request =
@@ -76,12 +78,19 @@ final class ProduceConnection extends Connection {
       }
       return;
     }
-    while (!waiting.isEmpty() && inFlight() < MAX_IN_FLIGHT) {
+    while (!waiting.isEmpty()
+        && (inFlight() < MAX_IN_FLIGHT || !producers.isIdempotent())
+        && out.remaining() >= loop.maxProduceBytes) {
       Pending record = waiting.remove();
       if (producers.prepareAttempt(record)) {
         sent.add(record);
         loop.requests.produce(
-            out, produceVersion, nextCorrelationId(), producer.id, producer.epoch, record);
+            out,
+            produceVersion,
+            nextCorrelationId(),
+            producers.mode.acks,
+            record.partition,
+            loop.batches.encode(producer.id, producer.epoch, record));
       }
     }
   }
@@ -105,11 +114,17 @@ final class ProduceConnection extends Connection {
           "%s has lost an acknowledged record of partition %d, or its producer's state: %s"
               .formatted(broker, record.partition, error),
           "look for an unclean leader election or a lost disk");
+    } else if (error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE) {
+      throw CommandFailure.failed(
+          broker + " rejects batches of this size: " + error,
+          "lower --batch-records or --record-bytes, or raise the limit with --config max.message.bytes=N");
     } else {
       requireRetriable("writing", error);
       producers.routeLater(record);
     }
-    onThrottle(response.throttleMs());
+    if (producers.isIdempotent()) {
+      onThrottle(response.throttleMs());
+    }
   }
 
   /// Several connections of a producer may ask at the same time. The first id is used.
@@ -122,13 +137,6 @@ final class ProduceConnection extends Connection {
       producer.id = response.producerId();
       producer.epoch = response.producerEpoch();
     }
-  }
-
-  private void requireRetriable(String action, Errors error) {
-    if (!(error.exception() instanceof RetriableException)) {
-      throw Failures.of(action + " on " + broker, error.exception());
-    }
-    loop.onProblem(broker, error);
   }
 
   @Override

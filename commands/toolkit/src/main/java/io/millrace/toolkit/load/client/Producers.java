@@ -10,13 +10,16 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The producers of one loop. They take turns to send the due records, each to a random partition,
-/// and retry a record until it is acknowledged.
+/// The producers of one loop. They take turns to send the due batches, and retry a batch until it
+/// is acknowledged. In a closed loop, a producer's next batch is due at each acknowledgement.
 final class Producers {
   /// Lets the loop read responses while it catches up with its schedule.
-  private static final int MAX_RECORDS_PER_TURN = 256;
+  private static final int MAX_BATCHES_PER_TURN = 256;
+
+  final ProducerMode mode;
 
   private final LoadLoop loop;
+  private final int batchRecords;
   private final LoadShape shape;
   private final int maxPending;
   private final List<Producer> producers = new ArrayList<>();
@@ -32,8 +35,9 @@ final class Producers {
   private int nextProducer;
   private int pending;
   private boolean hasStarted;
+  private boolean isClosedLoop;
 
-  /// A record that is due and not acknowledged.
+  /// The first record of a batch that is due and not acknowledged.
   static final class Pending extends LoadRecord {
     private int localProducer;
     private boolean wasSent;
@@ -46,6 +50,7 @@ final class Producers {
     long id = -1;
     short epoch;
     private final int index;
+    private int nextPartition;
 
     // By partition.
     private final int[] acknowledged;
@@ -56,6 +61,7 @@ final class Producers {
 
     private Producer(int index, int partitions) {
       this.index = index;
+      nextPartition = index % partitions;
       acknowledged = new int[partitions];
       lastPending = new Pending[partitions];
     }
@@ -66,10 +72,12 @@ final class Producers {
   }
 
   /// Has every `stride`th producer, beginning with `first`.
-  Producers(LoadLoop loop, LoadShape shape, int first, int stride) {
+  Producers(LoadLoop loop, LoadShape shape, ProducerMode mode, int first, int stride) {
+    this.mode = mode;
+    batchRecords = loop.batches.records();
     this.loop = loop;
     this.shape = shape;
-    maxPending = LoadLoop.MAX_PENDING_RECORDS / stride;
+    maxPending = LoadLoop.MAX_PENDING_BATCHES / stride;
     endOffsets = new long[shape.partitions()];
     for (int index = first; index < shape.producers(); index += stride) {
       producers.add(new Producer(index, shape.partitions()));
@@ -79,6 +87,26 @@ final class Producers {
   void start(Schedule next) {
     schedule = next;
     hasStarted = true;
+    isClosedLoop = false;
+  }
+
+  /// Each producer keeps `depth` batches in flight until the schedule ends.
+  void startClosedLoop(Schedule next, int depth) {
+    start(next);
+    isClosedLoop = true;
+    for (int i = 0; i < depth * producers.size(); i++) {
+      maybeCreate(i % producers.size(), LoadLoop.nowNanos());
+    }
+  }
+
+  private void maybeCreate(int localProducer, long nowNanos) {
+    if (isClosedLoop && schedule.tryTake(nowNanos)) {
+      create(localProducer, nowNanos);
+    }
+  }
+
+  boolean isIdempotent() {
+    return mode == ProducerMode.IDEMPOTENT;
   }
 
   boolean hasStarted() {
@@ -114,37 +142,48 @@ final class Producers {
         route(unrouted.remove());
       }
     }
+    if (isClosedLoop) {
+      return routeNanos;
+    }
     if (schedule.remaining() > 0 && nowNanos > schedule.dropNanos()) {
       long remaining = schedule.remaining();
       countUnsent(schedule.nextDueNanos(), remaining, shape.readers(shape.partitions() - 1));
       schedule.take(remaining);
     }
-    for (int i = 0; i < MAX_RECORDS_PER_TURN && schedule.nextDueNanos() <= nowNanos; i++) {
+    for (int i = 0; i < MAX_BATCHES_PER_TURN && schedule.nextDueNanos() <= nowNanos; i++) {
       loop.tally.addSendDelay(nowNanos - schedule.nextDueNanos());
-      create(schedule.nextDueNanos());
+      create(nextProducer, schedule.nextDueNanos());
+      nextProducer = (nextProducer + 1) % producers.size();
       schedule.take(1);
     }
     return Math.min(routeNanos, schedule.nextDueNanos());
   }
 
-  private void create(long dueNanos) {
-    int partition = random.nextInt(shape.partitions());
+  private int nextPartition(Producer producer) {
+    int partition = producer.nextPartition;
+    if (mode == ProducerMode.ROUND_ROBIN) {
+      producer.nextPartition = (partition + 1) % shape.partitions();
+    }
+    return isIdempotent() ? loop.batches.randomPartition(random, shape.partitions()) : partition;
+  }
+
+  private void create(int localProducer, long dueNanos) {
+    Producer producer = producers.get(localProducer);
+    int partition = nextPartition(producer);
     if (pending == maxPending) {
       countUnsent(dueNanos, 1, shape.readers(partition));
       return;
     }
     pending++;
-    Producer producer = producers.get(nextProducer);
     Pending record = free.isEmpty() ? new Pending() : free.pop();
     record.dueNanos = dueNanos;
     record.producer = producer.index;
     record.partition = partition;
-    record.localProducer = nextProducer;
+    record.localProducer = localProducer;
     record.wasSent = false;
-    nextProducer = (nextProducer + 1) % producers.size();
     Pending previous = producer.lastPending[partition];
     producer.lastPending[partition] = record;
-    if (previous == null) {
+    if (previous == null || !isIdempotent()) {
       route(record);
     } else {
       previous.next = record;
@@ -180,10 +219,12 @@ final class Producers {
   /// Gives every producer a connection to every leader, and moves waiting records to their new
   /// leaders.
   void onLeadersChanged(Set<Broker> leaders) {
-    for (Broker leader : leaders) {
-      producers.forEach(producer -> connection(producer, leader));
-    }
     for (Producer producer : producers) {
+      for (Broker leader : leaders) {
+        if (mode != ProducerMode.PINNED || leader == loop.leader(producer.nextPartition)) {
+          connection(producer, leader);
+        }
+      }
       for (ProduceConnection connection : producer.connections) {
         if (connection != null) {
           connection.reroute();
@@ -211,16 +252,21 @@ final class Producers {
   }
 
   /// Omitting their latency would make an overloaded cluster look fast.
-  private void countUnsent(long dueNanos, long records, int readers) {
+  private void countUnsent(long dueNanos, long batches, int readers) {
+    long records = batches * batchRecords;
+    loop.tally.addRequestLatency(schedule.dropNanos() - dueNanos, batches);
     loop.tally.unsent += records;
     loop.tally.addLatency(schedule.dropNanos() - dueNanos, records * readers);
   }
 
   /// @param offset -1 if the broker only reports that it has the record
   void onAcknowledged(Pending record, long offset) {
-    producers.get(record.localProducer).acknowledged[record.partition]++;
-    endOffsets[record.partition] = Math.max(endOffsets[record.partition], offset + 1);
-    loop.tally.acknowledged++;
+    producers.get(record.localProducer).acknowledged[record.partition] += batchRecords;
+    if (offset >= 0) {
+      endOffsets[record.partition] = Math.max(endOffsets[record.partition], offset + batchRecords);
+    }
+    loop.tally.acknowledged += batchRecords;
+    loop.tally.addRequestLatency(loop.receivedNanos - record.dueNanos, 1);
     finish(record);
   }
 
@@ -233,5 +279,6 @@ final class Producers {
     }
     pending--;
     free.push(record);
+    maybeCreate(record.localProducer, loop.receivedNanos);
   }
 }

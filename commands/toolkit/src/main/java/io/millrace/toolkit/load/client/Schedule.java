@@ -1,8 +1,9 @@
 package io.millrace.toolkit.load.client;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// The due times of one loop's share of the records of a step.
+/// The due times of one loop's share of the requests of a step.
 final class Schedule {
   /// A record that has not been sent this long after the end is dropped, so that an overloaded
   /// cluster cannot prolong a step without limit.
@@ -20,6 +21,24 @@ final class Schedule {
     intervalNanos = loops * 1e9 / rate;
     count = Math.ceilDiv(records - loop, loops);
     endNanos = startNanos + (long) (records * 1e9 / rate);
+  }
+
+  /// For a closed loop, which begins now and calls [#tryTake].
+  static Schedule limited(double maxRate, long requests, Duration time) {
+    long nowNanos = LoadLoop.nowNanos();
+    var schedule = new Schedule(nowNanos, maxRate, requests, 0, 1);
+    schedule.endNanos = nowNanos + time.toNanos();
+    return schedule;
+  }
+
+  /// Returns false once the requests or the time are used up.
+  boolean tryTake(long nowNanos) {
+    if (nowNanos >= endNanos || taken == count) {
+      count = taken;
+      return false;
+    }
+    taken++;
+    return true;
   }
 
   long remaining() {

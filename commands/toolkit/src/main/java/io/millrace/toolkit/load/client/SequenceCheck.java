@@ -31,8 +31,8 @@ final class SequenceCheck {
       corrupt++;
       return false;
     }
-    if (record.sequence >= nextSequence[producer]) {
-      for (int skipped = nextSequence[producer]; skipped < record.sequence; skipped++) {
+    if (record.sequence - nextSequence[producer] >= 0) {
+      for (int skipped = nextSequence[producer]; skipped != record.sequence; skipped++) {
         gaps.add(new Gap(producer, skipped));
       }
       nextSequence[producer] = record.sequence + 1;

@@ -1,11 +1,11 @@
 package io.millrace.toolkit.load.client;
 
-import io.millrace.toolkit.load.wire.Batches;
+import io.millrace.toolkit.load.wire.BatchCodec;
 import io.millrace.toolkit.load.wire.LoadRecord;
 import org.jspecify.annotations.Nullable;
 
 /// One consumer's position in one partition, and the check of what it has read.
-final class Subscription implements Batches.Receiver {
+final class Subscription implements BatchCodec.Receiver {
   final int consumer;
   final int partition;
   final SequenceCheck check;
@@ -40,8 +40,13 @@ final class Subscription implements Batches.Receiver {
   @Override
   public void onRecord(LoadRecord record) {
     if (check.onRecord(record)) {
-      loop.tally.addLatency(LoadLoop.nowNanos() - record.dueNanos, 1);
+      loop.tally.addLatency(loop.receivedNanos - record.dueNanos, 1);
     }
+  }
+
+  @Override
+  public void onBatch(long dueNanos) {
+    loop.tally.addLatency(loop.receivedNanos - dueNanos, loop.batches.records());
   }
 
   @Override

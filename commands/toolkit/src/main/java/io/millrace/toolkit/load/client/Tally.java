@@ -9,6 +9,8 @@ public final class Tally {
 
   private final Histogram latencyMicros = new Histogram(MAX_MICROS, 3);
   private final Histogram sendDelayMicros = new Histogram(MAX_MICROS, 2);
+  private final Histogram requestMicros = new Histogram(3);
+  long fetchedBytes;
   long acknowledged;
   long unsent;
   long retries;
@@ -16,6 +18,10 @@ public final class Tally {
 
   void addLatency(long nanos, long count) {
     latencyMicros.recordValueWithCount(micros(nanos), count);
+  }
+
+  void addRequestLatency(long nanos, long count) {
+    requestMicros.recordValueWithCount(micros(nanos), count);
   }
 
   void addSendDelay(long nanos) {
@@ -29,6 +35,8 @@ public final class Tally {
   public void add(Tally other) {
     latencyMicros.add(other.latencyMicros);
     sendDelayMicros.add(other.sendDelayMicros);
+    requestMicros.add(other.requestMicros);
+    fetchedBytes += other.fetchedBytes;
     acknowledged += other.acknowledged;
     unsent += other.unsent;
     retries += other.retries;
@@ -38,6 +46,8 @@ public final class Tally {
   public void reset() {
     latencyMicros.reset();
     sendDelayMicros.reset();
+    requestMicros.reset();
+    fetchedBytes = 0;
     acknowledged = 0;
     unsent = 0;
     retries = 0;
@@ -60,6 +70,21 @@ public final class Tally {
   /// From the due time until the generator's thread took the record up.
   public double sendDelayMs(double percentile) {
     return sendDelayMicros.getValueAtPercentile(percentile) / 1e3;
+  }
+
+  /// The histogram of [#latencyMs].
+  public Histogram latencyMicros() {
+    return latencyMicros;
+  }
+
+  /// From the due time of a Produce request, or of a closed loop's Fetch request, to its response.
+  public Histogram requestMicros() {
+    return requestMicros;
+  }
+
+  /// Includes truncated batches.
+  public long fetchedBytes() {
+    return fetchedBytes;
   }
 
   public long acknowledged() {

@@ -8,7 +8,7 @@ import java.util.Locale;
 /// @param unread records that a consumer had not reached at the end, so that nothing is known
 public record Verdict(
     long acknowledged, long lost, long duplicated, long reordered, long corrupt, long unread) {
-  Verdict plus(Verdict other) {
+  public Verdict plus(Verdict other) {
     return new Verdict(
         acknowledged + other.acknowledged,
         lost + other.lost,

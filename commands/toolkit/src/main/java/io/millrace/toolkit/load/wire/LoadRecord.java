@@ -10,7 +10,7 @@ public class LoadRecord {
 
   public int partition;
 
-  /// Counts the records of its producer and partition, from 0.
+  /// Counts the records of its producer and partition, from 0. It may overflow.
   public int sequence;
 
   /// Not read back, since a broker may replace it.

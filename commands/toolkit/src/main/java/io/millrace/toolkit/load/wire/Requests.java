@@ -12,8 +12,6 @@ import org.apache.kafka.common.requests.RequestUtils;
 
 /// Writes the requests of a load to one topic. Each is appended to a buffer, with its size.
 public final class Requests {
-  /// Bounds the memory of a consumer that is behind. A broker always returns the first batch.
-  public static final int FETCH_BYTES = 256 * 1024;
 
   static final short FLEXIBLE_PRODUCE = 9;
   static final short FLEXIBLE_FETCH = 12;
@@ -25,13 +23,13 @@ public final class Requests {
   private static final short MAX_PRODUCE = 13;
   private static final short MIN_FETCH = 4;
   private static final short MAX_FETCH = 18;
-  private static final short ACKS_ALL = -1;
+
   private static final int PRODUCE_TIMEOUT_MS = 30_000;
   private static final int FETCH_WAIT_MS = 500;
   private static final int NONE = -1;
 
   private final Wire wire = new Wire();
-  private final Batches batches;
+  private final int fetchBytes;
   private final String clientId;
   private final byte[] clientIdBytes;
   private final byte[] topicName;
@@ -39,12 +37,12 @@ public final class Requests {
   private int framePosition;
 
   /// @param topicId [Uuid#ZERO_UUID] if the cluster has no topic ids
-  public Requests(String clientId, String topicName, Uuid topicId, Batches batches) {
+  public Requests(String clientId, String topicName, Uuid topicId, int fetchBytes) {
     this.clientId = clientId;
     this.clientIdBytes = clientId.getBytes(StandardCharsets.UTF_8);
     this.topicName = topicName.getBytes(StandardCharsets.UTF_8);
     this.topicId = topicId;
-    this.batches = batches;
+    this.fetchBytes = fetchBytes;
   }
 
   /// The highest version that both sides know.
@@ -65,7 +63,7 @@ public final class Requests {
     return (short) Math.min(max, offered.maxVersion());
   }
 
-  /// Any request that is sent once per connection.
+  /// Any request except Produce and Fetch.
   public void other(ByteBuffer out, short version, int correlationId, ApiMessage body) {
     var header = new RequestHeader(ApiKeys.forId(body.apiKey()), version, clientId, correlationId);
     ByteBuffer request =
@@ -73,21 +71,21 @@ public final class Requests {
     out.putInt(request.remaining()).put(request);
   }
 
-  /// A request with `acks=all` and one record.
+  /// A request with one batch.
   public void produce(
       ByteBuffer out,
       short version,
       int correlationId,
-      long producerId,
-      short producerEpoch,
-      LoadRecord record) {
+      short acks,
+      int partition,
+      ByteBuffer batch) {
     begin(out, ApiKeys.PRODUCE, version, version >= FLEXIBLE_PRODUCE, correlationId);
     wire.putStringLength(NONE); // transactional id
-    out.putShort(ACKS_ALL).putInt(PRODUCE_TIMEOUT_MS);
+    out.putShort(acks).putInt(PRODUCE_TIMEOUT_MS);
     topic(out, version, 1);
-    out.putInt(record.partition);
-    wire.putLength(batches.batchBytes());
-    batches.write(out, producerId, producerEpoch, record);
+    out.putInt(partition);
+    wire.putLength(batch.remaining());
+    out.put(batch);
     wire.putNoTags().putNoTags();
     end(out);
   }
@@ -104,7 +102,7 @@ public final class Requests {
     if (version <= 14) {
       out.putInt(NONE); // replica id
     }
-    out.putInt(FETCH_WAIT_MS).putInt(1).putInt(FETCH_BYTES).put((byte) 0); // read_uncommitted
+    out.putInt(FETCH_WAIT_MS).putInt(1).putInt(fetchBytes).put((byte) 0); // read_uncommitted
     if (version >= 7) {
       out.putInt(sessionId).putInt(sessionEpoch);
     }
@@ -127,7 +125,7 @@ public final class Requests {
     if (version >= 5) {
       out.putLong(NONE); // log start offset
     }
-    out.putInt(FETCH_BYTES);
+    out.putInt(fetchBytes);
     wire.putNoTags();
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares every version with Kafka's generated classes.
@@ -34,16 +37,21 @@ class WireTest {
   private static final Uuid TOPIC_ID = new Uuid(11, 12);
   private static final int VALUE_BYTES = 200;
 
-  private final Batches batches = new Batches(VALUE_BYTES);
-  private final Requests requests = new Requests("client", "topic", TOPIC_ID, batches);
+  private final Batches batches = new Batches(BatchFormat.single(VALUE_BYTES), new Keys(0, 1));
+  private final Requests requests = new Requests("client", "topic", TOPIC_ID, Batches.FETCH_BYTES);
   private final Responses responses = new Responses();
   private final ByteBuffer out = ByteBuffer.allocate(4_096);
   private final List<String> read = new ArrayList<>();
-  private final Batches.Receiver receiver =
-      new Batches.Receiver() {
+  private final BatchCodec.Receiver receiver =
+      new BatchCodec.Receiver() {
         @Override
         public void onRecord(LoadRecord record) {
           read.add("record " + record.sequence);
+        }
+
+        @Override
+        public void onBatch(long dueNanos) {
+          read.add("due " + dueNanos);
         }
 
         @Override
@@ -63,7 +71,7 @@ class WireTest {
   @ParameterizedTest
   @MethodSource("produceVersions")
   void produces(short version) {
-    requests.produce(out, version, 5, 77, (short) 3, record(9));
+    requests.produce(out, version, 5, (short) -1, 0, batches.encode(77, (short) 3, record(9)));
 
     var request = new ProduceRequestData(body(), version);
     var topic = request.topicData().iterator().next();
@@ -151,7 +159,7 @@ class WireTest {
 
     assertThat(requests.version(ApiKeys.PRODUCE, broker)).isEqualTo((short) 7);
     assertThat(requests.version(ApiKeys.FETCH, broker)).isEqualTo((short) 18);
-    assertThat(new Requests("", "topic", Uuid.ZERO_UUID, batches).version(ApiKeys.FETCH, broker))
+    assertThat(new Requests("", "topic", Uuid.ZERO_UUID, 1).version(ApiKeys.FETCH, broker))
         .isEqualTo((short) 12);
     assertThatThrownBy(() -> requests.version(ApiKeys.INIT_PRODUCER_ID, broker))
         .hasMessageContaining("supports no version of InitProducerId");
@@ -177,6 +185,44 @@ class WireTest {
           .isEqualTo(3);
       assertThat(read).containsExactly("record 1", "record 2");
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(CompressionType.class)
+  void aBatchHasConsecutiveRecordsWithKeysOfItsPartition(CompressionType codec) {
+    var keyed = new Batches(new BatchFormat(VALUE_BYTES, 100, 50, codec), new Keys(50, 3));
+    LoadRecord first = record(7);
+    first.partition = 2;
+    ByteBuffer bytes = ByteBuffer.wrap(Utils.toArray(keyed.encode(77, (short) 0, first)));
+    var batch = MemoryRecords.readableRecords(bytes).firstBatch();
+
+    batch.ensureValid();
+    assertThat(keyed.encode(77, (short) 0, first)).isEqualTo(bytes);
+    assertThat(batch.compressionType()).isEqualTo(codec);
+    assertThat(batch.lastSequence()).isEqualTo(106);
+    assertThat(batch.sizeInBytes() < 80 * VALUE_BYTES).isEqualTo(codec != CompressionType.NONE);
+    assertThat(batch)
+        .map(each -> BuiltInPartitioner.partitionForKey(Utils.toArray(each.key()), 3))
+        .containsOnly(2);
+    assertThat(keyed.read(bytes, 0, receiver)).isEqualTo(100);
+    assertThat(read).isEqualTo(IntStream.range(7, 107).mapToObj(i -> "record " + i).toList());
+  }
+
+  @Test
+  void aPrebuiltBatchCarriesItsDueTimeAndRevealsGapsAndDamage() {
+    var records = MemoryRecords.readableRecords(rewritten(Compression.NONE, value(0), value(1)));
+    var stamped = new PrebuiltBatch(records, PrebuiltBatch.Check.LATENCY);
+    var checked = new PrebuiltBatch(records, PrebuiltBatch.Check.CHECKSUM);
+    LoadRecord first = record(0);
+    first.dueNanos = 42;
+    ByteBuffer bytes = stamped.encode(-1, (short) -1, first);
+
+    assertThat(stamped.read(bytes, 0, receiver)).isEqualTo(2);
+    assertThat(checked.read(bytes, 0, receiver)).isEqualTo(2);
+    assertThat(read).containsExactly("due 42");
+    assertThatThrownBy(() -> checked.read(bytes, 2, receiver)).hasMessageContaining("offset 2");
+    bytes.put(150, (byte) ~bytes.get(150));
+    assertThatThrownBy(() -> checked.read(bytes, 0, receiver)).hasMessageContaining("damaged");
   }
 
   @Test
@@ -216,9 +262,7 @@ class WireTest {
   }
 
   private ByteBuffer batch(int sequence) {
-    ByteBuffer batch = ByteBuffer.allocate(batches.batchBytes());
-    batches.write(batch, 77, (short) 0, record(sequence));
-    return batch.flip();
+    return ByteBuffer.wrap(Utils.toArray(batches.encode(77, (short) 0, record(sequence))));
   }
 
   private byte[] value(int sequence) {
