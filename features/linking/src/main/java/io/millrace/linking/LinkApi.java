@@ -27,7 +27,7 @@ import io.millrace.linking.operation.StatusReader;
 import io.millrace.linking.operation.WayBackCheck;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
-import io.millrace.linking.owner.HeldOffsets;
+import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.peer.RestoreDetector;
 import io.millrace.linking.state.BrokerOperations;
@@ -139,10 +139,10 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
         (context, request) ->
             completedFuture(DeadLetterAuthors.read(host.image(), context, request)));
     read(
-        HeldOffsets.VIEWS,
+        TwoWayLink.VIEWS,
         (context, _) ->
             completedFuture(
-                HeldOffsets.localViews(host).stream()
+                TwoWayLink.localViews(host).stream()
                     .filter(group -> context.sees(ResourceType.GROUP, group))
                     .toList()));
     read(GroupSurvey.READ, (_, request) -> GroupSurvey.read(host, request));

@@ -145,7 +145,13 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         hosting.runtime(
             settings,
             () ->
-                new GroupShardBuilder(this.config, groupConfigs, world.clock(), budget, rebalances)
+                new GroupShardBuilder(
+                        this.config,
+                        groupConfigs,
+                        world.clock(),
+                        budget,
+                        rebalances,
+                        new CopiedOffsetFilter(copies, () -> newest))
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),

@@ -29,6 +29,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private final Clock clock;
   private final CoordinatorBudget budget;
   private final RebalanceHistory history;
+  private final CopiedOffsetFilter filter;
   private @Nullable RebalanceRecorder recorder;
   private @Nullable SnapshotRegistry snapshots;
   private @Nullable BudgetedGroupShard shard;
@@ -40,11 +41,13 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
       GroupConfigManager groupConfigs,
       Clock clock,
       CoordinatorBudget budget,
-      RebalanceHistory history) {
+      RebalanceHistory history,
+      CopiedOffsetFilter filter) {
     super(config, groupConfigs);
     this.clock = clock;
     this.budget = budget;
     this.history = history;
+    this.filter = filter;
   }
 
   @Override
@@ -70,6 +73,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
             Invariant.present(snapshots, "snapshot registry"),
             budget,
             Invariant.present(timer, "timer"));
+    shard.setOffsetFilter(filter);
     return shard;
   }
 

@@ -12,6 +12,10 @@ public final class LongValues {
 
   private LongValues() {}
 
+  static boolean exists(MetadataImage image, String table, String key) {
+    return LinkStore.get(image, table, chunkKey(key, 0)) != null;
+  }
+
   /// Empty if there is none.
   public static String get(MetadataImage image, String table, String key) {
     StringBuilder value = new StringBuilder();
@@ -36,7 +40,7 @@ public final class LongValues {
   }
 
   /// Applies only while the stored value is that of the image.
-  static LinkUpdate replace(MetadataImage image, String table, String key, String value) {
+  public static LinkUpdate replace(MetadataImage image, String table, String key, String value) {
     Map<String, String> chunks = entries(key, value);
     int stored = entries(key, get(image, table, key)).size();
     // The first absent chunk is a condition too, so that a longer value is never partly replaced.

@@ -11,6 +11,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LongValues;
+import io.millrace.metadata.link.OppositeTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ public record Ledger(MetadataImage image, Link link) {
 
   /// The group offsets of a two-way link that take effect at the next switch.
   public static final String HELD_OFFSETS = "held-offsets";
+
+  /// The groups of a two-way link that have consumed a mirror, by `LINK GROUP`.
+  public static final String VIEWS = "views";
 
   private static final int MAX_ENTRIES = 1_000;
   private static final int MAX_SWITCHES = 10;
@@ -218,6 +222,8 @@ public record Ledger(MetadataImage image, Link link) {
             Gaps.RECOPIES,
             Gaps.STARTED,
             HELD_OFFSETS,
+            VIEWS,
+            OppositeTopics.TABLE,
             SourceFacts.TABLE,
             RemoteCommit.TABLE)
         .flatMap(table ->

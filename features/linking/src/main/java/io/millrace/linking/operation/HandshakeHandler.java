@@ -28,20 +28,22 @@ public record HandshakeHandler(LinkHost host) {
     List<String> stalled = new ArrayList<>();
     List<String> foreign = new ArrayList<>();
     List<String> claimed = new ArrayList<>();
+    List<String> linked = new ArrayList<>();
     Map<String, LedgerEntry> withCaller = new TreeMap<>();
     for (Link link : links.values()) {
       LedgerEntry last = new Ledger(image, link).last();
       if (link.isMesh() || last.remote().isSameCluster(request.caller())) {
         withCaller.put(link.name(), last);
       }
-      if (link.state().claimsPrimary() && link.prefix().isEmpty()) {
-        link.topics(image)
-            .forEach((name, topic) -> {
-              if (context.seesTopic(name)) {
+      link.topics(image)
+          .forEach((name, topic) -> {
+            if (context.seesTopic(name)) {
+              linked.add(topic.topicId().toString());
+              if (link.state().claimsPrimary() && link.prefix().isEmpty()) {
                 claimed.add(topic.topicId().toString());
               }
-            });
-      }
+            }
+          });
     }
     for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
       if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
@@ -72,6 +74,7 @@ public record HandshakeHandler(LinkHost host) {
         stalled,
         foreign,
         claimed,
+        linked,
         withCaller.get(request.name()) instanceof LedgerEntry last
             ? Claim.of(host.identity(), last)
             : null);

@@ -162,7 +162,8 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
           Risk.Kind.WEAKENS_GUARANTEE,
           "The source may stay read-only. A failover there makes it writable.");
     }
-    if (state.acceptsWrites() || new HeldOffsets(host, link).all().isEmpty()) {
+    if (state.acceptsWrites()
+        || new HeldOffsets(host, link).all().noneMatch(it -> it.offset() > 0)) {
       draft.step("Delete the link and its ledger, and keep its topics and group offsets.");
     } else {
       draft.step("Delete the link and its ledger, and keep its topics.");

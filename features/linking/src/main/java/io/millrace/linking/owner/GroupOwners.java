@@ -86,7 +86,7 @@ public record GroupOwners(LinkHost host, Link link) {
     }
     Set<String> adopted = topics(true);
     boolean formerPrimary = link.isFormerPrimary(host.image());
-    boolean twoWay = new HeldOffsets(host, link).isEnabled();
+    boolean twoWay = new TwoWayLink(host, link).isEnabled();
     return activity -> {
       if (isWorker(activity)) {
         return Ownership.INITIAL;

@@ -47,7 +47,11 @@ public final class BrokerOperations {
       long offset,
       int leaderEpoch,
       String metadata,
-      long previous) {}
+      long previous) {
+    public GroupOffset resetTo(long other) {
+      return new GroupOffset(group, partition, other, -1, "", -1);
+    }
+  }
 
   /// @param shard the partition of the offsets topic
   public record OffsetImport(Link link, int shard, List<GroupOffset> offsets) {}

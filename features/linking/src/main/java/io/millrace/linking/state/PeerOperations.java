@@ -41,6 +41,7 @@ public final class PeerOperations {
   /// @param stalled the ids of read-only topics that no link is fetching
   /// @param foreign the ids of read-only topics whose link leads to a third cluster
   /// @param claimed the ids of topics that a link has made writable, or is failing over
+  /// @param linked the ids of the topics of all links; null from an earlier release
   /// @param claim null unless the receiver has this link with the caller
   public record PeerInfo(
       int epoch,
@@ -50,9 +51,10 @@ public final class PeerOperations {
       List<String> stalled,
       List<String> foreign,
       List<String> claimed,
+      @Nullable List<String> linked,
       @Nullable Claim claim) {
     public static final PeerInfo NO_LINKS =
-        new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null);
+        new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null, null);
 
     public PeerInfo {
       claimed = Objects.requireNonNullElse(claimed, List.of());

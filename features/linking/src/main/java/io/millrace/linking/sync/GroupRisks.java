@@ -8,9 +8,9 @@ import io.millrace.coordination.group.GroupActivity.ClientCommit;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
-import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.owner.Ownership;
 import io.millrace.linking.owner.Ownership.Owner;
+import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
 import java.util.ArrayList;
@@ -46,12 +46,12 @@ record GroupRisks(LinkHost host, Link link) {
 
   /// The views of a two-way link that have no position of their own in its topics.
   private Stream<Risk> droppedViews(Set<Key> atSource) {
-    var held = new HeldOffsets(host, link);
+    var twoWay = new TwoWayLink(host, link);
     var owners = new GroupOwners(host, link);
     return atSource.stream()
         .map(Key::group)
         .distinct()
-        .filter(group -> held.isView(group) && owners.get(group).isCopied())
+        .filter(group -> twoWay.isView(group) && owners.get(group).isCopied())
         .sorted()
         .map(group ->
             Risk.of(
@@ -59,7 +59,7 @@ record GroupRisks(LinkHost host, Link link) {
                     "group " + group,
                     "Group "
                         + group
-                        + " has consumed a mirror, so its offsets are not copied. Consumers that move here lose their position.")
+                        + " has consumed a mirror, so its offsets are not copied. Consumers that move here repeat records.")
                 .requiringConsent());
   }
 
@@ -81,7 +81,7 @@ record GroupRisks(LinkHost host, Link link) {
                     "Some groups are unchecked: their coordinator is unavailable, or runs a release before 0.4."));
           }
           var observer = new GroupOwners(host, link).observer();
-          boolean twoWay = new HeldOffsets(host, link).isEnabled();
+          boolean twoWay = new TwoWayLink(host, link).isEnabled();
           for (GroupActivity group : (twoWay ? survey.withoutOtherMembers() : survey).groups()) {
             Owner owner = observer.apply(group).owner();
             // In a two-way link, a view is meant to keep its own offsets.

@@ -11,6 +11,7 @@ import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
 import io.millrace.linking.owner.HeldOffsets;
 import io.millrace.linking.owner.Ownership.Owner;
+import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
@@ -40,6 +41,8 @@ public final class GroupSync {
   /// Stays below the size limit of an operation with 4 KB of metadata each.
   private static final int OFFSETS_PER_REQUEST = 500;
 
+  private static final int MAX_LISTED_HELD_GROUPS = 100;
+
   private record Key(String group, TopicPartition partition) {
     Key(GroupOffset offset) {
       this(offset.group(), offset.partition());
@@ -60,7 +63,9 @@ public final class GroupSync {
   private final GroupPermissions permissions = new GroupPermissions();
   private Set<String> denied = Set.of();
   private boolean twoWay;
-  private HeldOffsets.Groups twoWayGroups = HeldOffsets.Groups.NONE;
+  private TwoWayLink.Groups twoWayGroups = TwoWayLink.Groups.NONE;
+  private Set<String> atSource = Set.of();
+  private int nextHeldBucket;
 
   public GroupSync(LinkHost host) {
     this.host = host;
@@ -107,13 +112,20 @@ public final class GroupSync {
         .forEach(group ->
             lines.add(
                 "Group " + group + " is not copied: the link lacks DESCRIBE on it at the source."));
-    twoWayGroups
-        .held()
+    twoWayGroups.held().stream()
+        .filter(group -> !skipped.contains(group))
+        .limit(MAX_LISTED_HELD_GROUPS)
         .forEach(group ->
             lines.add(
                 "Group "
                     + group
                     + " is not copied: its kind is unknown, so it repeats the records if it reads the mirror. Otherwise a switch gives it the source's offsets."));
+    if (twoWayGroups.held().size() > MAX_LISTED_HELD_GROUPS) {
+      lines.add(
+          "In all, the offsets of "
+              + twoWayGroups.held().size()
+              + " groups are held until a switch.");
+    }
     Stream.concat(shares.skipped().stream(), skipped.stream())
         .map(group ->
             "Group "
@@ -144,17 +156,22 @@ public final class GroupSync {
   private CompletableFuture<Boolean> holdOrStore(Link link, List<GroupOffset> offsets) {
     List<GroupOffset> held = offsets.stream().filter(it -> isHeld(it.group())).toList();
     List<GroupOffset> others = offsets.stream().filter(it -> !isHeld(it.group())).toList();
-    return held.isEmpty()
-        ? store(link, others)
-        : hold(link, held).thenCompose(_ -> store(link, others));
+    return twoWay ? hold(link, held).thenCompose(_ -> store(link, others)) : store(link, others);
   }
 
   private CompletableFuture<Boolean> hold(Link link, List<GroupOffset> offsets) {
     return new HeldOffsets(host, link)
-        .hold(offsets)
-        .thenCompose(held -> {
+        .update(
+            offsets,
+            group -> !link.selectsGroup(group) || (atSource.contains(group) && !isHeld(group)),
+            nextHeldBucket)
+        .thenCompose(round -> {
+          nextHeldBucket = round.nextBucket();
+          if (round.overflowed()) {
+            regional.onOverflow();
+          }
           List<String> advanced = new ArrayList<>();
-          for (GroupOffset it : held) {
+          for (GroupOffset it : round.stored()) {
             if (copied.put(new Key(it), new Copied(it.offset(), it.metadata(), host.nanos()))
                     instanceof Copied last
                 && last.offset != it.offset()) {
@@ -191,28 +208,26 @@ public final class GroupSync {
 
   /// The last step of a failover, with the offsets of its closed cut.
   public CompletableFuture<Boolean> commit(Link link, List<GroupOffset> offsets) {
-    var held = new HeldOffsets(host, link);
     return CompletableFuture.allOf(
             new GroupOwners(host, link).refresh(), new DeadLetterTopics(host, link).createMissing())
-        .thenCompose(_ -> store(link, held.all()))
+        .thenCompose(_ -> store(link, new HeldOffsets(host, link).all().toList()))
         .thenCompose(heldStored ->
             store(link, active.deferred())
-                .thenCompose(_ ->
-                    store(link, offsets.stream().filter(it -> !held.isView(it.group())).toList()))
+                .thenCompose(_ -> store(link, offsets))
                 .thenApply(stored -> stored && heldStored));
   }
 
   private CompletableFuture<List<GroupOffset>> fetch(
       Link link, RemoteMetadata source, boolean last) {
     Set<String> unauthorized = new TreeSet<>();
-    var held = new HeldOffsets(host, link);
+    var twoWayLink = new TwoWayLink(host, link);
     var owners = new GroupOwners(host, link);
     return new SourceGroups(host, link, source)
         .fetch(last, unauthorized)
-        .thenCombine(held.detect(), (offsets, _) -> offsets)
+        .thenCombine(twoWayLink.detect(), (offsets, _) -> offsets)
         .thenCompose(offsets -> {
           denied = unauthorized;
-          twoWay = held.isEnabled();
+          twoWay = twoWayLink.isEnabled();
           Set<String> groups = groupsOf(offsets);
           return owners
               .refresh()
@@ -231,14 +246,13 @@ public final class GroupSync {
               .thenApply(all -> {
                 Set<String> local = Set.copyOf(owners.localGroups());
                 List<GroupOffset> owned =
-                    all.stream()
-                        .filter(it ->
-                            !local.contains(it.group())
-                                && !twoWayGroups.views().contains(it.group()))
+                    twoWayLink.withoutViewProgress(all).stream()
+                        .filter(it -> !local.contains(it.group()))
                         .toList();
                 skipped.clear();
-                skipped.addAll(groups);
-                skipped.removeAll(groupsOf(owned));
+                groups.stream()
+                    .filter(it -> local.contains(it) || twoWayLink.isView(it))
+                    .forEach(skipped::add);
                 copied.keySet().retainAll(owned.stream().map(Key::new).collect(Collectors.toSet()));
                 return owned;
               });
@@ -246,15 +260,17 @@ public final class GroupSync {
   }
 
   private CompletableFuture<?> classify(Link link, List<GroupOffset> offsets, GroupSurvey survey) {
-    CompletableFuture<HeldOffsets.Groups> classified =
-        twoWay
-            ? new HeldOffsets(host, link).refresh(offsets, survey)
-            : completedFuture(HeldOffsets.Groups.NONE);
-    return classified.thenAccept(next -> {
-      copied.keySet().removeIf(key -> isHeld(key.group) != next.held().contains(key.group));
-      twoWayGroups = next;
-      regional.observe(link, survey, next.canSkip());
-    });
+    var twoWayLink = new TwoWayLink(host, link);
+    Set<String> groups = groupsOf(offsets);
+    return twoWayLink
+        .classify(groups, survey)
+        .thenCompose(next -> {
+          copied.keySet().removeIf(key -> isHeld(key.group) != next.held().contains(key.group));
+          twoWayGroups = next;
+          atSource = groups;
+          regional.observe(link, survey, next.canSkip());
+          return store(link, twoWayLink.outdatedCopies(offsets, survey));
+        });
   }
 
   private static Set<String> groupsOf(List<GroupOffset> offsets) {
@@ -293,8 +309,11 @@ public final class GroupSync {
   /// @return whether the offsets of all groups that the link owns were stored
   private CompletableFuture<Boolean> store(Link link, List<GroupOffset> all) {
     var owners = new GroupOwners(host, link);
+    var twoWayLink = new TwoWayLink(host, link);
     List<GroupOffset> offsets =
-        all.stream().filter(it -> owners.get(it.group()).isCopied()).toList();
+        twoWayLink.withoutViewProgress(all).stream()
+            .filter(it -> owners.get(it.group()).isCopied())
+            .toList();
     if (offsets.isEmpty()) {
       return completedFuture(true);
     }
@@ -317,7 +336,10 @@ public final class GroupSync {
                   .computeIfAbsent(
                       host.broker().groups().service().partitionFor(offset.group()),
                       _ -> new ArrayList<>())
-                  .add(within(log, offset));
+                  .add(
+                      within(
+                          log,
+                          twoWayLink.isView(offset.group()) ? fromStart(log, offset) : offset));
             }
           }
           return Requests.forAll(
@@ -332,6 +354,13 @@ public final class GroupSync {
                   counts.stream().mapToInt(Integer::intValue).sum() == offsets.size()
                       && offsets.stream().allMatch(it -> owners.get(it.group()).isCopied()));
         });
+  }
+
+  /// Offset 0 may be out of range, which would let the consumer reset to the end.
+  private static GroupOffset fromStart(LinkedPartitionStatus log, GroupOffset offset) {
+    return offset.offset() == 0 && log.startOffset() instanceof Long start
+        ? offset.resetTo(start)
+        : offset;
   }
 
   private GroupOffset within(LinkedPartitionStatus log, GroupOffset offset) {

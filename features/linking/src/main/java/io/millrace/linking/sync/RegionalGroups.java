@@ -8,7 +8,7 @@ import io.millrace.admin.link.LinkStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupSurvey;
-import io.millrace.linking.owner.HeldOffsets;
+import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
@@ -30,14 +30,23 @@ final class RegionalGroups {
   /// Workers leave a topic within this time after a switch.
   private static final long MOVE_NANOS = 30_000_000_000L;
 
+  /// Longer than an update of all held offsets takes.
+  private static final long OVERFLOW_NANOS = 120_000_000_000L;
+
   private static final int MAX_NAMES = 10;
 
   private final LinkHost host;
   private final Map<String, Long> onMirrorSinceNanos = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
+  private long overflowEndNanos = Long.MIN_VALUE;
 
   RegionalGroups(LinkHost host) {
     this.host = host;
+  }
+
+  /// The link has had no room for some held offsets.
+  void onOverflow() {
+    overflowEndNanos = host.nanos() + OVERFLOW_NANOS;
   }
 
   List<String> problems() {
@@ -46,7 +55,11 @@ final class RegionalGroups {
 
   void observe(Link link, GroupSurvey survey, Set<String> canSkip) {
     problems.clear();
-    var held = new HeldOffsets(host, link);
+    if (host.nanos() < overflowEndNanos) {
+      problems.add(
+          "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh.");
+    }
+
     if (link.isMesh()) {
       List<String> onMirror = ids(survey, group -> !group.assignedTopics().isEmpty());
       onMirrorSinceNanos.keySet().retainAll(Set.copyOf(onMirror));
@@ -60,21 +73,17 @@ final class RegionalGroups {
           "Subscribe by pattern, with a client.id that begins with "
               + LinkedTopic.WORKER_CLIENT_ID
               + ".");
-    } else if (held.isEnabled()) {
-      if (link.state() == LinkState.MIRRORING && !link.isFormerPrimary(host.image())) {
-        report(
-            ids(
-                survey,
-                group ->
-                    !group.copiedTopics().isEmpty()
-                        && (!link.prefix().isEmpty() || canSkip.contains(group.id()))),
-            LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
-            "If they read the mirrors in this cluster, use link mesh, and delete those offsets.");
-      }
-      if (held.isFull()) {
-        problems.add(
-            "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh.");
-      }
+    } else if (new TwoWayLink(host, link).isEnabled()
+        && link.state() == LinkState.MIRRORING
+        && !link.isFormerPrimary(host.image())) {
+      report(
+          ids(
+              survey,
+              group ->
+                  !group.copiedTopics().isEmpty()
+                      && (!link.prefix().isEmpty() || canSkip.contains(group.id()))),
+          LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
+          "If they read the mirrors in this cluster, use link mesh, and delete those offsets.");
     }
   }
 

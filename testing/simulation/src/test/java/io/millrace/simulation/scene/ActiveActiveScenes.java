@@ -46,9 +46,7 @@ public final class ActiveActiveScenes {
   }
 
   public static void twoPlainLinksMoveAWorkerWithItsTopicButNoView() {
-    var it =
-        new ActiveRegions(2, "eu", "us")
-            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    var it = new ActiveRegions(2, "eu", "us").plainLinks();
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
     for (Site site : List.of(eu, us)) {
@@ -70,7 +68,7 @@ public final class ActiveActiveScenes {
         .doesNotContainIgnoringCase("delete the group");
     it.move(FAILOVER, eu, us);
     assertThat(it.committed(us, "billing", eu)).isEqualTo(2);
-    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+    assertThat(it.committed(us, "search", eu)).isZero();
 
     it.admin(us).commit("billing", orders(eu), 3);
     it.admin(us).commit("search", orders(eu), 1);
@@ -82,9 +80,7 @@ public final class ActiveActiveScenes {
   }
 
   public static void mutualStandbysCopyOffsetsBeforeAndAfterASwitch() {
-    var it =
-        new ActiveRegions(2, "eu", "us")
-            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    var it = new ActiveRegions(2, "eu", "us").plainLinks();
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
     for (Site site : List.of(eu, us)) {
@@ -97,14 +93,7 @@ public final class ActiveActiveScenes {
     assertThat(it.committed(eu, "shop-us", us)).isEqualTo(2);
     assertThat(it.links(us).getFirst().problems()).isEmpty();
 
-    List.of(eu, us).forEach(home -> it.admin(eu).commit("both", orders(home), 3));
-    it.runSeconds(5);
-    assertThat(it.links(us).getFirst().problems().toString())
-        .contains(LinkStatus.CAN_SKIP, "both", "link mesh")
-        .doesNotContain("shop");
-    it.admin(eu).commit("both", orders(eu), 4);
     it.move(REVERSE, eu, us);
-    assertThat(it.committed(us, "both", eu)).isEqualTo(4);
 
     it.runSeconds(4);
     it.admin(us).commit("shop-eu", orders(eu), 4);
@@ -115,10 +104,48 @@ public final class ActiveActiveScenes {
     assertThat(it.committed(eu, "shop-us", us)).isEqualTo(2);
   }
 
+  public static void aViewThatStartsLateSkipsNothing() {
+    var it = new ActiveRegions(2, "eu", "us").plainLinks();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    List.of(eu, us).forEach(site -> site.produce(orders(site), "a", "b", "c"));
+    it.admin(eu).commit("search", orders(eu), 3);
+    it.await(() -> it.committed(us, "search", eu) == 3);
+    assertThat(it.startOffset(us, "search", eu)).as("a standby's consumer").isEqualTo(3);
+    assertThat(it.startOffset(us, "search", eu, us)).as("a view").isZero();
+
+    it.admin(eu).commit("search", orders(us), 3);
+    it.admin(eu).deleteRecords(orders(eu), 1);
+    it.runSeconds(6);
+    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+    assertThat(it.links(us).getFirst().problems()).isEmpty();
+    assertThat(it.links(us).getFirst().skipped()).singleElement().asString().contains("search");
+    it.clusters.isolate(eu);
+    it.move(FAILOVER, eu, us);
+    assertThat(it.committed(us, "search", eu)).as("the log start").isOne();
+  }
+
+  public static void aLinkIsOneWayAgainWhenItsOppositeIsDeleted() {
+    var it = new ActiveRegions(2, "eu", "us").plainLinks();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    List.of(eu, us).forEach(site -> site.produce(orders(site), "a", "b"));
+    List.of(eu, us).forEach(home -> it.admin(eu).commit("search", orders(home), 2));
+    it.runSeconds(3);
+    eu.apply(LinkOperations.PAUSE, new LinkName("us"));
+    it.runSeconds(3);
+    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+
+    eu.apply(LinkOperations.DELETE, new LinkName("us"));
+    it.await(() -> it.committed(us, "search", eu) == 2);
+    assertThat(it.startOffset(us, "search", eu, us)).isEqualTo(2);
+    it.move(REVERSE, eu, us);
+    it.runSeconds(3);
+    eu.apply(LinkOperations.DELETE, new LinkName("eu"));
+  }
+
   public static void twoPlainLinksDropOffsetsOnlyWithConsent() {
-    var it =
-        new ActiveRegions(2, "eu", "us")
-            .link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
+    var it = new ActiveRegions(2, "eu", "us").plainLinks();
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
     for (Site site : List.of(eu, us)) {
@@ -133,7 +160,7 @@ public final class ActiveActiveScenes {
     LinkPair.applyWithConsent(us, REVERSE, new LinkName("eu"), "loses-offsets");
     it.await(() -> it.owns(us, eu));
     assertThat(it.committed(us, "billing", eu)).isOne();
-    assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
+    assertThat(it.committed(us, "search", eu)).isZero();
     LinkPair.applyWithConsent(eu, LinkOperations.DELETE, new LinkName("us"), "loses-offsets");
   }
 

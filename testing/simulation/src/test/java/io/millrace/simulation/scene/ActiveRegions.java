@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -40,6 +41,10 @@ final class ActiveRegions {
   ActiveRegions mesh() {
     List<String> names = clusters.sites().stream().map(site -> site.name).toList();
     return link(home -> LinkSpec.inMesh(home, home, names, List.of("billing")));
+  }
+
+  ActiveRegions plainLinks() {
+    return link(home -> LinkSpec.of(home, home, List.of(home + ".*")));
   }
 
   ActiveRegions link(Function<String, LinkSpec> byHome) {
@@ -94,6 +99,30 @@ final class ActiveRegions {
             .mapToLong(topic -> topic.partitions().getFirst().committedOffset())
             .findFirst()
             .orElse(-1);
+  }
+
+  /// The offset in the first topic at which a consumer of these regions' topics would start.
+  long startOffset(Site site, String group, Site... homes) {
+    var request = new OffsetFetchRequestGroup().setGroupId(group);
+    for (Site home : homes) {
+      request
+          .topics()
+          .add(
+              new OffsetFetchRequestTopics()
+                  .setTopicId(site.topicId(orders(home).topic()))
+                  .setPartitionIndexes(List.of(0)));
+    }
+    var response =
+        (OffsetFetchResponseData)
+            site.send(new OffsetFetchRequestData().setGroups(List.of(request)));
+    return response
+        .groups()
+        .getFirst()
+        .topics()
+        .getFirst()
+        .partitions()
+        .getFirst()
+        .committedOffset();
   }
 
   /// Waits until all regions have the log of one owner, and no errors.

@@ -12,10 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// Makes Kafka's shard extensible from other packages, and reads its latest state.
 @NullMarked
 public abstract class GroupShardBridge extends GroupCoordinatorShard {
+  /// Changes the response to a request for named partitions, as consumers send it.
+  public interface OffsetFilter {
+    void apply(GroupShardBridge shard, OffsetFetchResponseGroup response);
+  }
+
   private final OffsetMetadataManager offsets;
   private final Map<String, Group> groups;
   private final Map<String, Map<String, Map<Integer, OffsetAndMetadata>>> offsetsByGroup;
   private final ProvisionalOffsets provisional;
+  private OffsetFilter filter = (_, _) -> {};
 
   /// Takes the place of a shard from Kafka's builder.
   protected GroupShardBridge(GroupCoordinatorShard built, LogContext logContext) {
@@ -45,6 +51,10 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     return groups.get(id);
   }
 
+  public final void setOffsetFilter(OffsetFilter filter) {
+    this.filter = filter;
+  }
+
   public final ProvisionalOffsets provisionalOffsets() {
     return provisional;
   }
@@ -53,6 +63,9 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
   public OffsetFetchResponseGroup fetchOffsets(OffsetFetchRequestGroup request, long epoch) {
     OffsetFetchResponseGroup response = super.fetchOffsets(request, epoch);
     provisional.fill(request.groupId(), response);
+    if (request.topics() != null) {
+      filter.apply(this, response);
+    }
     return response;
   }
 
