@@ -50,6 +50,7 @@ public final class RegionPlacer implements ReplicaPlacer {
 
   private final Random random;
   private final ReplicaPlacer kafka;
+  private final Successors successors = new Successors();
 
   public RegionPlacer(Random random) {
     this.random = random;
@@ -64,8 +65,9 @@ public final class RegionPlacer implements ReplicaPlacer {
     cluster.usableBrokers().forEachRemaining(broker -> brokers.add(new Candidate(broker)));
     if (ReplicaPeers.areLimited(brokers.size()) && spec.numReplicas() > 1) {
       List<UsableBroker> usable = brokers.stream().map(it -> it.broker).toList();
+      successors.onBrokers(usable);
       return new TopicAssignment(
-          new RingPlacer(usable, spec.numReplicas(), random)
+          new RingPlacer(usable, spec.numReplicas(), successors, random)
               .place(spec.numPartitions()).stream()
                   .map(replicas -> new PartitionAssignment(replicas, cluster))
                   .toList());

@@ -24,6 +24,7 @@ import org.apache.kafka.metadata.placement.UsableBroker;
 ///
 /// In each round, every unfenced broker leads one partition, and all prefer followers at the same
 /// offsets. With equal racks, a round therefore gives all brokers the same number of replicas.
+/// The offsets and the order of the followers keep the [Successors] even.
 final class RingPlacer {
   private static final int REACH = ReplicaPeers.MAX / 2;
   private static final double GOLDEN_SECTION = 0.382;
@@ -45,11 +46,13 @@ final class RingPlacer {
   }
 
   private final List<Member> ring;
+  private final boolean hasEqualRacks;
   private final int replicas;
+  private final Successors successors;
   private final Random random;
 
   /// @param brokers at least `replicas`, and one unfenced
-  RingPlacer(List<UsableBroker> brokers, int replicas, Random random) {
+  RingPlacer(List<UsableBroker> brokers, int replicas, Successors successors, Random random) {
     List<UsableBroker> byId =
         brokers.stream().sorted(Comparator.comparingInt(UsableBroker::id)).toList();
     List<UsableBroker> order =
@@ -59,24 +62,45 @@ final class RingPlacer {
                 .toList());
     this.ring =
         IntStream.range(0, order.size()).mapToObj(i -> new Member(order.get(i), i)).toList();
+    this.hasEqualRacks = group(byId, RingPlacer::rack).stream().map(List::size).distinct().count() == 1;
     this.replicas = replicas;
+    this.successors = successors;
     this.random = random;
   }
 
   /// The replicas of each partition, starting with its leader.
   List<List<Integer>> place(int partitions) {
     List<Member> leaders = leaders();
-    List<Integer> rankByOffset = new ArrayList<>(IntStream.range(0, ring.size()).boxed().toList());
+    for (int i = 0; i < partitions; i++) {
+      successors.addLeader(leaders.get(i % leaders.size()).broker);
+    }
+    int[] rankByOffset = {};
     List<List<Integer>> placed = new ArrayList<>();
     for (int i = 0; i < partitions; i++) {
       if (i % leaders.size() == 0) {
-        Collections.shuffle(rankByOffset, random);
+        rankByOffset = rankOffsets(leaders.subList(0, Math.min(leaders.size(), partitions - i)));
         ring.forEach(member -> member.followedBeforeRound = member.follows);
       }
       int quota = (i / leaders.size() + 1) * (replicas - 1);
       placed.add(choose(leaders.get(i % leaders.size()), rankByOffset, quota));
     }
     return placed;
+  }
+
+  /// Offsets at which the round's leaders have few successors rank first. Ties are random.
+  private int[] rankOffsets(List<Member> leaders) {
+    long[] takeovers = new long[ring.size()];
+    for (Member leader : leaders) {
+      ring.forEach(it -> takeovers[offset(leader, it)] += successors.count(leader.broker, it.broker));
+    }
+    List<Integer> offsets = new ArrayList<>(IntStream.range(0, ring.size()).boxed().toList());
+    Collections.shuffle(offsets, random);
+    offsets.sort(Comparator.comparingLong(offset -> takeovers[offset]));
+    int[] ranks = new int[ring.size()];
+    for (int rank = 0; rank < ranks.length; rank++) {
+      ranks[offsets.get(rank)] = rank;
+    }
+    return ranks;
   }
 
   /// In an order that spreads even a few partitions around the ring and over the racks.
@@ -95,21 +119,30 @@ final class RingPlacer {
   }
 
   /// @param quota the followers that each broker has after this round, if all get the same
-  private List<Integer> choose(Member leader, List<Integer> rankByOffset, int quota) {
+  private List<Integer> choose(Member leader, int[] rankByOffset, int quota) {
     List<Member> chosen = new ArrayList<>(List.of(leader));
     Comparator<Member> bestFirst =
         Comparator.comparingInt((Member it) -> sharing(chosen, it, member -> member.region))
             .thenComparingInt(it -> sharing(chosen, it, member -> member.rack))
             .thenComparing(it -> it.broker.fenced())
             .thenComparingInt(it -> Math.max(REACH, furthest(chosen, it)))
+            // Among unequal racks, an offset leads to different racks, and cannot even them out.
+            .thenComparingInt(it -> hasEqualRacks || chosen.size() > 1 ? 0 : successors.count(leader.broker, it.broker))
             .thenComparingInt(it -> Math.max(quota - 1, it.follows))
             .thenComparingInt(it -> it.followedBeforeRound)
-            .thenComparingInt(it -> rankByOffset.get(offset(leader, it)));
+            .thenComparingInt(it -> rankByOffset[offset(leader, it)]);
     while (chosen.size() < replicas) {
       Member next = ring.stream().filter(it -> !chosen.contains(it)).min(bestFirst).orElseThrow();
       next.follows++;
       chosen.add(next);
     }
+    chosen
+        .subList(1, replicas)
+        .sort(
+            Comparator.comparing((Member it) -> it.region.equals(leader.region))
+                .thenComparing(it -> it.rack.equals(leader.rack))
+                .thenComparingInt(it -> successors.count(leader.broker, it.broker)));
+    successors.add(leader.broker, chosen.get(1).broker);
     return chosen.stream().map(member -> member.broker.id()).toList();
   }
 

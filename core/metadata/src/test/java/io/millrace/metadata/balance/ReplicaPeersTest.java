@@ -1,5 +1,8 @@
 package io.millrace.metadata.balance;
 
+import java.util.function.Function;
+import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
+import org.apache.kafka.metadata.placement.ReplicaPlacer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.balance.Layout.Role;
@@ -95,6 +98,43 @@ class ReplicaPeersTest {
       IntSummaryStatistics held = held(placed, size, id -> cluster.rack(id).equals(rack));
       assertThat((double) held.getMax()).as(rack).isLessThan(1.15 * held.getAverage());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"31, a b c", "12, a b c", "10, a b c", "14, a b c", "12, a b", "21, a b", "31, a b c d", "24, a a b c", "20, a b c d e f g h i j"})
+  void aLostRackLeavesTheBusiestBrokerNoMoreLeadersThanInKafka(int size, String racks) {
+    Cluster cluster = new Cluster(size, racks);
+    for (short factor = 2; factor <= 3; factor++) {
+      for (int partitions : List.of(1, 12, size, 10 * size)) {
+        var topic = new PlacementSpec(0, partitions, factor);
+        assertThat(mostLeadersWithoutARack(RegionPlacer::new, cluster, topic))
+            .as("%d replicas, topics of %d partitions", factor, partitions)
+            .isLessThanOrEqualTo(mostLeadersWithoutARack(StripedReplicaPlacer::new, cluster, topic));
+      }
+    }
+  }
+
+  /// The sum over two seeds, with about 10 partitions per broker.
+  private static int mostLeadersWithoutARack(Function<Random, ReplicaPlacer> placers, Cluster cluster, PlacementSpec topic) {
+    List<String> racks = IntStream.range(0, cluster.size()).mapToObj(cluster::rack).toList();
+    int sum = 0;
+    for (int seed = 0; seed < 2; seed++) {
+      ReplicaPlacer placer = placers.apply(new Random(seed));
+      List<PartitionAssignment> placed = new ArrayList<>();
+      while (placed.size() < 10 * cluster.size()) {
+        placed.addAll(placer.place(topic, cluster).assignments());
+      }
+      int most = 0;
+      for (String lost : Set.copyOf(racks)) {
+        int[] leaders = new int[cluster.size()];
+        for (PartitionAssignment partition : placed) {
+          int leader = partition.replicas().stream().filter(id -> !racks.get(id).equals(lost)).findFirst().orElseThrow();
+          most = Math.max(most, ++leaders[leader]);
+        }
+      }
+      sum += most;
+    }
+    return sum;
   }
 
   @Test
