@@ -192,7 +192,7 @@ final class ClusterRows {
 
   static List<RowSpec> sizing() {
     return SizingRow.all()
-        .map(row -> cluster(row.name(), row.runner()).titled(row.title()))
+        .map(row -> row.with(ALONE, SEQUENTIAL, BY_NAME, PRINTS_RUNS))
         .toList();
   }
 

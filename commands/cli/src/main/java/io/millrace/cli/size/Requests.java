@@ -1,5 +1,6 @@
 package io.millrace.cli.size;
 
+import io.millrace.admin.sizing.RequestRates;
 import io.millrace.admin.sizing.CpuLoad;
 import io.millrace.metadata.balance.ReplicaPeers;
 
@@ -10,10 +11,8 @@ import io.millrace.metadata.balance.ReplicaPeers;
 /// @param replicas online replicas per partition, on average
 /// @param nodes online nodes
 record Requests(Workload workload, long partitions, double replicas, double nodes) {
-  /// The least time between two fetches of one connection.
-  private static final double ROUND_TRIP_SECONDS = 0.0005;
-
-  CpuLoad cpuLoad() {
+  CpuLoad cpuLoad(double coresPerNode) {
+    var rates = new RequestRates(nodes, partitions, producePerSecond(), batchesPerRequest());
     return new CpuLoad(
         workload.bytesPerSecond() / 1e9,
         producePerSecond(),
@@ -21,8 +20,8 @@ record Requests(Workload workload, long partitions, double replicas, double node
         replicas,
         workload.readers,
         workload.tls,
-        followerFetchesPerSecond(),
-        consumerFetchesPerSecond());
+        workload.producers == null ? producePerSecond() * (replicas - 1) : rates.framesPerSecond(workload.producers, replicas, coresPerNode),
+        workload.readers * (workload.consumers == null ? producePerSecond() : rates.fetchesPerSecond(workload.membersPerGroup())));
   }
 
   /// A producer's request has its first message, and those for the same leader during its linger.
@@ -47,29 +46,6 @@ record Requests(Workload workload, long partitions, double replicas, double node
 
   private double producePerSecond() {
     return workload.messagesPerSecond / messagesPerRequest();
-  }
-
-  private double followerFetchesPerSecond() {
-    double appends = producePerSecond() * (replicas - 1);
-    return workload.producers == null || replicas <= 1
-        ? appends
-        : fetches(appends, nodes * Math.clamp(nodes - 1, 1, ReplicaPeers.MAX));
-  }
-
-  private double consumerFetchesPerSecond() {
-    if (workload.consumers == null || workload.readers == 0) {
-      return producePerSecond() * workload.readers;
-    }
-    double members = workload.membersPerGroup();
-    double appends = producePerSecond() * Math.min(batchesPerRequest(), members) * workload.readers;
-    return fetches(appends, members * workload.readers * Math.min(nodes, partitions / members));
-  }
-
-  /// Each connection has one fetch at a time. It returns the appends of one round trip, and waits
-  /// for the next append if there were none. Appends arrive at random.
-  private static double fetches(double appendsPerSecond, double connections) {
-    double perRoundTrip = appendsPerSecond / connections * ROUND_TRIP_SECONDS;
-    return appendsPerSecond / (perRoundTrip + Math.exp(-perRoundTrip));
   }
 
   private double leaders() {

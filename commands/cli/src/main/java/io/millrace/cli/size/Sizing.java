@@ -109,7 +109,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
 
   private Demand demand(double onlineShare) {
     return new Demand(
-        workload, partitions, workload.replicas * onlineShare, nodes * onlineShare, tiered);
+        workload, hardware, partitions, workload.replicas * onlineShare, nodes * onlineShare, tiered);
   }
 
   double utilization(Resource resource) {
@@ -130,13 +130,22 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
     return tiered ? workload.retainedBytes() : 0;
   }
 
-  /// Producers write to a leader in any zone. Consumers read in their zone if it has a replica.
+  /// Producers write to a leader in any zone. Rack-aware consumers read in their zone if it has a replica.
   double crossZoneBytesPerSecond() {
+    return crossZoneBytesPerSecond(workload.replicas);
+  }
+
+  private double crossZoneBytesPerSecond(int readableReplicas) {
     double zones = hardware.zones;
     double producers = 1 - 1 / zones;
     double followers = workload.replicas - Math.max(1, workload.replicas / zones);
-    double consumers = workload.readers * Math.max(0, 1 - workload.replicas / zones);
+    double consumers = workload.readers * Math.max(0, 1 - readableReplicas / zones);
     return workload.bytesPerSecond() * (producers + followers + consumers);
+  }
+
+  /// Consumers without `client.rack` read only from leaders.
+  double crossZoneBytesPerSecondWithoutClientRack() {
+    return crossZoneBytesPerSecond(1);
   }
 
   /// The time to copy a lost node's data with the bandwidth that the workload leaves.

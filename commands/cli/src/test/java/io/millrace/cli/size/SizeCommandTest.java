@@ -1,5 +1,7 @@
 package io.millrace.cli.size;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.admin.sizing.CpuTerm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -54,12 +56,11 @@ class SizeCommandTest {
   }
 
   @Test
-  void eachFurtherBatchOfARequestCostsCpuOnEveryReplica() throws IOException {
-    double onOneReplica = cores(1, 5) - cores(1, 1);
+  void eachFurtherBatchOfARequestCostsCpuOnEveryReplicaAndReader() throws IOException {
+    double perBatch = 3 * CpuTerm.APPEND.cpuSeconds() + 2 * CpuTerm.READ.cpuSeconds();
 
-    assertThat(onOneReplica).isPositive();
-    assertThat(cores(3, 9) - cores(3, 1)).isCloseTo(3 * 2 * onOneReplica, withinPercentage(0.01));
-    assertThat(cores(3, 200)).as("a request has 16.4 messages").isEqualTo(cores(3, 17));
+    assertThat(cores(9) - cores(1)).isCloseTo(1e9 / 16_384 * 8 * perBatch, withinPercentage(0.01));
+    assertThat(cores(200)).as("a request has 16.4 messages").isEqualTo(cores(17));
   }
 
   @Test
@@ -74,7 +75,7 @@ class SizeCommandTest {
     assertThat(few.path("messages_per_request").asDouble())
         .isCloseTo(1 + 2_500.0 / 78, withinPercentage(0.01));
     assertThat(many.at("/resources/cpu/total").asDouble())
-        .isGreaterThan(3 * few.at("/resources/cpu/total").asDouble());
+        .isGreaterThan(few.at("/resources/cpu/total").asDouble());
     assertThat(untiered("--producers 2 --linger-ms 0").path("messages_per_request").asDouble())
         .isOne();
   }
@@ -97,6 +98,15 @@ class SizeCommandTest {
     assertThat(sizing.at("/resources/producer_state/total").asDouble())
         .isEqualTo(1e5 * sizing.path("partitions").asInt() * 3 * ProducerBudget.ENTRY_BYTES);
     assertThat(untiered("").path("resources").has("producer_state")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, 0", "3, 2.6667e9, 4e9", "4, 3.25e9, 4.25e9"})
+  void consumersWithoutARackReadAcrossZones(int zones, double with, double without) throws IOException {
+    JsonNode sizing = untiered("--zones " + zones);
+
+    assertThat(sizing.get("cross_zone_bytes_per_second").asDouble()).isCloseTo(with, withinPercentage(0.01));
+    assertThat(sizing.get("cross_zone_bytes_per_second_without_client_rack").asDouble()).isCloseTo(without, withinPercentage(0.01));
   }
 
   @Test
@@ -137,18 +147,25 @@ class SizeCommandTest {
   }
 
   @Test
-  void theManualShowsTheCurrentOutput() throws IOException {
+  void theManualShowsTheCurrentOutputAndFit() throws IOException {
+    String out = size("--producers 5000 --consumers 5000 --tls").out();
+
+    assertManualHas("text", out.substring(0, out.indexOf('\n', out.indexOf("With tiering"))) + "\n  …\n");
+    assertManualHas("properties", CpuTerm.shippedFit());
+  }
+
+  private static void assertManualHas(String language, String text) throws IOException {
     Path manual = Path.of("../../docs/operate/sizing.md");
-    String block = "```text\n" + size("--producers 5000 --consumers 5000 --tls").out() + "```";
+    String block = "```" + language + "\n" + text + "```";
     if (Boolean.getBoolean("reference.update")) {
-      Files.writeString(manual, Files.readString(manual).replaceFirst("(?s)```text.*?```", block));
+      Files.writeString(manual, Files.readString(manual).replaceFirst("(?s)```" + language + ".*?```", block));
     }
 
     assertThat(Files.readString(manual)).as("-Dreference.update=true updates it").contains(block);
   }
 
-  private static double cores(int replicas, int partitionsPerRequest) throws IOException {
-    return untiered("--replicas " + replicas + " --partitions-per-request " + partitionsPerRequest)
+  private static double cores(int partitionsPerRequest) throws IOException {
+    return untiered("--partitions-per-request " + partitionsPerRequest)
         .at("/resources/cpu/total")
         .asDouble();
   }

@@ -16,40 +16,18 @@ public record CpuLoad(
     double replicas,
     int readers,
     boolean tls,
-    double followerFetchesPerSecond,
+    double framesPerSecond,
     double consumerFetchesPerSecond) {
-
-  /// Each follower and group fetches the records of each produce request alone.
-  public CpuLoad(
-      double gbPerSecond,
-      double requestsPerSecond,
-      double batchesPerRequest,
-      double replicas,
-      int readers,
-      boolean tls) {
-    this(
-        gbPerSecond,
-        requestsPerSecond,
-        batchesPerRequest,
-        replicas,
-        readers,
-        tls,
-        requestsPerSecond * (replicas - 1),
-        requestsPerSecond * readers);
-  }
 
   /// The units of a term that the whole cluster handles per second.
   public double quantity(CpuTerm term) {
     double followers = replicas - 1;
     double fetchers = followers + readers;
     return switch (term) {
-      // A follower's fetch costs CPU at both ends.
-      case REQUEST -> requestsPerSecond + 2 * followerFetchesPerSecond + consumerFetchesPerSecond;
-      // Where a fetch combines produce requests, their first batches become further ones.
-      case FURTHER_BATCH ->
-          requestsPerSecond * (batchesPerRequest - 1) * replicas
-              + (requestsPerSecond * followers - followerFetchesPerSecond)
-              + Math.max(0, requestsPerSecond * readers - consumerFetchesPerSecond);
+      // A replication frame costs CPU at both ends.
+      case REQUEST -> requestsPerSecond + 2 * framesPerSecond + consumerFetchesPerSecond;
+      case APPEND -> requestsPerSecond * batchesPerRequest * replicas;
+      case READ -> requestsPerSecond * batchesPerRequest * readers;
       case GB_WRITTEN -> gbPerSecond * replicas;
       case GB_SENT -> gbPerSecond * fetchers;
       case TLS_REQUEST -> tls ? quantity(CpuTerm.REQUEST) : 0;

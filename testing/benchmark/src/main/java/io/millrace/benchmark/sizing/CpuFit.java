@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 final class CpuFit {
   private static final int SWEEPS = 20_000;
 
-  /// Writing and sending keep their costs from the bulk rows. At the rates of Java clients on the
-  /// same machine, they are smaller than the noise.
+  /// Sending keeps its cost from the row `fetch`: in these loads it is smaller than the noise.
   private static final Set<CpuTerm> FITTED =
-      EnumSet.complementOf(EnumSet.of(CpuTerm.GB_WRITTEN, CpuTerm.GB_SENT));
+      EnumSet.complementOf(EnumSet.of(CpuTerm.GB_SENT));
 
   private final double[] costs =
       Stream.of(CpuTerm.values()).mapToDouble(CpuTerm::cpuSeconds).toArray();

@@ -1,25 +1,57 @@
 package io.millrace.benchmark.sizing;
 
-import io.millrace.benchmark.keyed.KeyedLoad;
+import io.millrace.toolkit.load.client.LoadShape;
+import io.millrace.admin.sizing.RequestRates;
+import io.millrace.admin.sizing.CpuLoad;
 import java.util.Locale;
 
 /// The rows `size-fit-*`, which vary the model's terms separately, and `size-check-*`, which take
-/// no part in the fit.
+/// no part in the fit. Those with one transport are consecutive, and the first of them warms up the
+/// replication path too.
 public enum SizingLoad {
-  FIT_REQUESTS(new KeyedLoad(3_000, 100, 3, 3, 1, 3, false)),
-  FIT_BATCHES(new KeyedLoad(8_000, 100, 200, 3, 1, 1, false)),
-  FIT_WRITES(new KeyedLoad(8_000, 4_000, 12, 3, 1, 1, false)),
-  FIT_READS(new KeyedLoad(8_000, 4_000, 12, 1, 4, 1, false)),
-  FIT_TLS(new KeyedLoad(8_000, 4_000, 12, 1, 1, 1, true)),
-  FIT_FOLLOWER_TLS(new KeyedLoad(5_000, 4_000, 12, 3, 1, 1, true)),
-  FIT_SMALL_TLS(new KeyedLoad(4_000, 500, 60, 3, 1, 1, true)),
-  CHECK_PRODUCTION(KeyedLoad.PRODUCTION),
-  CHECK_TWO_REPLICAS(new KeyedLoad(10_000, 2_000, 48, 2, 3, 1, false));
+  FIT_BATCHES(400, 100, 3, 1, false),
+  FIT_FRAMES(10, 100, 3, 1, false),
+  FIT_WRITES(400, 10_000, 3, 1, false),
+  FIT_REQUESTS(400, 100, 1, 1, false),
+  FIT_READS(400, 100, 1, 4, false),
+  CHECK_TWO_REPLICAS(300, 2_000, 2, 3, false),
+  FIT_SMALL_TLS(200, 100, 3, 1, true),
+  FIT_FOLLOWER_TLS(100, 10_000, 3, 1, true),
+  FIT_TLS(100, 4_000, 1, 1, true),
+  /// The records, readers and transport of the manual's example.
+  CHECK_PRODUCTION(200, 1_000, 3, 2, true);
 
-  final KeyedLoad load;
+  static final int NODES = 3;
+  private static final int PARTITIONS = 60;
 
-  SizingLoad(KeyedLoad load) {
-    this.load = load;
+  private final int producers;
+  private final int recordBytes;
+  private final int readers;
+  final int replicas;
+  final boolean tls;
+
+  SizingLoad(int producers, int recordBytes, int replicas, int readers, boolean tls) {
+    this.producers = producers;
+    this.recordBytes = recordBytes;
+    this.replicas = replicas;
+    this.readers = readers;
+    this.tls = tls;
+  }
+
+  LoadShape shape() {
+    return new LoadShape(producers, readers * PARTITIONS, PARTITIONS, recordBytes);
+  }
+
+  String title() {
+    return "three nodes, %s: %s x %d replicas".formatted(tls ? "TLS" : "no TLS", shape().description(), replicas);
+  }
+
+  /// Predicts the frames and fetches as `millrace size` does, so a check covers that too.
+  CpuLoad at(double rate) {
+    var rates = new RequestRates(NODES, PARTITIONS, rate, 1);
+    return new CpuLoad(rate * recordBytes / 1e9, rate, 1, replicas, readers, tls,
+        rates.framesPerSecond(producers, replicas, Runtime.getRuntime().availableProcessors()),
+        readers * rates.fetchesPerSecond(PARTITIONS));
   }
 
   public String rowName() {

@@ -2,7 +2,6 @@ package io.millrace.benchmark.sizing;
 
 import io.millrace.admin.sizing.CpuLoad;
 import io.millrace.admin.sizing.CpuTerm;
-import io.millrace.benchmark.keyed.KeyedLoad;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.RunLog;
@@ -43,10 +42,17 @@ public final class SizingReport {
       return text + "\nA new fit needs a result in every size-fit row.\n";
     }
     var fit = new CpuFit(fitted.stream().map(samples::get).toList());
-    text.append("\nA new fit, as constants for `CpuTerm`:\n\n");
+    text.append("\nA new fit, as `cpu-costs.properties`:\n\n```properties\n");
     for (CpuTerm term : CpuTerm.values()) {
-      text.append(String.format(Locale.ROOT, "    %s(%.3g)\n", term, fit.cpuSeconds(term)));
+      text.append(term.property(fit.cpuSeconds(term))).append('\n');
     }
+    text.append("fit.machine=").append(report.conditions().get("machine")).append('\n');
+    samples.forEach((load, sample) -> {
+      if (!load.isFitted()) {
+        text.append(String.format(Locale.ROOT, "error.%s=%+d%%\n", sample.row(), errorPercent(sample, fit::cores)));
+      }
+    });
+    text.append("```\n");
     appendErrors(samples.values(), fit::cores, text);
     return text.toString();
   }
@@ -54,21 +60,13 @@ public final class SizingReport {
   /// Excludes any remaining JIT compilation, which a long-running node does not have.
   private static Sample sample(SizingLoad row, RunLog log) {
     double rate = log.figure(Metric.RECORDS_PER_SECOND).orElseThrow();
-    double perRequest = log.figure(Metric.RECORDS_PER_REQUEST).orElseThrow();
-    double batches = Math.max(1, perRequest / log.figure(Metric.RECORDS_PER_BATCH).orElseThrow());
     double cores = log.figure(Metric.CPU_PERCENT).orElseThrow() / 100;
     double compilation = log.figure(Metric.JIT_PERCENT).orElseThrow() / 100;
-    KeyedLoad load = row.load;
-    return new Sample(
-        row.rowName(),
-        new CpuLoad(
-            rate * load.recordBytes() / 1e9,
-            rate / perRequest,
-            batches,
-            load.replicas(),
-            load.groups(),
-            load.tls()),
-        cores * (1 - compilation));
+    return new Sample(row.rowName(), row.at(rate), cores * (1 - compilation));
+  }
+
+  private static long errorPercent(Sample sample, ToDoubleFunction<CpuLoad> model) {
+    return Math.round(100 * (model.applyAsDouble(sample.load()) / sample.cores() - 1));
   }
 
   private static void appendErrors(
@@ -83,7 +81,7 @@ public final class SizingReport {
               sample.row(),
               sample.cores(),
               predicted,
-              Math.round(100 * (predicted / sample.cores() - 1))));
+              errorPercent(sample, model)));
     }
   }
 }

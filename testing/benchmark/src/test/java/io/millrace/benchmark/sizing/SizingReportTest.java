@@ -1,9 +1,9 @@
 package io.millrace.benchmark.sizing;
 
+import io.millrace.admin.sizing.CpuTerm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.sizing.CpuLoad;
-import io.millrace.benchmark.keyed.KeyedLoad;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.report.Report;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SizingReportTest {
-  private static final double[] COSTS = {30e-6, 5e-6, 1.26, 0.37, 20e-6, 1.5};
+  private static final double[] COSTS = {30e-6, 5e-6, 2e-6, 1.1, CpuTerm.GB_SENT.cpuSeconds(), 20e-6, 1.5};
 
   @Test
   void theFitRecoversKnownCostsAndIgnoresTheCheckRows() {
@@ -23,10 +23,7 @@ class SizingReportTest {
 
     assertThat(text.substring(text.indexOf("A new fit")))
         .contains(
-            "REQUEST(3.00e-05)",
-            "FURTHER_BATCH(5.00e-06)",
-            "TLS_REQUEST(2.00e-05)",
-            "GB_OF_TLS(1.50)")
+            "cost.request.us=30.00", "cost.append.us=5.00", "cost.read.us=2.00", "cost.write.s.per.gb=1.10", "cost.tls.request.us=20.00", "cost.tls.s.per.gb=1.50", "error.size-check-production=-50%")
         .containsPattern("size-check-production.* -50 %");
   }
 
@@ -35,18 +32,18 @@ class SizingReportTest {
     String text =
         report(
             Stream.of(SizingLoad.values())
-                .map(load -> row(load, load == SizingLoad.FIT_TLS ? 0.2 : 1)));
+                .map(load -> row(load, load == SizingLoad.FIT_FOLLOWER_TLS ? 0.2 : 1)));
 
     assertThat(text.substring(text.indexOf("A new fit")))
-        .contains("GB_OF_TLS(0.00)")
-        .doesNotContain("(-");
+        .contains("cost.tls.s.per.gb=0.00")
+        .doesNotContainPattern("cost.*=-");
   }
 
   @Test
   void aMissingRowPreventsTheFit() {
     assertThat(report(Stream.of(SizingLoad.values()).skip(1).map(load -> row(load, 1))))
         .contains("size-check-production", "needs a result")
-        .doesNotContain("REQUEST(");
+        .doesNotContain("cost.");
   }
 
   private static String report(Stream<Report.Row> rows) {
@@ -55,29 +52,14 @@ class SizingReportTest {
 
   /// A row that costs `factor` times [#COSTS].
   private static Report.Row row(SizingLoad row, double factor) {
-    KeyedLoad load = row.load;
-    double rate = load.rate();
-    double requests = 600 * load.clients();
-    double batches = Math.min(rate / requests, load.partitions() / 3.0);
-    double cores =
-        new CpuLoad(
-                rate * load.recordBytes() / 1e9,
-                requests,
-                batches,
-                load.replicas(),
-                load.groups(),
-                load.tls())
-            .cores(term -> COSTS[term.ordinal()]);
+    double rate = 20_000;
+    double cores = row.at(rate).cores(term -> COSTS[term.ordinal()]);
     var log = new RunLog(0.1);
     log.add(
         new Measurement(
             Map.of(
                 Metric.RECORDS_PER_SECOND,
                 rate,
-                Metric.RECORDS_PER_REQUEST,
-                rate / requests,
-                Metric.RECORDS_PER_BATCH,
-                rate / requests / batches,
                 Metric.CPU_PERCENT,
                 100 * factor * cores,
                 Metric.JIT_PERCENT,
