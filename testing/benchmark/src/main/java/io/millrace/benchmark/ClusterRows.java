@@ -191,9 +191,7 @@ final class ClusterRows {
   }
 
   static List<RowSpec> sizing() {
-    return SizingRow.all()
-        .map(row -> row.with(ALONE, SEQUENTIAL, BY_NAME, PRINTS_RUNS))
-        .toList();
+    return SizingRow.all().map(row -> row.with(ALONE, SEQUENTIAL, BY_NAME, PRINTS_RUNS)).toList();
   }
 
   private static RowSpec cluster(String name, Row runner, Trait... traits) {

@@ -8,7 +8,13 @@ import io.millrace.log.budget.ProducerBudget;
 ///
 /// @param replicas online replicas per partition, on average
 /// @param nodes online nodes
-record Demand(Workload workload, Hardware hardware, long partitions, double replicas, double nodes, boolean tiered) {
+record Demand(
+    Workload workload,
+    Hardware hardware,
+    long partitions,
+    double replicas,
+    double nodes,
+    boolean tiered) {
   private static final double CPU_SECONDS_PER_GB_UPLOADED = 5.6;
 
   private static final double BYTES_PER_REPLICA = 6_200;

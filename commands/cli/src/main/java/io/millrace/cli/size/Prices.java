@@ -18,7 +18,10 @@ final class Prices {
   @Option(names = "--store-price", paramLabel = "N", description = "Per TB and month.")
   @Nullable Double store;
 
-  @Option(names = "--transfer-price", paramLabel = "N", description = "Per GB between zones, with rack-aware consumers.")
+  @Option(
+      names = "--transfer-price",
+      paramLabel = "N",
+      description = "Per GB between zones, with rack-aware consumers.")
   @Nullable Double transfer;
 
   /// The monthly cost of each item that has a price, and the total if all used items have one.

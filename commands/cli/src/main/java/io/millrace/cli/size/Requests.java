@@ -1,8 +1,7 @@
 package io.millrace.cli.size;
 
-import io.millrace.admin.sizing.RequestRates;
 import io.millrace.admin.sizing.CpuLoad;
-import io.millrace.metadata.balance.ReplicaPeers;
+import io.millrace.admin.sizing.RequestRates;
 
 /// The requests that a workload causes. More clients and more nodes make each request smaller.
 ///
@@ -20,8 +19,13 @@ record Requests(Workload workload, long partitions, double replicas, double node
         replicas,
         workload.readers,
         workload.tls,
-        workload.producers == null ? producePerSecond() * (replicas - 1) : rates.framesPerSecond(workload.producers, replicas, coresPerNode),
-        workload.readers * (workload.consumers == null ? producePerSecond() : rates.fetchesPerSecond(workload.membersPerGroup())));
+        workload.producers == null
+            ? producePerSecond() * (replicas - 1)
+            : rates.framesPerSecond(workload.producers, replicas, coresPerNode),
+        workload.readers
+            * (workload.consumers == null
+                ? producePerSecond()
+                : rates.fetchesPerSecond(workload.membersPerGroup())));
   }
 
   /// A producer's request has its first message, and those for the same leader during its linger.

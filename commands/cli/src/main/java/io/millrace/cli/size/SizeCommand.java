@@ -112,7 +112,10 @@ public final class SizeCommand implements Callable<Integer> {
     if (sizing.tiered()) {
       line("  object store: %s", ByteCount.text((long) sizing.storeBytes()));
     }
-    line("  between zones: %s/s with rack-aware consumers, %s/s without", ByteCount.text((long) sizing.crossZoneBytesPerSecond()), ByteCount.text((long) sizing.crossZoneBytesPerSecondWithoutClientRack()));
+    line(
+        "  between zones: %s/s with rack-aware consumers, %s/s without",
+        ByteCount.text((long) sizing.crossZoneBytesPerSecond()),
+        ByteCount.text((long) sizing.crossZoneBytesPerSecondWithoutClientRack()));
     if (workload.replicas > 1) {
       line("  rebuilding a node: %s", Durations.rounded((long) (sizing.rebuildSeconds() * 1_000)));
     }
@@ -148,7 +151,8 @@ public final class SizeCommand implements Callable<Integer> {
             "messages_per_request", sizing.messagesPerRequest(),
             "store_bytes", sizing.storeBytes(),
             "cross_zone_bytes_per_second", sizing.crossZoneBytesPerSecond(),
-            "cross_zone_bytes_per_second_without_client_rack", sizing.crossZoneBytesPerSecondWithoutClientRack(),
+            "cross_zone_bytes_per_second_without_client_rack",
+                sizing.crossZoneBytesPerSecondWithoutClientRack(),
             "monthly_cost", prices.monthly(sizing));
     if (workload.replicas > 1) {
       result.put("rebuild_seconds", sizing.rebuildSeconds());

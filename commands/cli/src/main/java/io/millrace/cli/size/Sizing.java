@@ -109,7 +109,12 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
 
   private Demand demand(double onlineShare) {
     return new Demand(
-        workload, hardware, partitions, workload.replicas * onlineShare, nodes * onlineShare, tiered);
+        workload,
+        hardware,
+        partitions,
+        workload.replicas * onlineShare,
+        nodes * onlineShare,
+        tiered);
   }
 
   double utilization(Resource resource) {
@@ -130,7 +135,8 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
     return tiered ? workload.retainedBytes() : 0;
   }
 
-  /// Producers write to a leader in any zone. Rack-aware consumers read in their zone if it has a replica.
+  /// Producers write to a leader in any zone. Rack-aware consumers read in their zone if it has a
+  /// replica.
   double crossZoneBytesPerSecond() {
     return crossZoneBytesPerSecond(workload.replicas);
   }

@@ -1,12 +1,11 @@
 package io.millrace.cli.size;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.millrace.admin.sizing.CpuTerm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.admin.sizing.CpuTerm;
 import io.millrace.cli.CommandRun;
 import io.millrace.log.budget.ProducerBudget;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SizeCommandTest {
@@ -102,11 +102,14 @@ class SizeCommandTest {
 
   @ParameterizedTest
   @CsvSource({"1, 0, 0", "3, 2.6667e9, 4e9", "4, 3.25e9, 4.25e9"})
-  void consumersWithoutARackReadAcrossZones(int zones, double with, double without) throws IOException {
+  void consumersWithoutARackReadAcrossZones(int zones, double with, double without)
+      throws IOException {
     JsonNode sizing = untiered("--zones " + zones);
 
-    assertThat(sizing.get("cross_zone_bytes_per_second").asDouble()).isCloseTo(with, withinPercentage(0.01));
-    assertThat(sizing.get("cross_zone_bytes_per_second_without_client_rack").asDouble()).isCloseTo(without, withinPercentage(0.01));
+    assertThat(sizing.get("cross_zone_bytes_per_second").asDouble())
+        .isCloseTo(with, withinPercentage(0.01));
+    assertThat(sizing.get("cross_zone_bytes_per_second_without_client_rack").asDouble())
+        .isCloseTo(without, withinPercentage(0.01));
   }
 
   @Test
@@ -150,7 +153,8 @@ class SizeCommandTest {
   void theManualShowsTheCurrentOutputAndFit() throws IOException {
     String out = size("--producers 5000 --consumers 5000 --tls").out();
 
-    assertManualHas("text", out.substring(0, out.indexOf('\n', out.indexOf("With tiering"))) + "\n  …\n");
+    assertManualHas(
+        "text", out.substring(0, out.indexOf('\n', out.indexOf("With tiering"))) + "\n  …\n");
     assertManualHas("properties", CpuTerm.shippedFit());
   }
 
@@ -158,7 +162,8 @@ class SizeCommandTest {
     Path manual = Path.of("../../docs/operate/sizing.md");
     String block = "```" + language + "\n" + text + "```";
     if (Boolean.getBoolean("reference.update")) {
-      Files.writeString(manual, Files.readString(manual).replaceFirst("(?s)```" + language + ".*?```", block));
+      Files.writeString(
+          manual, Files.readString(manual).replaceFirst("(?s)```" + language + ".*?```", block));
     }
 
     assertThat(Files.readString(manual)).as("-Dreference.update=true updates it").contains(block);

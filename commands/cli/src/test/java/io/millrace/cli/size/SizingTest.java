@@ -61,7 +61,9 @@ class SizingTest {
 
   private static void assertLeadersFit(String name, Sizing plan, int online) {
     double replicas = (double) plan.workload().replicas * online / plan.nodes();
-    var demand = new Demand(plan.workload(), plan.hardware(), plan.partitions(), replicas, online, plan.tiered());
+    var demand =
+        new Demand(
+            plan.workload(), plan.hardware(), plan.partitions(), replicas, online, plan.tiered());
     double share = (double) Math.ceilDiv(plan.partitions(), online) / plan.partitions();
     for (Resource resource : List.of(Resource.NETWORK_OUT, Resource.CPU)) {
       assertFits(

@@ -23,8 +23,8 @@ import org.apache.kafka.metadata.placement.UsableBroker;
 /// a better spread or an unfenced broker is further away.
 ///
 /// In each round, every unfenced broker leads one partition, and all prefer followers at the same
-/// offsets. With equal racks, a round therefore gives all brokers the same number of replicas.
-/// The offsets and the order of the followers keep the [Successors] even.
+/// offsets. With equal racks, a round therefore gives all brokers the same number of replicas. The
+/// offsets and the order of the followers keep the [Successors] even.
 final class RingPlacer {
   private static final int REACH = ReplicaPeers.MAX / 2;
   private static final double GOLDEN_SECTION = 0.382;
@@ -62,7 +62,8 @@ final class RingPlacer {
                 .toList());
     this.ring =
         IntStream.range(0, order.size()).mapToObj(i -> new Member(order.get(i), i)).toList();
-    this.hasEqualRacks = group(byId, RingPlacer::rack).stream().map(List::size).distinct().count() == 1;
+    this.hasEqualRacks =
+        group(byId, RingPlacer::rack).stream().map(List::size).distinct().count() == 1;
     this.replicas = replicas;
     this.successors = successors;
     this.random = random;
@@ -91,7 +92,8 @@ final class RingPlacer {
   private int[] rankOffsets(List<Member> leaders) {
     long[] takeovers = new long[ring.size()];
     for (Member leader : leaders) {
-      ring.forEach(it -> takeovers[offset(leader, it)] += successors.count(leader.broker, it.broker));
+      ring.forEach(
+          it -> takeovers[offset(leader, it)] += successors.count(leader.broker, it.broker));
     }
     List<Integer> offsets = new ArrayList<>(IntStream.range(0, ring.size()).boxed().toList());
     Collections.shuffle(offsets, random);
@@ -127,7 +129,8 @@ final class RingPlacer {
             .thenComparing(it -> it.broker.fenced())
             .thenComparingInt(it -> Math.max(REACH, furthest(chosen, it)))
             // Among unequal racks, an offset leads to different racks, and cannot even them out.
-            .thenComparingInt(it -> hasEqualRacks || chosen.size() > 1 ? 0 : successors.count(leader.broker, it.broker))
+            .thenComparingInt(it ->
+                hasEqualRacks || chosen.size() > 1 ? 0 : successors.count(leader.broker, it.broker))
             .thenComparingInt(it -> Math.max(quota - 1, it.follows))
             .thenComparingInt(it -> it.followedBeforeRound)
             .thenComparingInt(it -> rankByOffset[offset(leader, it)]);

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.metadata.placement.UsableBroker;
 
-/// Counts the leaderships that each broker would have after the loss of each rack. The controller elects
-/// the first in-sync replica of an assignment, so a partition's *successor* is its second replica.
+/// Counts the leaderships that each broker would have after the loss of each rack. The controller
+/// elects the first in-sync replica of an assignment, so a partition's *successor* is its second
+/// replica.
 ///
 /// The counts span topics, because a small topic cannot be even by itself. They are only in memory:
 /// placement keeps them even, so starting again from zero loses little.
@@ -35,7 +36,8 @@ final class Successors {
 
   /// The partitions that `successor` leads while the rack of `leader` is down.
   int count(UsableBroker leader, UsableBroker successor) {
-    return leaderships.getOrDefault(successor.id(), 0) + counts.getOrDefault(takeover(leader, successor), 0);
+    return leaderships.getOrDefault(successor.id(), 0)
+        + counts.getOrDefault(takeover(leader, successor), 0);
   }
 
   void add(UsableBroker leader, UsableBroker successor) {

@@ -1,8 +1,5 @@
 package io.millrace.metadata.balance;
 
-import java.util.function.Function;
-import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
-import org.apache.kafka.metadata.placement.ReplicaPlacer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.balance.Layout.Role;
@@ -14,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -22,6 +20,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.placement.ClusterDescriber;
 import org.apache.kafka.metadata.placement.PartitionAssignment;
 import org.apache.kafka.metadata.placement.PlacementSpec;
+import org.apache.kafka.metadata.placement.ReplicaPlacer;
+import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.metadata.placement.UsableBroker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,7 +101,17 @@ class ReplicaPeersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"31, a b c", "12, a b c", "10, a b c", "14, a b c", "12, a b", "21, a b", "31, a b c d", "24, a a b c", "20, a b c d e f g h i j"})
+  @CsvSource({
+    "31, a b c",
+    "12, a b c",
+    "10, a b c",
+    "14, a b c",
+    "12, a b",
+    "21, a b",
+    "31, a b c d",
+    "24, a a b c",
+    "20, a b c d e f g h i j"
+  })
   void aLostRackLeavesTheBusiestBrokerNoMoreLeadersThanInKafka(int size, String racks) {
     Cluster cluster = new Cluster(size, racks);
     for (short factor = 2; factor <= 3; factor++) {
@@ -109,13 +119,15 @@ class ReplicaPeersTest {
         var topic = new PlacementSpec(0, partitions, factor);
         assertThat(mostLeadersWithoutARack(RegionPlacer::new, cluster, topic))
             .as("%d replicas, topics of %d partitions", factor, partitions)
-            .isLessThanOrEqualTo(mostLeadersWithoutARack(StripedReplicaPlacer::new, cluster, topic));
+            .isLessThanOrEqualTo(
+                mostLeadersWithoutARack(StripedReplicaPlacer::new, cluster, topic));
       }
     }
   }
 
   /// The sum over two seeds, with about 10 partitions per broker.
-  private static int mostLeadersWithoutARack(Function<Random, ReplicaPlacer> placers, Cluster cluster, PlacementSpec topic) {
+  private static int mostLeadersWithoutARack(
+      Function<Random, ReplicaPlacer> placers, Cluster cluster, PlacementSpec topic) {
     List<String> racks = IntStream.range(0, cluster.size()).mapToObj(cluster::rack).toList();
     int sum = 0;
     for (int seed = 0; seed < 2; seed++) {
@@ -128,7 +140,11 @@ class ReplicaPeersTest {
       for (String lost : Set.copyOf(racks)) {
         int[] leaders = new int[cluster.size()];
         for (PartitionAssignment partition : placed) {
-          int leader = partition.replicas().stream().filter(id -> !racks.get(id).equals(lost)).findFirst().orElseThrow();
+          int leader =
+              partition.replicas().stream()
+                  .filter(id -> !racks.get(id).equals(lost))
+                  .findFirst()
+                  .orElseThrow();
           most = Math.max(most, ++leaders[leader]);
         }
       }

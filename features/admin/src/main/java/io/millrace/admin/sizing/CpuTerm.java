@@ -29,7 +29,8 @@ public enum CpuTerm {
   CpuTerm(String key, double secondsPerUnit) {
     this.prefix = key + "=";
     this.secondsPerUnit = secondsPerUnit;
-    String line = shippedFit().lines().filter(it -> it.startsWith(prefix)).findFirst().orElseThrow();
+    String line =
+        shippedFit().lines().filter(it -> it.startsWith(prefix)).findFirst().orElseThrow();
     this.cpuSeconds = secondsPerUnit * Double.parseDouble(line.substring(prefix.length()));
   }
 

@@ -2,10 +2,12 @@ package io.millrace.admin.sizing;
 
 import io.millrace.metadata.balance.ReplicaPeers;
 
-/// The replication frames and consumer fetches that produce requests cause, if they arrive at random.
+/// The replication frames and consumer fetches that produce requests cause, if they arrive at
+/// random.
 ///
 /// @param nodes online nodes
-public record RequestRates(double nodes, long partitions, double producePerSecond, double batchesPerRequest) {
+public record RequestRates(
+    double nodes, long partitions, double producePerSecond, double batchesPerRequest) {
   /// The least time between two frames of a stream, or two fetches of a connection.
   private static final double ROUND_TRIP_SECONDS = 0.0005;
 
@@ -42,7 +44,9 @@ public record RequestRates(double nodes, long partitions, double producePerSecon
 
   /// Of one group, whose members fetch from each of their brokers separately.
   public double fetchesPerSecond(double members) {
-    return roundTrips(producePerSecond * Math.min(batchesPerRequest, members), Math.min(members * nodes, (double) partitions));
+    return roundTrips(
+        producePerSecond * Math.min(batchesPerRequest, members),
+        Math.min(members * nodes, (double) partitions));
   }
 
   /// Each connection has one request at a time. It returns the appends of one round trip, and waits

@@ -11,14 +11,17 @@ class RequestRatesTest {
   @Test
   void aBusyStreamSendsOneFramePerTick() {
     assertThat(busy.framesPerSecond(1_000, 3, 2)).isBetween(6 * 495.0, 6 * 500.0);
-    assertThat(busy.framesPerSecond(1_000, 3, 9)).as("two streams per peer").isBetween(12 * 470.0, 12 * 500.0);
+    assertThat(busy.framesPerSecond(1_000, 3, 9))
+        .as("two streams per peer")
+        .isBetween(12 * 470.0, 12 * 500.0);
     assertThat(busy.framesPerSecond(1_000, 1, 2)).isZero();
   }
 
   @Test
   void frequentProducersAndIdleStreamsDoNotWaitForTicks() {
     assertThat(busy.framesPerSecond(100, 3, 2)).isBetween(6 * 1_500.0, 6 * 2_000.0);
-    assertThat(new RequestRates(3, 300, 1_200, 1).framesPerSecond(1_000, 3, 2)).isBetween(6 * 390.0, 6 * 400.0);
+    assertThat(new RequestRates(3, 300, 1_200, 1).framesPerSecond(1_000, 3, 2))
+        .isBetween(6 * 390.0, 6 * 400.0);
   }
 
   @Test

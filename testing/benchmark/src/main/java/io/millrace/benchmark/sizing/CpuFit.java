@@ -12,8 +12,7 @@ final class CpuFit {
   private static final int SWEEPS = 20_000;
 
   /// Sending keeps its cost from the row `fetch`: in these loads it is smaller than the noise.
-  private static final Set<CpuTerm> FITTED =
-      EnumSet.complementOf(EnumSet.of(CpuTerm.GB_SENT));
+  private static final Set<CpuTerm> FITTED = EnumSet.complementOf(EnumSet.of(CpuTerm.GB_SENT));
 
   private final double[] costs =
       Stream.of(CpuTerm.values()).mapToDouble(CpuTerm::cpuSeconds).toArray();

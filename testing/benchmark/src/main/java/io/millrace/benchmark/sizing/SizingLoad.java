@@ -1,8 +1,8 @@
 package io.millrace.benchmark.sizing;
 
-import io.millrace.toolkit.load.client.LoadShape;
-import io.millrace.admin.sizing.RequestRates;
 import io.millrace.admin.sizing.CpuLoad;
+import io.millrace.admin.sizing.RequestRates;
+import io.millrace.toolkit.load.client.LoadShape;
 import java.util.Locale;
 
 /// The rows `size-fit-*`, which vary the model's terms separately, and `size-check-*`, which take
@@ -43,13 +43,20 @@ public enum SizingLoad {
   }
 
   String title() {
-    return "three nodes, %s: %s x %d replicas".formatted(tls ? "TLS" : "no TLS", shape().description(), replicas);
+    return "three nodes, %s: %s x %d replicas"
+        .formatted(tls ? "TLS" : "no TLS", shape().description(), replicas);
   }
 
   /// Predicts the frames and fetches as `millrace size` does, so a check covers that too.
   CpuLoad at(double rate) {
     var rates = new RequestRates(NODES, PARTITIONS, rate, 1);
-    return new CpuLoad(rate * recordBytes / 1e9, rate, 1, replicas, readers, tls,
+    return new CpuLoad(
+        rate * recordBytes / 1e9,
+        rate,
+        1,
+        replicas,
+        readers,
+        tls,
         rates.framesPerSecond(producers, replicas, Runtime.getRuntime().availableProcessors()),
         readers * rates.fetchesPerSecond(PARTITIONS));
   }

@@ -49,7 +49,9 @@ public final class SizingReport {
     text.append("fit.machine=").append(report.conditions().get("machine")).append('\n');
     samples.forEach((load, sample) -> {
       if (!load.isFitted()) {
-        text.append(String.format(Locale.ROOT, "error.%s=%+d%%\n", sample.row(), errorPercent(sample, fit::cores)));
+        text.append(
+            String.format(
+                Locale.ROOT, "error.%s=%+d%%\n", sample.row(), errorPercent(sample, fit::cores)));
       }
     });
     text.append("```\n");

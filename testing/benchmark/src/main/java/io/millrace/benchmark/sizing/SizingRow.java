@@ -77,7 +77,8 @@ public final class SizingRow implements Row {
 
   private Measurement measure(Trial trial, BrokerCluster cluster, int steps) throws IOException {
     boolean isQuick = trial.scale().equals(Scale.QUICK);
-    try (var generator = new LoadRun(cluster.clientSettings(), load.shape(), trial.row() + "-", TIMEOUT)) {
+    try (var generator =
+        new LoadRun(cluster.clientSettings(), load.shape(), trial.row() + "-", TIMEOUT)) {
       generator.createTopic(load.replicas, Map.of());
       generator.connect(LoadRun.defaultThreads());
       double rate = findRate(generator, cluster, isQuick ? 1 : steps);
@@ -99,7 +100,8 @@ public final class SizingRow implements Row {
       return new Measurement(
           values,
           usage.foreign(),
-          "%d %% utilization; %s".formatted(Math.round(100 * utilization(usage)), step.description()));
+          "%d %% utilization; %s"
+              .formatted(Math.round(100 * utilization(usage)), step.description()));
     }
   }
 

@@ -1,9 +1,8 @@
 package io.millrace.benchmark.sizing;
 
-import io.millrace.admin.sizing.CpuTerm;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.admin.sizing.CpuLoad;
+import io.millrace.admin.sizing.CpuTerm;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.report.Report;
@@ -14,7 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SizingReportTest {
-  private static final double[] COSTS = {30e-6, 5e-6, 2e-6, 1.1, CpuTerm.GB_SENT.cpuSeconds(), 20e-6, 1.5};
+  private static final double[] COSTS = {
+    30e-6, 5e-6, 2e-6, 1.1, CpuTerm.GB_SENT.cpuSeconds(), 20e-6, 1.5
+  };
 
   @Test
   void theFitRecoversKnownCostsAndIgnoresTheCheckRows() {
@@ -23,7 +24,13 @@ class SizingReportTest {
 
     assertThat(text.substring(text.indexOf("A new fit")))
         .contains(
-            "cost.request.us=30.00", "cost.append.us=5.00", "cost.read.us=2.00", "cost.write.s.per.gb=1.10", "cost.tls.request.us=20.00", "cost.tls.s.per.gb=1.50", "error.size-check-production=-50%")
+            "cost.request.us=30.00",
+            "cost.append.us=5.00",
+            "cost.read.us=2.00",
+            "cost.write.s.per.gb=1.10",
+            "cost.tls.request.us=20.00",
+            "cost.tls.s.per.gb=1.50",
+            "error.size-check-production=-50%")
         .containsPattern("size-check-production.* -50 %");
   }
 
