@@ -4,20 +4,24 @@ import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.RunLog;
-import io.millrace.benchmark.row.LoadRow;
+import io.millrace.benchmark.row.Load;
+import io.millrace.benchmark.row.LoadRunner;
 import io.millrace.benchmark.row.RowSpec;
 import io.millrace.benchmark.row.RowSpec.Trait;
+import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.ShortTurns;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +34,16 @@ import org.jspecify.annotations.Nullable;
 /// row allows it.
 final class Comparison {
   private static final int PERCENT = 100;
+
+  /// The floor has little code to compile.
+  private static final int FLOOR_WARM_UP_SECONDS = 10;
+
   private static final Set<Metric> HEADLINE =
       EnumSet.of(
           Metric.MEGABYTES_PER_SECOND,
           Metric.REQUESTS_PER_SECOND,
           Metric.RATE_WITHIN_10_MS,
+          Metric.LARGEST_RECORD_BYTES,
           Metric.SECONDS,
           Metric.CPU_SECONDS_PER_GB,
           Metric.CPU_MICROS_PER_REQUEST,
@@ -48,7 +57,6 @@ final class Comparison {
   private final Options options;
   private final Scale scale;
   private final int runs;
-  private int number;
 
   Comparison(Field field, Options options) {
     this.field = field;
@@ -61,10 +69,17 @@ final class Comparison {
     List<Report.Row> results = new ArrayList<>();
     for (RowSpec row : rows) {
       results.add(run(row));
+      if (options.publish != null) {
+        Publication.update(options.publish, report(results));
+      }
     }
     for (RowSpec row : rows) {
       row.runner().afterAll();
     }
+    return report(results);
+  }
+
+  private Report report(List<Report.Row> results) {
     return new Report(
         Conditions.of(field.brokers(), options, runs),
         field.brokers().stream().map(BrokerUnderTest::name).toList(),
@@ -76,7 +91,9 @@ final class Comparison {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
-      floor.start();
+      if (!row.has(Trait.ALONE)) {
+        floor.start();
+      }
       List<BrokerUnderTest> all = new ArrayList<>(field.brokers());
       all.add(floor);
       List<RunLog> logs = run(row, all);
@@ -86,10 +103,7 @@ final class Comparison {
   }
 
   private List<RunLog> run(RowSpec row, List<BrokerUnderTest> brokers) throws IOException {
-    List<Seat> seats =
-        brokers.stream()
-            .map(broker -> new Seat(broker, new RunLog(options.maxNoisePercent / PERCENT)))
-            .toList();
+    List<Seat> seats = brokers.stream().map(broker -> new Seat(row, broker)).toList();
     if (!row.has(Trait.SEQUENTIAL) || alternates(row)) {
       play(row, seats);
     } else {
@@ -97,7 +111,7 @@ final class Comparison {
         play(row, List.of(seat));
       }
     }
-    return seats.stream().map(Seat::log).toList();
+    return seats.stream().map(seat -> seat.log).toList();
   }
 
   /// Whether two builds take turns in the row.
@@ -106,123 +120,117 @@ final class Comparison {
   }
 
   /// A broker and its runs of one row.
-  private record Seat(BrokerUnderTest broker, RunLog log) {
+  private final class Seat {
+    final RunLog log = new RunLog(options.maxNoisePercent / PERCENT);
+    final Trial trial;
+    @Nullable Runner runner;
+
+    Seat(RowSpec row, BrokerUnderTest broker) {
+      trial = new Trial(row.name(), broker, scale, options.publish != null);
+    }
+
     boolean hasFailed() {
       return !log.failures().isEmpty();
     }
+
+    boolean needsRuns(int wanted) {
+      return !hasFailed() && log.quiet().size() < wanted;
+    }
+
+    Runner runner() {
+      return Objects.requireNonNull(runner, "not prepared");
+    }
   }
 
-  /// Something that a broker is to do in a row.
   private interface Step {
     void run() throws IOException;
   }
 
-  /// The row as a load whose runs two builds share, or null.
-  private @Nullable LoadRow shared(RowSpec row) {
-    return field.hasTwoBuilds() && row.runner() instanceof LoadRow load ? load : null;
-  }
-
   private void play(RowSpec row, List<Seat> seats) throws IOException {
-    LoadRow shared = shared(row);
-    if (shared != null) {
-      prepareTogether(row, seats);
-    }
-    for (Seat seat : seats) {
-      stage(row, seat.broker());
-      if (shared == null) {
-        attempt(row, List.of(seat), () -> row.runner().prepare(trial(row, seat.broker())));
-      }
-      if (!row.has(Trait.NO_WARM_UP) && !seat.hasFailed()) {
-        attempt(
-            row,
-            List.of(seat),
-            () ->
-                new WarmUp(options.maxWarmUpSeconds())
-                    .run(row.runner(), () -> trial(row, seat.broker())));
-      }
+    prepare(row, seats);
+    for (Seat seat : row.has(Trait.NO_WARM_UP) ? List.<Seat>of() : seats) {
+      boolean isFloor = !field.brokers().contains(seat.trial.product());
+      var warmUp =
+          new WarmUp(
+              Math.min(
+                  options.maxWarmUpSeconds(), isFloor ? FLOOR_WARM_UP_SECONDS : Integer.MAX_VALUE));
+      attempt(row, List.of(seat), () -> warmUp.run(seat.runner(), seat.trial));
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
     int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.maxRuns());
-    for (int round = 1; round <= 2 * wanted && wanting(seats, wanted); round++) {
+    for (int round = 1;
+        round <= 2 * wanted && seats.stream().anyMatch(it -> it.needsRuns(wanted));
+        round++) {
       List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;
-      if (shared != null && seats.stream().noneMatch(Seat::hasFailed)) {
-        measureTogether(row, shared, order, label);
+      if (alternates(row)
+          && seats.stream().allMatch(it -> !it.hasFailed() && it.runner instanceof LoadRunner)) {
+        attempt(row, order, () -> measureTogether(row, order, label));
         continue;
       }
       for (Seat seat : order) {
-        if (!seat.hasFailed()) {
-          measure(row, seat, label);
+        // The runs of two builds are compared in pairs.
+        if (seat.needsRuns(wanted) || field.comparesBuilds()) {
+          attempt(row, List.of(seat), () -> measure(row, seat, label));
         }
       }
     }
     for (Seat seat : seats) {
-      finish(row, seat.broker());
+      stage(row, seat.trial.product());
+      try {
+        seat.trial.close();
+      } catch (LoadException e) {
+        seat.trial.note("left something behind: " + e.getCause());
+      }
     }
   }
 
-  private static boolean wanting(List<Seat> seats, int wanted) {
-    return seats.stream().anyMatch(seat -> !seat.hasFailed() && seat.log().quiet().size() < wanted);
-  }
-
-  /// A broker that is filled before the other gets other pages of memory, which can be slower to
-  /// send.
-  private void prepareTogether(RowSpec row, List<Seat> seats) throws IOException {
-    stage(row, seats.getFirst().broker());
+  /// Two builds fill their topics at the same time. Otherwise they would get different kinds of
+  /// memory pages, of which some are slower to send.
+  private void prepare(RowSpec row, List<Seat> seats) throws IOException {
+    stage(row, seats.getFirst().trial.product());
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Executor executor = field.hasTwoBuilds() && !row.has(Trait.ALONE) ? threads : Runnable::run;
       for (Seat seat : seats) {
-        Trial trial = trial(row, seat.broker());
-        threads.execute(() -> attempt(row, List.of(seat), () -> row.runner().prepare(trial)));
+        executor.execute(() ->
+            attempt(row, List.of(seat), () -> seat.runner = row.runner().prepare(seat.trial)));
       }
     }
   }
 
   private void measure(RowSpec row, Seat seat, String round) throws IOException {
-    stage(row, seat.broker());
-    attempt(
-        row,
-        List.of(seat),
-        () -> {
-          seat.broker().settle();
-          note(row, seat, row.runner().run(trial(row, seat.broker())), round);
-        });
-  }
-
-  private void measureTogether(RowSpec row, LoadRow load, List<Seat> seats, String round)
-      throws IOException {
-    stage(row, seats.getFirst().broker());
-    attempt(
-        row,
-        seats,
-        () -> {
-          for (Seat seat : seats) {
-            seat.broker().settle();
-          }
-          List<Measurement> measured =
-              ShortTurns.run(load, seats.stream().map(seat -> trial(row, seat.broker())).toList());
-          for (int i = 0; i < seats.size(); i++) {
-            note(row, seats.get(i), measured.get(i), round);
-          }
-        });
-  }
-
-  /// A step that fails ends the row for all who take part in it.
-  private void attempt(RowSpec row, List<Seat> seats, Step step) {
-    try {
-      step.run();
-    } catch (IOException | RuntimeException e) {
-      seats.forEach(seat -> failed(row, seat.broker(), seat.log(), e));
+    seat.trial.settle();
+    try (Trial run = seat.trial.nested()) {
+      note(row, seat, seat.runner().run(run), round);
     }
   }
 
-  private void finish(RowSpec row, BrokerUnderTest broker) throws IOException {
-    stage(row, broker);
+  private void measureTogether(RowSpec row, List<Seat> seats, String round) throws IOException {
+    for (Seat seat : seats) {
+      seat.trial.settle();
+    }
+    try (Trial first = seats.getFirst().trial.nested();
+        Trial second = seats.getLast().trial.nested()) {
+      List<Load> loads =
+          List.of(
+              ((LoadRunner) seats.getFirst().runner()).open(first),
+              ((LoadRunner) seats.getLast().runner()).open(second));
+      List<Measurement> measured = ShortTurns.run(loads, List.of(first, second));
+      note(row, seats.getFirst(), measured.getFirst(), round);
+      note(row, seats.getLast(), measured.getLast(), round);
+    }
+  }
+
+  /// A step that fails ends the row for all brokers that take part in it.
+  private void attempt(RowSpec row, List<Seat> seats, Step step) {
     try {
-      row.runner().finish(trial(row, broker));
-    } catch (LoadException | IOException | UncheckedIOException e) {
-      System.err.printf(
-          "bench: %s on %s left something behind: %s%n", row.name(), broker.name(), e);
+      if (seats.stream().noneMatch(Seat::hasFailed)) {
+        stage(row, seats.getFirst().trial.product());
+        step.run();
+      }
+    } catch (IOException | RuntimeException e) {
+      seats.forEach(seat -> failed(seat, e));
     }
   }
 
@@ -238,19 +246,10 @@ final class Comparison {
     }
   }
 
-  private Trial trial(RowSpec row, BrokerUnderTest broker) {
-    List<Long> others =
-        field.brokers().stream()
-            .filter(each -> each != broker && each.isRunning())
-            .map(BrokerUnderTest::pid)
-            .toList();
-    return new Trial(row.name(), broker, others, scale, ++number);
-  }
-
-  private void failed(RowSpec row, BrokerUnderTest broker, RunLog log, Throwable e) {
+  private void failed(Seat seat, Throwable e) {
     String reason = e.getCause() == null ? e.getMessage() : e.getMessage() + ": " + e.getCause();
-    log.fail(String.valueOf(reason));
-    System.err.printf("bench: %-13s %-9s FAILED: %s%n", row.name(), broker.name(), reason);
+    seat.log.fail(String.valueOf(reason));
+    seat.trial.note("FAILED: " + reason);
     for (BrokerUnderTest each : field.brokers()) {
       if (each.hasDied()) {
         System.err.printf("bench: %s has died; its output ends:%n%s%n", each.name(), each.tail());
@@ -259,7 +258,7 @@ final class Comparison {
   }
 
   private void note(RowSpec row, Seat seat, Measurement run, String round) {
-    seat.log().add(run);
+    seat.log.add(run);
     StringBuilder text = new StringBuilder();
     run.values()
         .forEach((metric, value) -> {
@@ -270,7 +269,7 @@ final class Comparison {
     System.err.printf(
         "bench: %-13s %-9s run %s: %sother work %.0f %%%s%s%n",
         row.name(),
-        seat.broker().name(),
+        seat.trial.product().name(),
         round,
         text,
         PERCENT * run.foreign(),

@@ -1,13 +1,19 @@
 package io.millrace.benchmark;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.toolkit.load.LoadRun;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /// What a reader must know to judge the figures.
 final class Conditions {
@@ -47,6 +53,7 @@ final class Conditions {
                 Double.parseDouble(field("/proc/meminfo", "MemTotal").split(" ")[0]) / KIB_PER_GIB,
                 System.getProperty("os.version")));
     conditions.put("java", Runtime.version().toString());
+    conditions.put("build", buildChecksum(options));
     for (BrokerUnderTest broker : brokers) {
       // A published report omits the local path of the command.
       String version = broker.version();
@@ -62,12 +69,34 @@ final class Conditions {
         "warm_up",
         "until JIT compilation settles, with no new run after %d s"
             .formatted(options.maxWarmUpSeconds()));
+    conditions.put("runs", "%d quiet ones each, in turns".formatted(runs));
     conditions.put(
-        "runs",
-        "%d quiet ones each, in turns; other work at most %.0f %% of the machine%s"
-            .formatted(
-                runs, options.maxNoisePercent, options.quick ? "; quick: a look, no result" : ""));
+        "other_work",
+        "at most %.0f %% of the machine%s"
+            .formatted(options.maxNoisePercent, options.quick ? "; quick: a look, no result" : ""));
     return conditions;
+  }
+
+  /// Of the product's classes beside this program, and of the command that is measured.
+  private static String buildChecksum(Options options) {
+    long sum = options.millrace.hashCode();
+    URL toolkit = LoadRun.class.getProtectionDomain().getCodeSource().getLocation();
+    try (var jars =
+        Files.newDirectoryStream(
+            Path.of(URI.create(toolkit.toString())).resolveSibling(""), "millrace*.jar")) {
+      for (Path jar : jars) {
+        try (var zip = new ZipFile(jar.toFile())) {
+          sum +=
+              zip.stream()
+                  .filter(it -> it.getName().endsWith(".class"))
+                  .mapToLong(ZipEntry::getCrc)
+                  .sum();
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Integer.toHexString((int) sum);
   }
 
   private static String field(String file, String name) {

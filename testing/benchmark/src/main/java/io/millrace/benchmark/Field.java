@@ -59,6 +59,10 @@ final class Field implements AutoCloseable {
     return brokers.size() == 2 && brokers.getLast().name().equals(Report.OTHER_BUILD);
   }
 
+  boolean comparesBuilds() {
+    return brokers.stream().anyMatch(it -> it.name().equals(Report.OTHER_BUILD));
+  }
+
   /// A floor for one row, which the caller closes.
   BrokerUnderTest floor() throws IOException {
     return FloorBroker.prepare(home("floor"));

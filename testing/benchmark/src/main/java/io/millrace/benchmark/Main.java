@@ -5,7 +5,6 @@ import io.millrace.admin.text.Unit;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
-import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -121,9 +121,7 @@ public final class Main implements Callable<Integer> {
         });
     (options.format() == Options.Format.JSON ? System.err : System.out)
         .print(SizingReport.of(report));
-    if (options.publish != null) {
-      new Publication(report).write(options.publish);
-    }
+
     if (options.html != null) {
       HtmlReport.of(report).write(options.html);
     }
@@ -209,7 +207,13 @@ public final class Main implements Callable<Integer> {
             spec.commandLine(), "no row begins with '" + name + "'; --list shows the rows");
       }
     }
-    return all.stream().filter(this::isChosen).toList();
+    // A publication may be interrupted, so it begins at the top of its table.
+    List<String> first =
+        options.publish == null ? List.of() : RowSet.PUBLISHED.rowNames().reversed();
+    return all.stream()
+        .filter(this::isChosen)
+        .sorted(Comparator.comparingInt(row -> -first.indexOf(row.name())))
+        .toList();
   }
 
   private boolean isChosen(RowSpec row) {

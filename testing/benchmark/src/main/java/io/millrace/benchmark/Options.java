@@ -139,7 +139,8 @@ public final class Options {
   @Option(
       names = "--publish",
       paramLabel = "DIR",
-      description = "Also write the published rows to DIR/benchmark-results.md, .svg and .json.")
+      description =
+          "Also write the published rows to DIR/benchmark-results.md, .svg and .json, after each row. Keeps other rows of the same build and machine.")
   @Nullable Path publish;
 
   @Option(names = "--json", description = "As --format json.")

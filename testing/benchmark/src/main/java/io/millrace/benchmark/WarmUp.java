@@ -2,11 +2,10 @@ package io.millrace.benchmark;
 
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.util.function.Supplier;
 
 /// Decides when a broker is warm: after two consecutive runs in which its JIT compilers and those
 /// of the load generator were nearly idle. One run could fall between two bursts of compilation.
@@ -37,23 +36,25 @@ final class WarmUp {
   }
 
   /// Runs the row at least once.
-  void run(Row row, Supplier<Trial> trials) throws IOException {
+  void run(Runner runner, Trial trial) throws IOException {
     var compiler = ManagementFactory.getCompilationMXBean();
     for (boolean more = true; more; ) {
       long startNanos = System.nanoTime();
       long compiledMs = compiler.getTotalCompilationTime();
-      Trial trial = trials.get();
-      trial.broker().settle();
-      Measurement run = row.warmUp(trial);
+      trial.settle();
+      Measurement run;
+      try (Trial nested = trial.nested()) {
+        run = runner.warmUp(nested);
+      }
       more =
           continuesAfter(
               run,
               (System.nanoTime() - startNanos) / 1e9,
               (compiler.getTotalCompilationTime() - compiledMs) / 1e3);
       if (run.values().get(Metric.JIT_PERCENT) instanceof Double percent) {
-        System.err.printf(
-            "bench: %-13s %-9s warm-up, %.0f s: JIT compilation takes %.0f %% of its CPU%n",
-            trial.row(), trial.broker().name(), elapsedSeconds, percent);
+        trial.note(
+            "warm-up, %.0f s: JIT compilation takes %.0f %% of its CPU"
+                .formatted(elapsedSeconds, percent));
       }
     }
   }

@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Asks a starting broker for all metadata until the answer is complete: a cluster id, a broker,
 /// and for every partition a leader and no error.
@@ -24,7 +22,7 @@ final class Readiness {
     while (System.nanoTime() < deadline && alive.getAsBoolean()) {
       try (ControlConnection connection = new ControlConnection(address)) {
         while (System.nanoTime() < deadline) {
-          if (complete(metadata(connection))) {
+          if (complete(connection.metadata())) {
             return true;
           }
           LockSupport.parkNanos(POLL_NANOS);
@@ -35,11 +33,6 @@ final class Readiness {
       }
     }
     return false;
-  }
-
-  private static MetadataResponseData metadata(ControlConnection connection) throws IOException {
-    return (MetadataResponseData)
-        connection.ask(ApiKeys.METADATA, new MetadataRequestData().setTopics(null));
   }
 
   private static boolean complete(MetadataResponseData metadata) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// A node of its own with three listeners for clients: a plain one, one with TLS, and one where
 /// users sign in with SCRAM. Both makes get the same settings, and the same cipher suite.
-public final class SecuredNode implements AutoCloseable {
+public final class SecuredNode {
   private final BrokerCluster cluster;
   private final int tlsPort;
   private final int usersPort;
@@ -52,9 +52,9 @@ public final class SecuredNode implements AutoCloseable {
         ports.get(1));
   }
 
-  /// The node itself, whose address is that of the plain listener.
-  public BrokerUnderTest broker() {
-    return cluster.node(1);
+  /// Its address is that of the plain listener.
+  public BrokerCluster cluster() {
+    return cluster;
   }
 
   /// Where connections are encrypted.
@@ -65,10 +65,5 @@ public final class SecuredNode implements AutoCloseable {
   /// Where users sign in.
   public InetSocketAddress users() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), usersPort);
-  }
-
-  @Override
-  public void close() throws IOException {
-    cluster.close();
   }
 }

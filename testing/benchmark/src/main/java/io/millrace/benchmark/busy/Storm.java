@@ -1,21 +1,16 @@
 package io.millrace.benchmark.busy;
 
+import io.millrace.benchmark.broker.Command;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.row.Neighbours;
-import io.millrace.benchmark.row.OffsetsGroup;
-import io.millrace.benchmark.row.Topic;
 import io.millrace.benchmark.row.Trial;
 import io.millrace.benchmark.wire.Frames;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -27,7 +22,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// A broken application on one thread. In each round, all its clients send a request at once.
-public final class Storm implements Neighbours {
+public final class Storm {
   public static final int CLIENTS = 500;
 
   /// Offers each broker the same load, as long as it keeps up.
@@ -38,58 +33,61 @@ public final class Storm implements Neighbours {
   /// Fewer than Kafka's listen backlog, whose overflow would pause the storm for a second.
   private static final int CONNECTS_AT_ONCE = 25;
 
-  private final NeighbourThread thread = new NeighbourThread("storm clients");
   private final List<Socket> sockets = new ArrayList<>();
-  private final AtomicLong responses = new AtomicLong();
+
   private final byte[] discarded = new byte[1 << 16];
   private final InetSocketAddress address;
   private final Supplier<ApiMessage> requests;
-  private final Closeable cleanUp;
 
-  private Storm(Topic topic, boolean reconnects, Supplier<ApiMessage> requests, Closeable cleanUp) {
-    this.address = topic.address();
+  private Storm(InetSocketAddress address, Supplier<ApiMessage> requests) {
+    this.address = address;
     this.requests = requests;
-    this.cleanUp = cleanUp;
-    thread.start(() -> run(reconnects));
   }
 
-  public static Storm ofMetadata(Trial trial, Topic topic) throws IOException {
-    Topic wide = Topic.create(trial, topic.name() + "-wide", trial.scale().partitions());
-    return new Storm(wide, false, () -> new MetadataRequestData().setTopics(null), wide::delete);
+  public static Neighbour ofMetadata(Trial run) {
+    run.topic(run.scale().partitions());
+    return start(run, false, () -> new MetadataRequestData().setTopics(null));
   }
 
-  public static Storm ofConnections(Topic topic) {
-    return new Storm(topic, true, MetadataRequestData::new, () -> {});
+  public static Neighbour ofConnections(Trial run) {
+    return start(run, true, MetadataRequestData::new);
   }
 
-  public static Storm ofGroups(Topic topic) throws IOException {
-    new OffsetsGroup(topic.address(), topic.name()).awaitCoordinator();
+  public static Neighbour ofGroups(Trial run) {
+    run.admin().committed(run.row());
     var offsets =
         List.of(
             new OffsetCommitRequestTopic()
-                .setTopicId(topic.id())
+                .setTopicId(run.topic(1).id())
                 .setPartitions(List.of(new OffsetCommitRequestPartition())));
-    return new Storm(
-        topic,
+    return start(
+        run,
         false,
-        () -> new OffsetCommitRequestData().setGroupId("g" + Uuid.randomUuid()).setTopics(offsets),
-        () -> {});
+        () -> new OffsetCommitRequestData().setGroupId("g" + Uuid.randomUuid()).setTopics(offsets));
   }
 
-  private void run(boolean reconnects) {
-    try (Closeable _ = this::disconnect) {
-      while (thread.goOn()) {
-        long endNanos = System.nanoTime() + ROUND_NANOS;
-        if (reconnects || sockets.isEmpty()) {
-          reconnect();
-        } else {
-          exchange(sockets);
-        }
-        LockSupport.parkNanos(endNanos - System.nanoTime());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private static Neighbour start(Trial run, boolean reconnects, Supplier<ApiMessage> requests) {
+    var storm = new Storm(run.node().address(), requests);
+    run.onClose(storm::disconnect);
+    return new Neighbour(run, Metric.REQUESTS_PER_SECOND, () -> storm.round(reconnects));
+  }
+
+  private int round(boolean reconnects) throws IOException {
+    if (sockets.isEmpty()) {
+      // As if on another machine, this thread must not delay the measured clients.
+      String thread = Path.of("/proc/thread-self").toRealPath().getFileName().toString();
+      Command.run(
+          List.of("renice", "-n", "10", "-p", thread),
+          Path.of(System.getProperty("java.io.tmpdir")));
     }
+    long endNanos = System.nanoTime() + ROUND_NANOS;
+    if (reconnects || sockets.isEmpty()) {
+      reconnect();
+    } else {
+      exchange(sockets);
+    }
+    LockSupport.parkNanos(endNanos - System.nanoTime());
+    return CLIENTS;
   }
 
   private void reconnect() throws IOException {
@@ -115,32 +113,12 @@ public final class Storm implements Neighbours {
       for (int left = in.readInt(); left > 0; left -= discarded.length) {
         in.readFully(discarded, 0, Math.min(left, discarded.length));
       }
-      responses.incrementAndGet();
     }
   }
 
   private void disconnect() throws IOException {
     while (!sockets.isEmpty()) {
       sockets.removeLast().close();
-    }
-  }
-
-  @Override
-  public void count(Map<Metric, Double> values, double seconds) {
-    values.put(Metric.REQUESTS_PER_SECOND, responses.get() / seconds);
-  }
-
-  @Override
-  public String story() {
-    return "the storm got %,d responses".formatted(responses.get());
-  }
-
-  @Override
-  public void close() {
-    try (cleanUp) {
-      thread.stop();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,5 +1,4 @@
-/// Rows of a busy node: loads beside each other, cold readers, other threads that want the cores,
-/// very many partitions, and a load that lasts.
+/// Runners that measure one client while others keep the node busy.
 @NullMarked
 package io.millrace.benchmark.busy;
 

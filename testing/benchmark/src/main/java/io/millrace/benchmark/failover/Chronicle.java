@@ -1,5 +1,6 @@
 package io.millrace.benchmark.failover;
 
+import io.millrace.benchmark.load.AckGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,7 @@ final class Chronicle {
 
   /// The last event before the gap, and those within it, each with the milliseconds from it to the
   /// gap's beginning, or from that to it.
-  String around(AckBook.Gap gap) {
+  String around(AckGaps.Gap gap) {
     String before = "";
     StringBuilder within = new StringBuilder();
     for (Event event : events) {

@@ -1,10 +1,4 @@
-/// The failover rows: three nodes of one make as processes, one Java producer a partition at a
-/// steady rate, a blow to one of the nodes, and the longest time that any partition acknowledged
-/// nothing. Everything acknowledged is read back after each blow.
-///
-/// [io.millrace.benchmark.failover.Stage] holds what lives from blow to blow; a
-/// [io.millrace.benchmark.failover.Blow] is what happens to it. Blocking code, used by the
-/// benchmark's one thread; only [io.millrace.benchmark.failover.AckBook] is shared with producers.
+/// Runners that inject a fault into one node, and measure how long clients go without service.
 @NullMarked
 package io.millrace.benchmark.failover;
 

@@ -1,50 +1,102 @@
 package io.millrace.benchmark.fleet;
 
-import io.millrace.benchmark.broker.BrokerCluster;
-import io.millrace.benchmark.failover.Topology;
 import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.SteadyLoad;
-import io.millrace.toolkit.CommandFailure;
+import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.proc.Usage;
+import io.millrace.benchmark.report.Measurement;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.Runner;
+import io.millrace.benchmark.row.Trial;
 import io.millrace.toolkit.load.LoadRun;
+import io.millrace.toolkit.load.RateSearch;
+import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Verdict;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.DoublePredicate;
 
-/// The generator of `millrace load`, connected to a cluster under test.
+/// The clients of `millrace load`. All runs of a broker share them and their topic.
 public final class FleetLoad implements SteadyLoad {
+  public static final int RATE = 2_000;
+  private static final double LOW_RATE = 500;
+  private static final RateSearch SEARCH = new RateSearch(10, 250, 10_000_000);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final int MAX_SECONDS = 3_600;
+  private static final Figures FIGURES =
+      Figures.APPLICATION
+          .and(Metric.CPU_MICROS_PER_RECORD, Metric.LOOP_USER_TO_KERNEL)
+          .and(Metric.LOOP_USER_MICROS, Metric.LOOP_KERNEL_MICROS);
 
+  private final Trial trial;
+  private final LoadShape shape;
   private final LoadRun generator;
   private int reportedSeconds;
   private boolean hasEnded;
 
-  private FleetLoad(LoadRun generator) {
-    this.generator = generator;
+  public FleetLoad(Trial trial) {
+    this(trial, LoadShape.FLEET, LoadRun.DEFAULT_REPLICAS);
   }
 
-  /// Waits for the nodes, creates a topic and connects all clients.
-  public static FleetLoad connect(BrokerCluster cluster, LoadShape shape, String name) {
-    Map<String, Object> settings = cluster.clientSettings();
-    // Each timeout closes a connection, and so costs a starting node another TLS handshake.
-    settings.put("request.timeout.ms", 5_000);
-    try (var topology = new Topology(settings, name)) {
-      topology.awaitNodes(cluster.size());
-    }
-    var generator = new LoadRun(cluster.clientSettings(), shape, name + "-", TIMEOUT);
-    try {
-      generator.createTopic(cluster.size(), Map.of());
-      generator.connect(LoadRun.defaultThreads());
-    } catch (RuntimeException e) {
-      generator.stop();
-      throw e;
-    }
-    return new FleetLoad(generator);
+  /// Creates a topic and connects all clients.
+  public FleetLoad(Trial trial, LoadShape shape, int replicas) {
+    this.trial = trial;
+    this.shape = shape;
+    generator =
+        trial.own(new LoadRun(trial.client().settings(), shape, trial.row() + "-", TIMEOUT));
+    generator.createTopic(replicas, Map.of());
+    generator.connect(LoadRun.defaultThreads());
   }
 
-  LoadRun generator() {
-    return generator;
+  /// Measures CPU and latency at a fixed rate.
+  public Runner paced(double rate) {
+    return Runner.of(
+        _ -> measure(rate, seconds() / 2), _ -> measure(rate, seconds()).noting(check()));
+  }
+
+  /// Also measures the latency at a low rate, and the highest rate with a p99 below 10 ms.
+  public Runner searching() {
+    return Runner.of(paced(RATE)::warmUp, _ -> search(measure(RATE, seconds())).noting(check()));
+  }
+
+  /// In a full run, as long as the interval of Millrace's flushes.
+  private double seconds() {
+    return 2 * trial.scale().seconds();
+  }
+
+  Measurement measure(double rate, double seconds) {
+    Meter meter = trial.meter();
+    Step step = generator.run(rate, seconds);
+    Usage usage = meter.stop();
+    trial.note(step.description());
+    return FIGURES.measure(usage, outcome(step)).noting(step.description());
+  }
+
+  public Outcome send(double rate, double seconds) {
+    return outcome(generator.run(rate, seconds));
+  }
+
+  private Outcome outcome(Step step) {
+    return Outcome.of(
+            step.acknowledged(), step.acknowledged() * shape.recordBytes(), step.seconds())
+        .withLatency(generator.latencyMicros());
+  }
+
+  private Measurement search(Measurement fixed) {
+    if (trial.withholdsLatency(fixed)) {
+      return fixed;
+    }
+    double lowMs = measure(LOW_RATE, seconds() / 2).value(Metric.P99_MS);
+    double lower = lowMs < SEARCH.targetMs() ? RATE / 2.0 : SEARCH.minRate();
+    double first = fixed.value(Metric.P99_MS) < SEARCH.targetMs() ? 2 * RATE : lower;
+    var found = generator.search(SEARCH, first, seconds(), step -> trial.note(step.description()));
+    return fixed
+        .with(Metric.LOW_RATE_P99_MS, lowMs)
+        .with(Metric.RATE_WITHIN_10_MS, found.rate())
+        .noting(found.description());
   }
 
   @Override
@@ -73,20 +125,9 @@ public final class FleetLoad implements SteadyLoad {
   }
 
   /// Fails unless every acknowledged record was read once, in order.
-  String check() {
+  public String check() {
     Verdict verdict = generator.verdict();
-    if (!verdict.passed()) {
-      throw new LoadException(verdict.description());
-    }
+    LoadException.require(verdict.passed(), verdict.description());
     return verdict.description();
-  }
-
-  @Override
-  public void close() {
-    try {
-      generator.close();
-    } catch (CommandFailure e) {
-      throw new LoadException(e.message(), e);
-    }
   }
 }

@@ -82,7 +82,7 @@ final class BadRequests {
   }
 
   private List<byte[]> greedy() {
-    List<ByteBuffer> frames = new ArrayList<>();
+    List<byte[]> frames = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       for (int claim : CLAIMS) {
         frames.add(Frames.of(ApiKeys.PRODUCE, overstated(claim)));
@@ -92,13 +92,7 @@ final class BadRequests {
       frames.add(Frames.of(ApiKeys.CONSUMER_GROUP_HEARTBEAT, repeated(i)));
       frames.add(Frames.of(ApiKeys.METADATA, manyNames()));
     }
-    return frames.stream().map(BadRequests::bytes).toList();
-  }
-
-  private static byte[] bytes(ByteBuffer frame) {
-    byte[] bytes = new byte[frame.remaining()];
-    frame.get(bytes);
-    return bytes;
+    return frames;
   }
 
   private ApiMessage overstated(int claim) {

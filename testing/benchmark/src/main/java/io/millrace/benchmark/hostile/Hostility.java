@@ -9,13 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Bad requests to a broker on this machine, as a program of its own: what the acceptance tests run
 /// beside their clients.
@@ -24,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// topics that they go to. Prints what became of them; its exit status is 0 where the broker was
 /// there to the end.
 public final class Hostility {
-  private static final String NAME = "hostile";
+
   private static final int POLL_MS = 10;
 
   private Hostility() {}
@@ -52,16 +46,8 @@ public final class Hostility {
     List<Uuid> ids = new ArrayList<>();
     try (ControlConnection connection =
         new ControlConnection(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-      ApiVersionsRequestData versions =
-          new ApiVersionsRequestData().setClientSoftwareName(NAME).setClientSoftwareVersion("1");
-      apis =
-          List.copyOf(
-              ((ApiVersionsResponseData) connection.ask(ApiKeys.API_VERSIONS, versions)).apiKeys());
-      MetadataRequestData names =
-          new MetadataRequestData()
-              .setTopics(
-                  topics.stream().map(name -> new MetadataRequestTopic().setName(name)).toList());
-      var known = (MetadataResponseData) connection.ask(ApiKeys.METADATA, names);
+      apis = List.copyOf(connection.versions().apiKeys());
+      var known = connection.metadata();
       topics.forEach(topic -> ids.add(known.topics().find(topic).topicId()));
     }
     Random seeds = new Random(seed);

@@ -1,53 +1,27 @@
 package io.millrace.benchmark.load;
 
-/// What a topic's partitions hold, by the broker's word (acknowledgements) or by reading: two
-/// ledgers that are equal mean that what was acknowledged is there. Not thread-safe.
+/// The count and a digest of the records that were acknowledged, or read. Thread-safe.
 public final class Ledger {
-  private final long[] batches;
-  private final long[] records;
-  private final long[] baseOffsets;
+  private static final long MIXER = 0x9e37_79b9_7f4a_7c15L;
 
-  public Ledger(int partitions) {
-    this.batches = new long[partitions];
-    this.records = new long[partitions];
-    this.baseOffsets = new long[partitions];
+  private volatile long records;
+  private volatile long digest;
+
+  /// @param id distinguishes the record's value from others
+  synchronized void add(int partition, long offset, long id) {
+    long hash = ((partition * MIXER + offset) * MIXER + id) * MIXER;
+    digest += (hash ^ hash >>> Integer.SIZE) * MIXER;
+    records++;
   }
 
-  /// Notes a batch of `count` records.
-  public void add(int partition, long baseOffset, int count) {
-    batches[partition]++;
-    records[partition] += count;
-    baseOffsets[partition] += baseOffset;
-  }
-
-  public int partitions() {
-    return records.length;
-  }
-
-  /// Records of a partition; its end offset, since the topics of the benchmark begin at 0.
-  public long records(int partition) {
-    return records[partition];
-  }
-
-  /// Records of all partitions.
   public long records() {
-    long sum = 0;
-    for (long each : records) {
-      sum += each;
-    }
-    return sum;
+    return records;
   }
 
-  /// Fails with [LoadException] unless `read` holds the same batches in every partition.
-  public void mustEqual(Ledger read) {
-    for (int i = 0; i < records.length; i++) {
-      if (batches[i] != read.batches[i]
-          || records[i] != read.records[i]
-          || baseOffsets[i] != read.baseOffsets[i]) {
-        throw new LoadException(
-            "partition %d: %d records in %d batches acknowledged, %d in %d read back"
-                .formatted(i, records[i], batches[i], read.records[i], read.batches[i]));
-      }
-    }
+  /// Fails unless `read` has the same records at the same offsets.
+  void mustEqual(Ledger read) {
+    LoadException.require(
+        records == read.records && digest == read.digest,
+        "the %d records read differ from the %d acknowledged".formatted(read.records, records));
   }
 }

@@ -12,4 +12,10 @@ public final class LoadException extends RuntimeException {
   public LoadException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
+
+  public static void require(boolean condition, String failure) {
+    if (!condition) {
+      throw new LoadException(failure);
+    }
+  }
 }

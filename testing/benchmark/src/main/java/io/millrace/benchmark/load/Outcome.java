@@ -2,23 +2,33 @@ package io.millrace.benchmark.load;
 
 import org.HdrHistogram.Histogram;
 
-/// What a run of a load saw.
+/// The work that a load has completed.
 ///
-/// @param requests answered requests
-/// @param seconds from the first request to the last answer
-/// @param latencyNanos from when a request was due to its answer
-public record Outcome(long requests, double seconds, Histogram latencyNanos) {
-  private static final double NANOS_PER_MS = 1e6;
-
-  /// The latency that `percentile` (0 to 100) of the requests stayed below, in milliseconds.
-  public double millis(double percentile) {
-    return latencyNanos.getValueAtPercentile(percentile) / NANOS_PER_MS;
+/// @param bytes of values before compression, or of fetched batches
+public record Outcome(
+    long requests, long records, long bytes, double seconds, Histogram latencyMicros) {
+  /// Without latencies, and with a request for each record.
+  public static Outcome of(long records, long bytes, double seconds) {
+    return new Outcome(records, records, bytes, seconds, new Histogram(3));
   }
 
-  /// This run and another as one.
+  public double millis(double percentile) {
+    return latencyMicros.getValueAtPercentile(percentile) / 1e3;
+  }
+
+  public Outcome withLatency(Histogram micros) {
+    return new Outcome(requests, records, bytes, seconds, micros);
+  }
+
   public Outcome plus(Outcome other) {
-    Histogram both = latencyNanos.copy();
-    both.add(other.latencyNanos);
-    return new Outcome(requests + other.requests, seconds + other.seconds, both);
+    var both = new Histogram(3);
+    both.add(latencyMicros);
+    both.add(other.latencyMicros);
+    return new Outcome(
+        requests + other.requests,
+        records + other.records,
+        bytes + other.bytes,
+        seconds + other.seconds,
+        both);
   }
 }

@@ -3,8 +3,7 @@ package io.millrace.benchmark.load;
 import java.util.function.DoublePredicate;
 
 /// Connected clients that send at a fixed rate whatever the cluster does, and report each second.
-public interface SteadyLoad extends AutoCloseable {
-  int MAX_SECONDS = 3_600;
+public interface SteadyLoad {
 
   String topic();
 
@@ -15,7 +14,4 @@ public interface SteadyLoad extends AutoCloseable {
   /// @return a description of the check
   /// @throws LoadException if a record is lost or duplicated
   String runUntil(double rate, DoublePredicate isLast);
-
-  @Override
-  void close();
 }

@@ -1,5 +1,5 @@
-/// Load over NIO: closed loops with a depth, and open loops at a fixed rate whose latencies are
-/// free of coordinated omission. One thread drives all connections of a closed loop.
+/// The clients of all rows: the generator of `millrace load` with prebuilt batches, and Kafka's
+/// Java producer, consumer and admin client.
 @NullMarked
 package io.millrace.benchmark.load;
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /// How much of the machine went to anybody but this process and its children while children came
 /// and went. A child that is alive is asked; one that has ended was added to this process's account
@@ -16,35 +15,29 @@ public final class OtherWork {
 
   private final ThreadCpu kernelBefore = ThreadCpu.ofKernel();
   private final long nanosBefore = System.nanoTime();
-  private final long ticksBefore;
+  private final long ticksBefore = foreignTicks();
 
-  private OtherWork(List<Long> children) {
-    this.ticksBefore = foreignTicks(children);
-  }
-
-  /// Begins to look.
-  ///
-  /// @param children process ids of the children that are alive
-  public static OtherWork since(List<Long> children) {
-    return new OtherWork(children);
-  }
-
-  /// The share of the whole machine, 0 to 1.
-  ///
-  /// @param children process ids of the children that are alive now
-  public double share(List<Long> children) {
+  /// The share of the whole machine since this object was created, 0 to 1.
+  public double share() {
     double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-    long ticks =
-        foreignTicks(children) - ticksBefore - ThreadCpu.ofKernel().since(kernelBefore).ticks();
+    long ticks = foreignTicks() - ticksBefore - ThreadCpu.ofKernel().since(kernelBefore).ticks();
     return Math.max(0, ticks)
         / (double) ProcStat.TICKS_PER_SECOND
         / (seconds * ProcStat.processors(read(MACHINE)));
   }
 
-  private static long foreignTicks(List<Long> children) {
+  private static long foreignTicks() {
     return ProcStat.busyTicks(read(MACHINE))
         - ProcStat.cpuTicksWithChildren(read(SELF))
-        - children.stream().mapToLong(ProcessSnapshot::cpuTicks).sum();
+        - ProcessHandle.current().children().mapToLong(OtherWork::cpuTicks).sum();
+  }
+
+  private static long cpuTicks(ProcessHandle child) {
+    try {
+      return ProcessSnapshot.cpuTicks(child.pid());
+    } catch (UncheckedIOException _) {
+      return 0; // It has just ended.
+    }
   }
 
   private static String read(Path file) {

@@ -50,4 +50,8 @@ public record Usage(
     double available = Runtime.getRuntime().availableProcessors() * (1 - foreign);
     return Math.max(0, available - (brokerCpuSeconds + clientCpuSeconds) / seconds);
   }
+
+  public double rssMegabytes() {
+    return rssKb * 1024 / 1e6;
+  }
 }

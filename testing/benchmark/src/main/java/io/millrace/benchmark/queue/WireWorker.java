@@ -3,13 +3,10 @@ package io.millrace.benchmark.queue;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.millrace.benchmark.load.LoadException;
-import io.millrace.benchmark.row.Topic;
-import io.millrace.benchmark.wire.Frames;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
+import io.millrace.benchmark.load.Topic;
+import io.millrace.benchmark.wire.ControlConnection;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.ByteBuffer;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;
@@ -18,11 +15,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 
 /// A member of a share group on a single broker. It accepts each record explicitly with its next
@@ -34,24 +27,20 @@ final class WireWorker implements AutoCloseable {
   /// `fetch.max.bytes`. At the default of 50 MiB, Kafka scans that much of the log for each fetch.
   private static final int MAX_BYTES = 1 << 20;
 
-  private final Socket socket;
-  private final DataInputStream in;
+  private final ControlConnection connection;
   private final Topic topic;
   private final String group;
   private final String member = Uuid.randomUuid().toString();
   private List<ShareFetchResponseData.AcquiredRecords> held = List.of();
-  private byte[] buffer = new byte[0];
+
   private int memberEpoch;
   private int sessionEpoch;
   private long heartbeatNanos = System.nanoTime();
 
-  WireWorker(Topic topic, String group) throws IOException {
+  WireWorker(InetSocketAddress address, Topic topic, String group) throws IOException {
     this.topic = topic;
     this.group = group;
-    this.socket = new Socket(topic.address().getAddress(), topic.address().getPort());
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(60_000);
-    this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    connection = new ControlConnection(address);
   }
 
   void heartbeat() throws IOException {
@@ -61,7 +50,8 @@ final class WireWorker implements AutoCloseable {
             .setMemberId(member)
             .setMemberEpoch(memberEpoch)
             .setSubscribedTopicNames(memberEpoch == 0 ? List.of(topic.name()) : null);
-    var response = (ShareGroupHeartbeatResponseData) call(request);
+    var response =
+        (ShareGroupHeartbeatResponseData) connection.ask(ApiKeys.SHARE_GROUP_HEARTBEAT, request);
     require(response.errorCode());
     memberEpoch = response.memberEpoch();
     heartbeatNanos = System.nanoTime() + MILLISECONDS.toNanos(response.heartbeatIntervalMs());
@@ -99,7 +89,7 @@ final class WireWorker implements AutoCloseable {
             .setBatchSize(maxRecords)
             .setShareAcquireMode((byte) (maxRecords == 1 ? 1 : 0));
     request.topics().add(fetched);
-    var response = (ShareFetchResponseData) call(request);
+    var response = (ShareFetchResponseData) connection.ask(ApiKeys.SHARE_FETCH, request);
     require(response.errorCode());
     held = List.of();
     for (var each : response.responses()) {
@@ -117,27 +107,9 @@ final class WireWorker implements AutoCloseable {
     }
   }
 
-  private ApiMessage call(ApiMessage body) throws IOException {
-    ApiKeys api = ApiKeys.forId(body.apiKey());
-    var header = new RequestHeader(api, api.latestVersion(), Frames.CLIENT_ID, 0);
-    ByteBuffer request =
-        RequestUtils.serialize(header.data(), header.headerVersion(), body, header.apiVersion());
-    socket
-        .getOutputStream()
-        .write(
-            ByteBuffer.allocate(Integer.BYTES + request.remaining())
-                .putInt(request.remaining())
-                .put(request)
-                .array());
-    int size = in.readInt();
-    buffer = size > buffer.length ? new byte[size] : buffer;
-    in.readFully(buffer, 0, size);
-    return AbstractResponse.parseResponse(ByteBuffer.wrap(buffer, 0, size), header).data();
-  }
-
   @Override
   public void close() throws IOException {
-    try (socket) {
+    try (connection) {
       memberEpoch = ShareGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH;
       heartbeat();
     }

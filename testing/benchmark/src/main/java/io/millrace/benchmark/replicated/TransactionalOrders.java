@@ -1,12 +1,17 @@
 package io.millrace.benchmark.replicated;
 
-import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.report.Measurement;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.Trial;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -17,8 +22,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// Writes numbered orders to an output topic in transactions, and verifies that each arrived once.
-final class TransactionalOrders implements AutoCloseable {
-  static final int PARTITIONS = 3;
+/// A request is one transaction, and its latency is the duration of `commitTransaction`.
+public final class TransactionalOrders {
+  private static final int PIPELINE_ORDERS_PER_SECOND = 100_000;
+  private static final int PARTITIONS = 3;
 
   private static final int ORDER_BYTES = 200;
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(60);
@@ -28,30 +35,49 @@ final class TransactionalOrders implements AutoCloseable {
   private final KafkaConsumer<byte[], byte[]> consumer;
   private int written;
 
-  TransactionalOrders(String bootstrap, String output) {
-    this.output = output;
+  private TransactionalOrders(Trial run) {
+    output = run.topic(PARTITIONS).name();
     producer =
-        JavaClient.of(bootstrap)
-            .with("transactional.id", output)
-            .with("batch.size", 256 << 10)
-            .producer();
+        run.client().with("transactional.id", output).with("batch.size", 256 << 10).producer();
     consumer =
-        JavaClient.of(bootstrap)
+        run.client()
             .with("group.id", output)
             .with("enable.auto.commit", false)
             .with("auto.offset.reset", "earliest")
             .with("isolation.level", "read_committed")
             .with("max.poll.records", 5_000)
             .consumer();
+    run.own(producer);
+    run.own(consumer);
     producer.initTransactions();
   }
 
-  long written() {
-    return written;
+  public static Measurement small(Trial run) {
+    var orders = new TransactionalOrders(run);
+    orders.commitSmall(run.scale().warmSeconds());
+    return orders.measure(run, () -> orders.commitSmall(run.scale().seconds()));
+  }
+
+  public static Measurement pipeline(Trial run) {
+    String input = run.topic(PARTITIONS).name();
+    var orders = new TransactionalOrders(run);
+    long count = (long) (run.scale().seconds() * PIPELINE_ORDERS_PER_SECOND);
+    orders.fillInput(input, count);
+    orders.copyUntil(1); // The first transaction also finds the coordinators.
+    return orders.measure(run, () -> orders.copyUntil(count));
+  }
+
+  private Measurement measure(Trial run, Supplier<Outcome> load) {
+    var meter = new Meter(run::pids, true);
+    Outcome outcome = load.get();
+    Measurement measured =
+        Figures.REQUESTS.and(Metric.RECORDS_PER_SECOND).measure(meter.stop(), outcome);
+    verifyOutput();
+    return measured.noting("%,d orders read back, each once".formatted(written));
   }
 
   /// Commits transactions with one order per partition for this long.
-  Outcome commitSmall(double seconds) {
+  private Outcome commitSmall(double seconds) {
     long deadline = System.nanoTime() + (long) (seconds * 1e9);
     return commitWhile(
         () -> System.nanoTime() - deadline < 0,
@@ -63,7 +89,7 @@ final class TransactionalOrders implements AutoCloseable {
   }
 
   /// Writes the orders that [#copyUntil] reads.
-  void fillInput(String input, long count) {
+  private void fillInput(String input, long count) {
     producer.beginTransaction();
     for (int number = 0; number < count; number++) {
       send(input, number);
@@ -73,7 +99,7 @@ final class TransactionalOrders implements AutoCloseable {
   }
 
   /// Copies one poll per transaction, until the output has at least `count` orders.
-  Outcome copyUntil(long count) {
+  private Outcome copyUntil(long count) {
     return commitWhile(
         () -> written < count,
         () -> {
@@ -84,7 +110,7 @@ final class TransactionalOrders implements AutoCloseable {
         });
   }
 
-  void verifyOutput() {
+  private void verifyOutput() {
     assign(output);
     BitSet seen = new BitSet();
     while (seen.nextClearBit(0) < written) {
@@ -99,15 +125,17 @@ final class TransactionalOrders implements AutoCloseable {
 
   private Outcome commitWhile(BooleanSupplier condition, Runnable body) {
     Histogram latency = new Histogram(3);
+    long before = written;
     long start = System.nanoTime();
     while (condition.getAsBoolean()) {
       producer.beginTransaction();
       body.run();
       long commitStart = System.nanoTime();
       producer.commitTransaction();
-      latency.recordValue(System.nanoTime() - commitStart);
+      latency.recordValue((System.nanoTime() - commitStart) / 1_000);
     }
-    return new Outcome(latency.getTotalCount(), (System.nanoTime() - start) / 1e9, latency);
+    return new Outcome(
+        latency.getTotalCount(), written - before, 0, (System.nanoTime() - start) / 1e9, latency);
   }
 
   private void send(String topic, int number) {
@@ -130,12 +158,5 @@ final class TransactionalOrders implements AutoCloseable {
       throw new LoadException("committed orders are missing from " + consumer.assignment());
     }
     return records;
-  }
-
-  @Override
-  public void close() {
-    try (producer) {
-      consumer.close();
-    }
   }
 }

@@ -40,10 +40,20 @@ public record Measurement(
     return Objects.requireNonNull(values.get(metric), metric.name());
   }
 
-  public Measurement with(Map<Metric, Double> more) {
+  public Measurement with(Metric metric, double value) {
     Map<Metric, Double> all = new EnumMap<>(values);
-    all.putAll(more);
+    all.put(metric, value);
     return new Measurement(all, foreign, checked, threadCosts, latency);
+  }
+
+  /// Appends to [#checked].
+  public Measurement noting(String text) {
+    String all = checked.isEmpty() ? text : checked + "; " + text;
+    return new Measurement(values, foreign, all, threadCosts, latency);
+  }
+
+  public Measurement withForeign(double share) {
+    return new Measurement(values, share, checked, threadCosts, latency);
   }
 
   public Measurement withLatency(TimePlot plot) {

@@ -7,6 +7,8 @@ public enum Metric {
   STORE_MEGABYTES_PER_SECOND("a plain reader of the store", "MB/s", 0),
   STREAM_MEGABYTES_PER_SECOND("a plain TCP stream", "MB/s", 0),
   RATE_WITHIN_10_MS("highest rate with a p99 below 10 ms", "1/s", 0),
+  LARGEST_RECORD_BYTES("largest sustained record", "B", 0),
+  LARGEST_RECORD_P99_MS("latency p99 at that size", "ms", 3),
   RECORDS_PER_SECOND("records", "1/s", 0),
   REQUESTS_PER_SECOND("requests", "1/s", 0),
   RECORDS_PER_REQUEST("records", "/produce request", 1),
@@ -85,7 +87,14 @@ public enum Metric {
   }
 
   boolean moreIsBetter() {
-    return unit.equals("MB/s") || unit.equals("1/s");
+    return unit.equals("MB/s") || unit.equals("1/s") || this == LARGEST_RECORD_BYTES;
+  }
+
+  /// Whether it is a latency of records, or derived from one. Time-outs determine a failover's gap.
+  boolean isLatency() {
+    return (unit.equals("ms") && !label.startsWith("gap"))
+        || this == RATE_WITHIN_10_MS
+        || this == SETTLE_SECONDS;
   }
 
   /// Which percentile of the runs the table shows: of most the median, 50.

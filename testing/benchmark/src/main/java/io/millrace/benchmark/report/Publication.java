@@ -1,29 +1,44 @@
 package io.millrace.benchmark.report;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.plot.TimePlot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The published rows of one report as a Markdown page and an SVG plot. Neither shows a figure from
-/// failed or noisy runs.
+/// failed or noisy runs. No file has a latency of Kafka unless its JIT compilation had settled.
 public final class Publication {
   private static final String NAME = "benchmark-results";
+
+  private static final String KAFKA = "kafka";
+
+  /// The conditions that may differ between the rows of one publication.
+  private static final Set<String> PER_ROW = Set.of("warm_up", "runs");
 
   private final Report report;
   private final List<String> columns;
   private final Map<PublishedRow, Report.Row> rows = new EnumMap<>(PublishedRow.class);
 
-  public Publication(Report report) {
-    this.report = report;
+  Publication(Report measured) {
+    int kafka = measured.brokers().indexOf(KAFKA);
+    report =
+        new Report(
+            measured.conditions(),
+            measured.brokers(),
+            measured.rows().stream().map(row -> withoutColdLatency(row, kafka)).toList());
     columns = Stream.concat(report.brokers().stream(), Stream.of("floor")).toList();
     for (PublishedRow published : PublishedRow.values()) {
       report.rows().stream()
@@ -32,8 +47,44 @@ public final class Publication {
     }
   }
 
+  private static Report.Row withoutColdLatency(Report.Row row, int kafka) {
+    List<RunLog> logs = new ArrayList<>(row.logs());
+    if (kafka >= 0 && !logs.get(kafka).isWarm()) {
+      logs.set(kafka, logs.get(kafka).withoutLatency());
+    }
+    return new Report.Row(row.name(), row.title(), logs, row.floor());
+  }
+
+  /// Writes the files. Their other rows stay if they are of the same machine, brokers and build.
+  public static void update(Path directory, Report report) throws IOException {
+    Path file = directory.resolve(NAME + ".json");
+    JsonNode earlier = JSON.readTree(Files.exists(file) ? Files.readString(file) : "{}");
+    JsonNode before = earlier.path("conditions");
+    Map<String, String> conditions = new LinkedHashMap<>(report.conditions());
+    List<Report.Row> all = new ArrayList<>(report.rows());
+    boolean isComparable =
+        before.size() == conditions.size()
+            && conditions.keySet().stream()
+                .allMatch(it ->
+                    PER_ROW.contains(it) || before.path(it).asText().equals(conditions.get(it)));
+    for (JsonNode row : earlier.path("rows")) {
+      if (isComparable
+          && all.stream().noneMatch(it -> it.name().equals(row.path("name").asText()))) {
+        all.add(Json.readRow(row, report.brokers(), all.getFirst().logs().getFirst().noiseLimit));
+      }
+    }
+    if (all.size() > report.rows().size()) {
+      conditions.replaceAll((name, now) -> either(before.path(name).asText(), now));
+    }
+    new Publication(new Report(conditions, report.brokers(), all)).write(directory);
+  }
+
+  private static String either(String earlier, String now) {
+    return earlier.contains(now) ? earlier : earlier + "; in some rows " + now;
+  }
+
   /// Also writes all runs of all rows as JSON.
-  public void write(Path directory) throws IOException {
+  private void write(Path directory) throws IOException {
     Files.writeString(directory.resolve(NAME + ".json"), new Json().of(report) + "\n");
     Files.writeString(directory.resolve(NAME + ".md"), markdown());
     Files.writeString(directory.resolve(NAME + ".svg"), svg());
@@ -57,7 +108,7 @@ public final class Publication {
       }
     });
     page.append(
-        "\n† JIT compilation took more than %.0f %% of the broker's CPU time.\n\n## Workloads\n\n"
+        "\n† JIT compilation took more than %.0f %% of the broker's CPU time. Kafka is then not warm, and its latencies are left out.\n\n## Workloads\n\n"
             .formatted(Measurement.WARM_JIT_PERCENT));
     rows.values().forEach(row -> describe(row, page));
     return page.toString();
@@ -113,6 +164,9 @@ public final class Publication {
       return "";
     }
     OptionalDouble figure = log.figure(metric);
+    if (log.isResult() && figure.isEmpty() && metric.isLatency() && !log.isWarm()) {
+      return "not warm";
+    }
     if (!log.isResult() || figure.isEmpty()) {
       return "no result";
     }

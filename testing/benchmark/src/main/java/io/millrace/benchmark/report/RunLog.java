@@ -2,6 +2,7 @@ package io.millrace.benchmark.report;
 
 import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.stream.DoubleStream;
 public final class RunLog {
   private static final int MEDIAN = 50;
 
-  private final double noiseLimit;
+  final double noiseLimit;
   private final List<Measurement> runs = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
 
@@ -94,6 +95,24 @@ public final class RunLog {
   /// Whether the JIT compilers were still busy in the measured runs.
   boolean includesCompilation() {
     return figure(Metric.JIT_PERCENT).orElse(0) > Measurement.WARM_JIT_PERCENT;
+  }
+
+  /// Whether JIT compilation is known to have settled.
+  boolean isWarm() {
+    return figure(Metric.JIT_PERCENT).isPresent() && !includesCompilation();
+  }
+
+  /// A copy without the latencies, and without the texts that quote them.
+  RunLog withoutLatency() {
+    var copy = new RunLog(noiseLimit);
+    copy.failures.addAll(failures);
+    for (Measurement run : runs) {
+      Map<Metric, Double> values = new EnumMap<>(run.values());
+      boolean hadLatency = values.keySet().removeIf(Metric::isLatency);
+      copy.add(
+          hadLatency ? new Measurement(values, run.foreign(), "not warm", run.threadCosts()) : run);
+    }
+    return copy;
   }
 
   private List<Measurement> counted() {

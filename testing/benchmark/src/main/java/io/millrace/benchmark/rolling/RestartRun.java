@@ -1,12 +1,12 @@
 package io.millrace.benchmark.rolling;
 
 import io.millrace.admin.plot.TimePlot;
-import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.SteadyLoad;
 import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Trial;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -20,21 +20,21 @@ final class RestartRun {
   /// After the last election, in multiples of the calm time.
   private static final int MAX_WAITS = 4;
 
-  private final BrokerCluster cluster;
+  private final Trial run;
   private final SteadyLoad load;
   private final int calmSeconds;
   private final LatencySeries series;
   private @Nullable Future<Restarts.Log> restarts;
 
-  RestartRun(BrokerCluster cluster, SteadyLoad load, int calmSeconds) {
-    this.cluster = cluster;
+  RestartRun(Trial run, SteadyLoad load, int calmSeconds) {
+    this.run = run;
     this.load = load;
     this.calmSeconds = calmSeconds;
     series = new LatencySeries(calmSeconds);
   }
 
   Measurement measure(double rate) {
-    OtherWork otherWork = OtherWork.since(cluster.pids());
+    OtherWork otherWork = new OtherWork();
     String checked;
     try (ExecutorService operator = Executors.newSingleThreadExecutor()) {
       try {
@@ -56,7 +56,7 @@ final class RestartRun {
                 Metric.UNDISTURBED_P99_MS, series.undisturbedMs(),
                 Metric.WORST_P99_MS, series.worstMs(),
                 Metric.SETTLE_SECONDS, Math.max(0, calmSince - log.lastNodeSecond())),
-            otherWork.share(cluster.pids()),
+            otherWork.share(),
             settled ? checked : checked + "; latency had NOT settled when the run ended")
         .withLatency(
             new TimePlot(
@@ -75,7 +75,11 @@ final class RestartRun {
       long originNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
       restarts =
           operator.submit(
-              new Restarts(cluster, load.topic(), Duration.ofSeconds(calmSeconds), originNanos));
+              new Restarts(
+                  run.cluster(),
+                  run.admin().topic(load.topic()),
+                  Duration.ofSeconds(calmSeconds),
+                  originNanos));
     }
     if (restarts.state() != Future.State.SUCCESS) {
       return restarts.isDone();

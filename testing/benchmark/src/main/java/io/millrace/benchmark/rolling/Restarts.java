@@ -2,7 +2,7 @@ package io.millrace.benchmark.rolling;
 
 import io.millrace.admin.plot.TimePlot;
 import io.millrace.benchmark.broker.BrokerCluster;
-import io.millrace.benchmark.failover.Topology;
+import io.millrace.benchmark.load.Topic;
 import io.millrace.benchmark.load.Waits;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,14 +12,12 @@ import java.util.concurrent.Callable;
 
 /// Restarts each node as an operator does. It waits until the node is in sync, leaves the cluster
 /// some time to return its leaderships, and then elects the preferred leaders that remain.
-final class Restarts implements Callable<Restarts.Log> {
+///
+/// @param calm the wait before the first stop, and before each election
+record Restarts(BrokerCluster cluster, Topic topic, Duration calm, long originNanos)
+    implements Callable<Restarts.Log> {
   /// Describing all partitions more often would add to the load.
   private static final Duration POLL = Duration.ofMillis(250);
-
-  private final BrokerCluster cluster;
-  private final String topic;
-  private final Duration calm;
-  private final long originNanos;
 
   /// Times are seconds since the origin.
   ///
@@ -30,38 +28,28 @@ final class Restarts implements Callable<Restarts.Log> {
     }
   }
 
-  /// @param calm the wait before the first stop, and before each election
-  Restarts(BrokerCluster cluster, String topic, Duration calm, long originNanos) {
-    this.cluster = cluster;
-    this.topic = topic;
-    this.calm = calm;
-    this.originNanos = originNanos;
-  }
-
   @Override
   public Log call() throws IOException {
-    var settings = cluster.clientSettings();
-    settings.put("request.timeout.ms", 5_000);
+
     List<TimePlot.Mark> marks = new ArrayList<>();
     double listed = 0;
-    try (var topology = new Topology(settings, topic)) {
-      topology.awaitInSync(cluster.size(), POLL);
-      Waits.sleep(calm.minusNanos(System.nanoTime() - originNanos));
-      for (int id = 1; id <= cluster.size(); id++) {
-        marks.add(new TimePlot.Mark(second(), "node " + id + " stops"));
-        cluster.restart(id);
-        topology.awaitNodes(cluster.size());
-        listed = second();
-        marks.add(new TimePlot.Mark(listed, "node " + id + " is back"));
-        topology.awaitInSync(cluster.size(), POLL);
-        marks.add(new TimePlot.Mark(second(), "node " + id + " is in sync"));
-        Waits.sleep(calm);
-        marks.add(new TimePlot.Mark(second(), "preferred election"));
-        topology.electPreferred();
-        if (id < cluster.size()) {
-          // So that the plot separates an election from the next stop.
-          Waits.sleep(calm.dividedBy(5));
-        }
+
+    topic.awaitInSync(POLL);
+    Waits.sleep(calm.minusNanos(System.nanoTime() - originNanos));
+    for (int id = 1; id <= cluster.size(); id++) {
+      marks.add(new TimePlot.Mark(second(), "node " + id + " stops"));
+      cluster.restart(id);
+      topic.cluster().awaitNodes(cluster.size());
+      listed = second();
+      marks.add(new TimePlot.Mark(listed, "node " + id + " is back"));
+      topic.awaitInSync(POLL);
+      marks.add(new TimePlot.Mark(second(), "node " + id + " is in sync"));
+      Waits.sleep(calm);
+      marks.add(new TimePlot.Mark(second(), "preferred election"));
+      topic.cluster().electPreferred();
+      if (id < cluster.size()) {
+        // So that the plot separates an election from the next stop.
+        Waits.sleep(calm.dividedBy(5));
       }
     }
     return new Log(marks, listed);

@@ -20,7 +20,7 @@ public record RowSpec(String name, String title, Row runner, Set<Trait> traits, 
     BUSY_BETWEEN_RUNS,
     /// The floor can serve the load too.
     FLOOR,
-    /// [Row#warmUp] is skipped.
+    /// [Runner#warmUp] is skipped.
     NO_WARM_UP,
     /// It runs only if `--rows` or `--set` selects it.
     BY_NAME,
@@ -30,6 +30,12 @@ public record RowSpec(String name, String title, Row runner, Set<Trait> traits, 
 
   public static RowSpec row(String name, Row runner, Trait... traits) {
     return new RowSpec(name, name, runner, Set.of(traits), Integer.MAX_VALUE);
+  }
+
+  /// Starts these nodes first. All runs of a broker share them.
+  public RowSpec on(Nodes nodes) {
+    Row started = trial -> runner.prepare(trial.start(nodes));
+    return new RowSpec(name, title, started, traits, maxRuns);
   }
 
   public RowSpec titled(String text) {

@@ -2,13 +2,14 @@ package io.millrace.benchmark.row;
 
 import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// One run on several brokers, which take turns fifty times in the order A, B, B, A.
 ///
@@ -21,49 +22,37 @@ public final class ShortTurns {
   private ShortTurns() {}
 
   /// @return a measurement for each trial
-  public static List<Measurement> run(LoadRow row, List<Trial> trials) throws IOException {
-    List<LoadRow.Load> loads = new ArrayList<>();
-    try {
-      for (Trial trial : trials) {
-        loads.add(row.open(trial));
-        loads.getLast().warm(trial.scale().warmSeconds());
-      }
-      List<Supplier<Usage>> meters = new ArrayList<>();
-      for (int i = 0; i < trials.size(); i++) {
-        meters.add(loads.get(i).meter(trials.get(i)));
-      }
-      List<Outcome> outcomes = alternate(loads);
-      List<Usage> usages = meters.stream().map(Supplier::get).toList();
-      List<Measurement> measurements = new ArrayList<>();
-      for (int i = 0; i < trials.size(); i++) {
-        Outcome outcome = outcomes.get(i);
-        measurements.add(loads.get(i).finish(outcome, usages.get(i).within(outcome.seconds())));
-      }
-      // A run counts for all or for none.
-      double foreign = measurements.stream().mapToDouble(Measurement::foreign).max().orElse(0);
-      return measurements.stream()
-          .map(run -> new Measurement(run.values(), foreign, run.checked(), run.threadCosts()))
-          .toList();
-    } finally {
-      loads.forEach(LoadRow.Load::close);
+  public static List<Measurement> run(List<Load> loads, List<Trial> trials) throws IOException {
+    List<Meter> meters =
+        IntStream.range(0, loads.size()).mapToObj(i -> loads.get(i).meter(trials.get(i))).toList();
+    List<Outcome> outcomes = alternate(loads);
+    List<Usage> usages = meters.stream().map(Meter::stop).toList();
+    // A run counts for all or for none.
+    double foreign = usages.stream().mapToDouble(Usage::foreign).max().orElse(0);
+    List<Measurement> measurements = new ArrayList<>();
+    for (int i = 0; i < loads.size(); i++) {
+      Usage usage = usages.get(i).within(outcomes.get(i).seconds());
+      Measurement run = loads.get(i).figures().measure(usage, outcomes.get(i));
+      measurements.add(loads.get(i).check().apply(run.withForeign(foreign)));
     }
+    return measurements;
   }
 
   /// @return for each load the sum of its turns
-  static List<Outcome> alternate(List<? extends LoadRow.Load> loads) {
+  static List<Outcome> alternate(List<Load> loads) {
     List<Outcome> sums = new ArrayList<>();
-    loads.forEach(load -> sums.add(load.run(turnOf(load))));
+    loads.forEach(load -> sums.add(turn(load)));
     for (int turn = 1; turn < TURNS; turn++) {
       for (int step = 0; step < loads.size(); step++) {
         int i = turn % 2 == 0 ? step : loads.size() - 1 - step;
-        sums.set(i, sums.get(i).plus(loads.get(i).run(turnOf(loads.get(i)))));
+        sums.set(i, sums.get(i).plus(turn(loads.get(i))));
       }
     }
     return sums;
   }
 
-  private static Limit turnOf(LoadRow.Load load) {
+  private static Outcome turn(Load load) {
     Duration time = load.limit().time().dividedBy(TURNS);
-    return new Limit(Math.max(1, load.limit().requests() / TURNS), time);
+    return load.step().apply(new Limit(Math.max(1, load.limit().requests() / TURNS), time));
   }
 }

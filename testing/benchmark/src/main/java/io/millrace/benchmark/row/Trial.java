@@ -1,82 +1,233 @@
 package io.millrace.benchmark.row;
 
+import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.broker.KafkaBroker;
+import io.millrace.benchmark.load.ClusterAdmin;
+import io.millrace.benchmark.load.JavaClient;
+import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.Topic;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
+import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.wire.Link;
-import java.util.EnumMap;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
-/// What a run gets: the broker, the size of the load, and the means to measure.
-///
-/// @param row the row's name, from which topics and directories get theirs
-/// @param broker the broker under test
-/// @param others process ids of brokers that run beside it
-/// @param scale how much to do
-/// @param number counts the runs of the whole comparison, for names that are not used twice
-/// @param entrance how the measured load comes in
-public record Trial(
-    String row,
-    BrokerUnderTest broker,
-    List<Long> others,
-    Scale scale,
-    int number,
-    Link.Entrance entrance) {
-  private static final double GB = 1e9;
-  private static final double MB = 1e6;
-  private static final double KIB_PER_MB = MB / 1024;
+/// One broker's part in a row, or one run within that. Closing it releases the nodes, topics and
+/// clients that it owns, the newest first.
+public final class Trial implements AutoCloseable {
+  private static final AtomicInteger NAMES = new AtomicInteger();
 
-  /// Whose load needs no encryption and no name.
-  public Trial(String row, BrokerUnderTest broker, List<Long> others, Scale scale, int number) {
-    this(row, broker, others, scale, number, () -> Link.plain(broker.address()));
+  private final String row;
+  private final BrokerUnderTest product;
+  private final Scale scale;
+  private final boolean isPublished;
+  private final Deque<AutoCloseable> owned = new ArrayDeque<>();
+  private @Nullable BrokerCluster cluster;
+  private @Nullable ClusterAdmin admin;
+  private JavaClient client;
+  private boolean ownsNodes;
+
+  /// @param product the shared broker, which is measured unless the row starts nodes of its kind
+  public Trial(String row, BrokerUnderTest product, Scale scale, boolean isPublished) {
+    this.row = row;
+    this.product = product;
+    this.scale = scale;
+    this.isPublished = isPublished;
+    client = JavaClient.of(product.address());
   }
 
-  /// The same run on a node that the row has started itself.
-  public Trial on(BrokerUnderTest node) {
-    return new Trial(row, node, List.of(), scale, number);
+  /// A trial on the same nodes, which can be closed earlier.
+  public Trial nested() {
+    Trial nested = own(new Trial(row, product, scale, isPublished));
+    nested.cluster = cluster;
+    nested.client = client;
+    nested.admin = admin;
+    return nested;
+  }
+
+  public <T extends AutoCloseable> T own(T resource) {
+    owned.push(resource);
+    return resource;
+  }
+
+  public void onClose(AutoCloseable action) {
+    owned.push(action);
+  }
+
+  /// Replaces the shared broker by new nodes, and waits for them.
+  public Trial start(Nodes nodes) throws IOException {
+    form(nodes).begin();
+    admin().awaitNodes(cluster().size());
+    return this;
+  }
+
+  /// As [#start], but leaves the start to the caller.
+  public BrokerCluster form(Nodes nodes) throws IOException {
+    product.stop();
+    BrokerCluster formed = nodes.form(this);
+    onClose(formed::deleteData);
+    own(formed);
+    onClose(formed::requireSound);
+    ownsNodes = true;
+    use(formed);
+    return formed;
+  }
+
+  /// Measures these nodes from now on.
+  public void use(BrokerCluster nodes) {
+    cluster = nodes;
+    use(new JavaClient(nodes.clientSettings()));
+  }
+
+  /// Connects with these settings from now on.
+  public Trial use(JavaClient settings) {
+    client = settings;
+    admin = null;
+    return this;
+  }
+
+  public BrokerUnderTest product() {
+    return product;
+  }
+
+  public boolean isKafka() {
+    return product.name().equals(KafkaBroker.NAME);
+  }
+
+  /// Whether further latencies need no measurement, since those of a cold Kafka are not published.
+  public boolean withholdsLatency(Measurement run) {
+    return isPublished && isKafka() && run.value(Metric.JIT_PERCENT) > Measurement.WARM_JIT_PERCENT;
+  }
+
+  public Scale scale() {
+    return scale;
+  }
+
+  public BrokerCluster cluster() {
+    return Objects.requireNonNull(cluster, "the row has no nodes of its own");
+  }
+
+  /// The first or only node.
+  public BrokerUnderTest node() {
+    return cluster == null ? product : cluster.node(1);
+  }
+
+  public JavaClient client() {
+    return client;
+  }
+
+  public ClusterAdmin admin() {
+    if (admin == null) {
+      admin = own(new ClusterAdmin(client));
+    }
+    return admin;
+  }
+
+  /// Begins every [#newName].
+  public String row() {
+    return row;
+  }
+
+  public String newName() {
+    return row + "-" + NAMES.incrementAndGet();
+  }
+
+  public Topic topic(int partitions) {
+    return topic(partitions, Map.of());
+  }
+
+  /// With a replica on every node, and evenly spread leaders.
+  public Topic topic(int partitions, Map<String, String> settings) {
+    int nodes = cluster == null ? 1 : cluster.size();
+    return topic(
+        partitions,
+        settings,
+        i -> IntStream.range(i, i + nodes).mapToObj(n -> n % nodes + 1).toList());
+  }
+
+  /// Returns when every leader serves its partition. Earlier, Kafka can reject an idempotent
+  /// producer's first batch and accept the second, and the first never succeeds (KAFKA-15591).
+  public Topic topic(
+      int partitions, Map<String, String> settings, IntFunction<List<Integer>> replicas) {
+    var assignment =
+        IntStream.range(0, partitions).boxed().collect(Collectors.toMap(i -> i, replicas::apply));
+    Map<String, String> all = new HashMap<>(settings);
+    boolean isReplicated = replicas.apply(0).size() > 1;
+    if (isReplicated) {
+      all.put("min.insync.replicas", "2");
+    }
+    Topic topic = admin().create(new NewTopic(newName(), assignment).configs(all));
+    if (!ownsNodes) {
+      onClose(topic::delete);
+    }
+    if (cluster == null) {
+      onClose(product::ensureRunning);
+    }
+    if (isReplicated) {
+      topic.awaitInSync();
+    }
+    topic.endOffsets();
+    return topic;
+  }
+
+  /// Of the running nodes.
+  public List<Long> pids() {
+    if (cluster != null) {
+      return cluster.pids();
+    }
+    return product.isRunning() ? List.of(product.pid()) : List.of();
   }
 
   public Meter meter() {
-    return Meter.start(broker.pid(), others);
+    return new Meter(this::pids, false);
   }
 
-  public Usage stop(Meter meter) {
-    return meter.stop(broker.pid());
+  /// Lets the nodes come to rest, and then measures them.
+  public Usage idleUsage() {
+    Waits.sleepSeconds(scale.calmSeconds());
+    Meter meter = meter();
+    Waits.sleepSeconds(scale.idleSeconds());
+    return meter.stop();
   }
 
-  /// What every loaded row reports: what the broker spent a request and a gigabyte of payload.
-  public static Map<Metric, Double> costs(Usage usage, long requests, long payloadBytes) {
-    Map<Metric, Double> values = new EnumMap<>(Metric.class);
-    if (requests > 0) {
-      values.put(Metric.CPU_MICROS_PER_REQUEST, usage.brokerCpuSeconds() * 1e6 / requests);
-      values.put(Metric.SWITCHES_PER_REQUEST, usage.switches() / (double) requests);
-      if (usage.allocatedBytes() != Usage.NOT_KNOWN) {
-        values.put(Metric.ALLOCATED_PER_REQUEST, usage.allocatedBytes() / (double) requests);
-      }
+  /// Waits until deleted topics are gone, and all data is written back.
+  public void settle() throws IOException {
+    if (cluster == null) {
+      product.settle();
+    } else {
+      cluster.settle();
     }
-    if (payloadBytes > 0) {
-      values.put(Metric.CPU_SECONDS_PER_GB, usage.brokerCpuSeconds() / (payloadBytes / GB));
+  }
+
+  /// Prints progress.
+  public void note(String text) {
+    System.err.printf("bench: %-13s %-9s %s%n", row, product.name(), text);
+  }
+
+  @Override
+  public void close() {
+    var failure = new AtomicReference<Throwable>();
+    while (!owned.isEmpty()) {
+      Utils.closeQuietly(owned.pop(), row, failure);
     }
-    values.put(Metric.JIT_PERCENT, usage.compilerPercent());
-    values.put(Metric.PEAK_RSS_MB, usage.peakRssKb() / KIB_PER_MB);
-    values.put(Metric.CLIENT_CPU_PERCENT, 100 * usage.clientCpuSeconds() / usage.seconds());
-    return values;
-  }
-
-  /// CPU seconds per GB of payload, by thread pool.
-  public static Map<String, Double> threadCosts(Usage usage, long payloadBytes) {
-    Map<String, Double> pools = usage.threads().secondsByPool();
-    pools.replaceAll((_, seconds) -> seconds / (payloadBytes / GB));
-    return pools;
-  }
-
-  public static double megabytes(long bytes) {
-    return bytes / MB;
-  }
-
-  public static double megabytesOfKb(long kb) {
-    return kb / KIB_PER_MB;
+    if (failure.get() != null) {
+      throw new LoadException("ending the run failed", failure.get());
+    }
   }
 }

@@ -1,4 +1,5 @@
-/// The rows of the table, a class each: what load, how much of it, and how it is checked.
+/// The parts of a row: its nodes, its runner, and its figures. A `Trial` owns all that a runner
+/// creates, so runners have no clean-up of their own.
 @NullMarked
 package io.millrace.benchmark.row;
 

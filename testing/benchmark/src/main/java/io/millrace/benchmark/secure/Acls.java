@@ -1,103 +1,106 @@
 package io.millrace.benchmark.secure;
 
-import io.millrace.benchmark.load.LoadException;
-import io.millrace.benchmark.wire.ControlConnection;
+import io.millrace.benchmark.batch.BatchLoad;
+import io.millrace.benchmark.broker.SecuredNode;
+import io.millrace.benchmark.load.BatchClients;
+import io.millrace.benchmark.load.ClusterAdmin;
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.Topic;
+import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.report.Measurement;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.Runner;
+import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
-import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.DescribeAclsRequestData;
-import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// The ACLs of a cluster that many teams share: each of 2,500 has four for a topic of its own.
-public final class Acls {
+/// Small Produce requests of a user with one ACL among many, and of a super user, for whom no ACL
+/// is read. They take turns every second on one node.
+public final class Acls implements Runner {
   public static final int COUNT = 10_000;
+  private static final int PER_REQUEST = 1_000;
+  private static final int CONNECTIONS = 16;
+  private static final String SETTINGS =
+      """
+      authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+      super.users=User:ANONYMOUS;User:root
+      """;
 
+  /// Each team has these for a topic of its own.
   private static final List<AclOperation> RIGHTS =
       List.of(
           AclOperation.READ,
           AclOperation.WRITE,
           AclOperation.DELETE,
           AclOperation.DESCRIBE_CONFIGS);
-  private static final int BATCH = 1_000;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private Acls() {}
+  private final List<ClusterAdmin> users = new ArrayList<>();
 
-  /// Creates them, and one that lets `principal` write to the topics whose names begin with
-  /// `prefix`, as those of the others do. Waits until the broker has them all.
-  static void create(InetSocketAddress address, String principal, String prefix)
-      throws IOException {
-    List<AclCreation> all = new ArrayList<>();
-    all.add(
-        acl(principal, AclOperation.WRITE)
-            .setResourceName(prefix)
-            .setResourcePatternType(PatternType.PREFIXED.code()));
+  public Acls(Trial trial) throws IOException {
+    SecuredNode node = Connections.start(trial, SETTINGS);
+    for (String name : List.of("bench", "root")) {
+      users.add(
+          trial.own(new ClusterAdmin(new ScramUser(name, trial.admin(), node.users()).client())));
+    }
+    List<AclBinding> all = new ArrayList<>();
+    all.add(acl("bench", AclOperation.WRITE, trial.row(), PatternType.PREFIXED));
     for (int i = 1; i < COUNT; i++) {
-      int team = i / RIGHTS.size();
+      String team = "team-" + i / RIGHTS.size();
       all.add(
-          acl("User:team-" + team, RIGHTS.get(i % RIGHTS.size()))
-              .setResourceName(prefix + "-of-team-" + team)
-              .setResourcePatternType(PatternType.LITERAL.code()));
+          acl(team, RIGHTS.get(i % RIGHTS.size()), trial.row() + "-" + team, PatternType.LITERAL));
     }
-    try (ControlConnection admin = new ControlConnection(address)) {
-      for (int i = 0; i < COUNT; i += BATCH) {
-        CreateAclsResponseData answer =
-            (CreateAclsResponseData)
-                admin.ask(
-                    ApiKeys.CREATE_ACLS,
-                    new CreateAclsRequestData().setCreations(all.subList(i, i + BATCH)));
-        answer.results().stream()
-            .filter(result -> result.errorCode() != 0)
-            .findFirst()
-            .ifPresent(result -> {
-              throw new LoadException("CreateAcls: " + Errors.forCode(result.errorCode()));
-            });
-      }
-      long deadline = System.nanoTime() + PATIENCE_NANOS;
-      while (count(admin) < COUNT) {
-        if (System.nanoTime() > deadline) {
-          throw new LoadException("the broker does not have all ACLs after a minute");
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-      }
+    for (int i = 0; i < COUNT; i += PER_REQUEST) {
+      List<AclBinding> part = all.subList(i, i + PER_REQUEST);
+      trial.admin().get("ACLs", it -> it.createAcls(part).all());
     }
+    trial
+        .admin()
+        .await(
+            "ACLs", it -> it.describeAcls(AclBindingFilter.ANY).values(), it -> it.size() == COUNT);
   }
 
-  private static AclCreation acl(String principal, AclOperation operation) {
-    return new AclCreation()
-        .setResourceType(ResourceType.TOPIC.code())
-        .setPrincipal(principal)
-        .setHost("*")
-        .setOperation(operation.code())
-        .setPermissionType(AclPermissionType.ALLOW.code());
+  private static AclBinding acl(String user, AclOperation right, String topic, PatternType type) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, topic, type),
+        new AccessControlEntry("User:" + user, "*", right, AclPermissionType.ALLOW));
   }
 
-  private static long count(ControlConnection admin) throws IOException {
-    DescribeAclsResponseData answer =
-        (DescribeAclsResponseData)
-            admin.ask(
-                ApiKeys.DESCRIBE_ACLS,
-                new DescribeAclsRequestData()
-                    .setResourceTypeFilter(ResourceType.ANY.code())
-                    .setResourceNameFilter(null)
-                    .setPrincipalFilter(null)
-                    .setHostFilter(null)
-                    .setPatternTypeFilter(PatternType.ANY.code())
-                    .setOperation(AclOperation.ANY.code())
-                    .setPermissionType(AclPermissionType.ANY.code()));
-    return answer.resources().stream().mapToLong(resource -> resource.acls().size()).sum();
+  @Override
+  public Measurement run(Trial run) throws IOException {
+    List<BatchClients> clients = new ArrayList<>();
+    for (ClusterAdmin user : users) {
+      Topic topic = user.topic(run.topic(BatchLoad.PARTITIONS).name());
+      clients.add(run.own(BatchClients.connect(topic, Payload.SMALL, CONNECTIONS, 0)));
+      clients.getLast().produce(1, Limit.seconds(run.scale().warmSeconds()));
+    }
+    double[] micros = new double[2];
+    long[] requests = new long[2];
+    Meter whole = run.meter();
+    for (int turn = 1; turn <= 4 * run.scale().seconds(); turn++) {
+      int user = turn / 2 % 2; // A, B, B, A
+      Meter meter = run.meter();
+      requests[user] += clients.get(user).produce(1, Limit.seconds(1)).requests();
+      micros[user] += 1e6 * meter.stop().brokerCpuSeconds();
+    }
+    Arrays.setAll(micros, user -> micros[user] / requests[user]);
+    return Figures.of(Metric.CLIENT_CPU_PERCENT)
+        .measure(whole.stop())
+        .with(Metric.CPU_MICROS_PER_REQUEST, micros[0])
+        .with(Metric.FREE_MICROS_PER_REQUEST, micros[1])
+        .with(Metric.ACLS_PERCENT, 100 * (micros[0] / micros[1] - 1))
+        .noting(clients.getFirst().written().at(run.admin()).readBack())
+        .noting(clients.getLast().written().readBack());
   }
 }

@@ -1,25 +1,22 @@
 package io.millrace.benchmark.secure;
 
-import io.millrace.benchmark.broker.SecuredNode;
-import io.millrace.benchmark.load.LoadException;
+import io.millrace.benchmark.load.ClusterAdmin;
+import io.millrace.benchmark.load.JavaClient;
+import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.wire.ControlConnection;
-import io.millrace.benchmark.wire.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
-import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramMessages;
@@ -29,23 +26,35 @@ import org.apache.kafka.common.security.scram.internals.ScramMessages;
 final class ScramUser {
   private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
   private static final int ITERATIONS = 4096;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final String PASSWORD = "of-bench";
 
   private final String name;
-  private final byte[] salt;
+  private final InetSocketAddress address;
   private final byte[] saltedPassword;
 
-  ScramUser(String name) {
+  /// Creates the user, and waits until it can authenticate at `address`.
+  ScramUser(String name, ClusterAdmin admin, InetSocketAddress address) {
+    this.address = address;
     this.name = name;
     ScramFormatter formatter = formatter();
-    this.salt = formatter.secureRandomBytes();
+    byte[] password = PASSWORD.getBytes(StandardCharsets.UTF_8);
+    byte[] salt = formatter.secureRandomBytes();
     try {
-      this.saltedPassword =
-          formatter.hi("of-bench".getBytes(StandardCharsets.UTF_8), salt, ITERATIONS);
+      this.saltedPassword = formatter.hi(password, salt, ITERATIONS);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
+    var info =
+        new ScramCredentialInfo(
+            org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256, ITERATIONS);
+    var user = new UserScramCredentialUpsertion(name, info, password, salt);
+    admin.get(name, it -> it.alterUserScramCredentials(List.of(user)).all());
+    Waits.until(
+        "user " + name,
+        () -> {
+          connectOnce();
+          return true;
+        });
   }
 
   private static ScramFormatter formatter() {
@@ -56,50 +65,21 @@ final class ScramUser {
     }
   }
 
-  /// Makes the broker know the user, and waits until it does.
-  void create(SecuredNode node) throws IOException {
-    try (ControlConnection admin = new ControlConnection(node.broker().address())) {
-      AlterUserScramCredentialsResponseData answer =
-          (AlterUserScramCredentialsResponseData)
-              admin.ask(
-                  ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                  new AlterUserScramCredentialsRequestData()
-                      .setUpsertions(
-                          List.of(
-                              new ScramCredentialUpsertion()
-                                  .setName(name)
-                                  .setMechanism((byte) 1)
-                                  .setIterations(ITERATIONS)
-                                  .setSalt(salt)
-                                  .setSaltedPassword(saltedPassword))));
-      short error = answer.results().getFirst().errorCode();
-      if (error != 0) {
-        throw new LoadException("user " + name + ": " + Errors.forCode(error));
-      }
-    }
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
-    while (true) {
-      try {
-        enter(node.users()).close();
-        return;
-      } catch (LoadException | IOException e) {
-        if (System.nanoTime() > deadline) {
-          throw e;
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-      }
-    }
+  JavaClient client() {
+    String login =
+        "%s required username=\"%s\" password=\"%s\";"
+            .formatted(ScramLoginModule.class.getName(), name, PASSWORD);
+    return JavaClient.of(address)
+        .with("security.protocol", "SASL_PLAINTEXT")
+        .with("sasl.mechanism", MECHANISM.mechanismName())
+        .with("sasl.jaas.config", login);
   }
 
-  /// Connects and signs in.
-  Link enter(InetSocketAddress address) throws IOException {
-    Link link = Link.plain(address);
-    try {
-      signIn(new ControlConnection(link));
-      return link;
-    } catch (IOException | RuntimeException e) {
-      link.close();
-      throw e;
+  /// Connects, authenticates, sends one request and closes.
+  void connectOnce() throws IOException {
+    try (var connection = new ControlConnection(address)) {
+      signIn(connection);
+      connection.versions();
     }
   }
 
@@ -129,7 +109,7 @@ final class ScramUser {
             connection.ask(
                 ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData().setAuthBytes(message));
     if (answer.errorCode() != 0) {
-      throw new LoadException("SaslAuthenticate: " + answer.errorMessage());
+      throw new IOException("SaslAuthenticate: " + answer.errorMessage());
     }
     return answer.authBytes();
   }

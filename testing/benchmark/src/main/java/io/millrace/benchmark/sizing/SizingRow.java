@@ -2,20 +2,19 @@ package io.millrace.benchmark.sizing;
 
 import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
-import io.millrace.benchmark.broker.TlsCluster;
-import io.millrace.benchmark.failover.Topology;
-import io.millrace.benchmark.proc.ClusterMeter;
+import io.millrace.benchmark.fleet.FleetLoad;
+import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.row.Row;
+import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.Nodes;
 import io.millrace.benchmark.row.RowSpec;
+import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.toolkit.load.LoadRun;
-import io.millrace.toolkit.load.Step;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,15 +23,14 @@ import java.util.stream.Stream;
 /// handles more requests per wake-up. Short steps find the rate.
 ///
 /// Consecutive rows share a cluster, whose warm-up takes far longer than a measurement.
-public final class SizingRow implements Row {
+public final class SizingRow implements Runner {
   private static final double UTILIZATION = 0.6;
   private static final double FIRST_RATE = 3_000;
   private static final double MIN_RATE = 200;
   private static final int STEPS = 4;
   private static final int STEPS_WITH_WARM_UP = 45;
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  private record Shared(BrokerCluster cluster, boolean tls) {}
+  private record Shared(Trial nodes, boolean tls) {}
 
   private final SizingLoad load;
   private final Map<BrokerUnderTest, Shared> shared;
@@ -54,65 +52,42 @@ public final class SizingRow implements Row {
 
   @Override
   public Measurement run(Trial trial) throws IOException {
-    if (shared.get(trial.broker()) instanceof Shared running) {
+    if (shared.get(trial.product()) instanceof Shared running) {
       if (running.tls == load.tls) {
-        return measure(trial, running.cluster, STEPS);
+        return measure(trial, running.nodes.cluster(), STEPS);
       }
-      running.cluster.close();
+      running.nodes.close();
     }
-    trial.broker().stop();
-    BrokerCluster cluster =
-        load.tls
-            ? TlsCluster.of(trial.broker(), trial.row(), SizingLoad.NODES)
-            : trial.broker().cluster(trial.row(), SizingLoad.NODES);
-    shared.put(trial.broker(), new Shared(cluster, load.tls));
-    cluster.begin();
-    Map<String, Object> settings = cluster.clientSettings();
-    settings.put("request.timeout.ms", 5_000);
-    try (var topology = new Topology(settings, trial.row())) {
-      topology.awaitNodes(cluster.size());
-    }
-    return measure(trial, cluster, STEPS_WITH_WARM_UP);
+    var nodes = new Trial(trial.row(), trial.product(), trial.scale(), false);
+    shared.put(trial.product(), new Shared(nodes, load.tls));
+    return measure(
+        trial, nodes.start(load.tls ? Nodes.TLS : Nodes.THREE).cluster(), STEPS_WITH_WARM_UP);
   }
 
   private Measurement measure(Trial trial, BrokerCluster cluster, int steps) throws IOException {
     boolean isQuick = trial.scale().equals(Scale.QUICK);
-    try (var generator =
-        new LoadRun(cluster.clientSettings(), load.shape(), trial.row() + "-", TIMEOUT)) {
-      generator.createTopic(load.replicas, Map.of());
-      generator.connect(LoadRun.defaultThreads());
-      double rate = findRate(generator, cluster, isQuick ? 1 : steps);
-      var meter = ClusterMeter.withoutAllocation(cluster.pids());
-      Step step = generator.run(rate, isQuick ? 1 : 8);
-      Usage usage = meter.stop();
-      cluster.requireSound();
-      if (!generator.verdict().passed()) {
-        throw new IOException(generator.verdict().description());
-      }
-      Map<Metric, Double> values =
-          Trial.costs(usage, step.acknowledged(), step.acknowledged() * load.shape().recordBytes());
-      values.put(Metric.RECORDS_PER_SECOND, step.acknowledged() / usage.seconds());
-      values.put(Metric.CPU_PERCENT, 100 * usage.brokerCpuSeconds() / usage.seconds());
-      values.put(Metric.IDLE_CORES, usage.idleCores());
-      values.put(Metric.P50_MS, step.p50Ms());
-      values.put(Metric.P99_MS, step.p99Ms());
-      values.put(Metric.P999_MS, step.p999Ms());
-      return new Measurement(
-          values,
-          usage.foreign(),
-          "%d %% utilization; %s"
-              .formatted(Math.round(100 * utilization(usage)), step.description()));
-    }
+    trial.use(cluster);
+    var fleet = new FleetLoad(trial, load.shape(), load.replicas);
+    double rate = findRate(fleet, trial, isQuick ? 1 : steps);
+    Meter meter = trial.meter();
+    Outcome done = fleet.send(rate, isQuick ? 1 : 8);
+    Usage usage = meter.stop();
+    cluster.requireSound();
+    return Figures.APPLICATION
+        .and(Metric.CPU_MICROS_PER_REQUEST, Metric.SWITCHES_PER_REQUEST, Metric.SWITCHES_PER_SECOND)
+        .measure(usage, done)
+        .noting(Math.round(100 * utilization(usage)) + " % utilization")
+        .noting(fleet.check());
   }
 
-  private static double findRate(LoadRun generator, BrokerCluster cluster, int steps) {
+  private static double findRate(FleetLoad fleet, Trial trial, int steps) {
     double rate = FIRST_RATE;
     for (int i = 0; i < steps; i++) {
-      var meter = ClusterMeter.withoutAllocation(cluster.pids());
-      Step step = generator.run(rate, 1);
+      Meter meter = trial.meter();
+      Outcome step = fleet.send(rate, 1);
       double factor = Math.min(2, UTILIZATION / utilization(meter.stop()));
       // The meter includes the wait for the last records, so this uses the achieved rate.
-      rate = Math.max(MIN_RATE, factor * step.acknowledged() / step.seconds());
+      rate = Math.max(MIN_RATE, factor * step.records() / step.seconds());
     }
     return rate;
   }
@@ -127,7 +102,7 @@ public final class SizingRow implements Row {
   @Override
   public void afterAll() throws IOException {
     for (Shared running : shared.values()) {
-      running.cluster.close();
+      running.nodes.close();
     }
     shared.clear();
   }

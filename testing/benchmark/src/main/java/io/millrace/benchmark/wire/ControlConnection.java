@@ -1,62 +1,82 @@
 package io.millrace.benchmark.wire;
 
-import java.io.EOFException;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import org.apache.kafka.common.message.ApiMessageType;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.Channels;
+import java.util.List;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 
-/// One blocking connection for what happens beside the load: metadata, topics, offsets. One request
-/// at a time.
-public final class ControlConnection implements AutoCloseable {
-  private static final int MAX_ANSWER_BYTES = 64 << 20;
+/// A blocking connection with one request in flight.
+public final class ControlConnection implements Closeable {
+  private static final int MAX_RESPONSE_BYTES = 64 << 20;
+  private static final int TIMEOUT_MS = 60_000;
 
-  private final Link link;
+  private final DataInputStream in;
+  private final OutputStream out;
+  private byte[] buffer = {};
 
   public ControlConnection(InetSocketAddress address) throws IOException {
-    this(new PlainLink(SocketChannel.open(address)));
+    var socket = new Socket(address.getAddress(), address.getPort());
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(TIMEOUT_MS);
+    in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    out = socket.getOutputStream();
   }
 
-  /// @param link whose channel blocks
-  public ControlConnection(Link link) {
-    this.link = link;
+  public ControlConnection(ByteChannel channel) {
+    in = new DataInputStream(Channels.newInputStream(channel));
+    out = Channels.newOutputStream(channel);
   }
 
-  /// Sends `body` and waits for the answer.
+  /// Records in the response are valid until the next call.
   public ApiMessage ask(ApiKeys api, ApiMessage body) throws IOException {
-    ByteBuffer frame = Frames.of(api, body);
-    while (!link.write(frame)) {
-      Thread.onSpinWait(); // A channel that blocks takes all at once.
+    out.write(Frames.of(api, body));
+    int size = in.readInt();
+    if (size < 0 || size > MAX_RESPONSE_BYTES) {
+      throw new IOException("a response of " + size + " bytes");
     }
-    int size = read(Integer.BYTES).getInt();
-    if (size < 0 || size > MAX_ANSWER_BYTES) {
-      throw new IOException("an answer of " + size + " bytes");
-    }
-    ByteBuffer answer = read(size);
-    short version = Frames.version(api);
-    ResponseHeader.parse(answer, api.responseHeaderVersion(version));
-    ApiMessage message = ApiMessageType.fromApiKey(api.id).newResponse();
-    message.read(new ByteBufferAccessor(answer), version);
-    return message;
+    buffer = size > buffer.length ? new byte[size] : buffer;
+    in.readFully(buffer, 0, size);
+    var header = new RequestHeader(api, Frames.version(api), Frames.CLIENT_ID, 0);
+    return AbstractResponse.parseResponse(ByteBuffer.wrap(buffer, 0, size), header).data();
   }
 
-  private ByteBuffer read(int bytes) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate(bytes);
-    while (buffer.hasRemaining()) {
-      if (link.read(buffer) < 0) {
-        throw new EOFException("the broker closed the connection");
-      }
-    }
-    return buffer.flip();
+  public ApiVersionsResponseData versions() throws IOException {
+    var request = new ApiVersionsRequestData().setClientSoftwareName(Frames.CLIENT_ID);
+    return (ApiVersionsResponseData)
+        ask(ApiKeys.API_VERSIONS, request.setClientSoftwareVersion("1"));
+  }
+
+  /// Of all topics, as this broker knows them.
+  public MetadataResponseData metadata() throws IOException {
+    return (MetadataResponseData) ask(ApiKeys.METADATA, new MetadataRequestData().setTopics(null));
+  }
+
+  /// The partitions of the topics whose names have this prefix.
+  public List<MetadataResponsePartition> partitions(String prefix) throws IOException {
+    return metadata().topics().stream()
+        .filter(topic -> topic.name().startsWith(prefix))
+        .flatMap(topic -> topic.partitions().stream())
+        .toList();
   }
 
   @Override
   public void close() throws IOException {
-    link.close();
+    in.close();
   }
 }

@@ -17,8 +17,8 @@ public record Payload(MemoryRecords batch, int records, long valueBytes) {
   /// What the Java producer is usually given as `batch.size` where throughput counts.
   public static final int BATCH_BYTES = 64 * 1024;
 
-  /// The first eight bytes of every value of [#random]; a time stamp may be patched over them.
-  static final long MARKER = 0x7a11_ce5a_fe0d_d00dL;
+  public static final Payload SMALL = random(100, 1);
+  public static final Payload BULK = randomBatch(1024);
 
   private static final int RECORD_OVERHEAD = 9;
   private static final int HEADER_BYTES = 61;
@@ -32,9 +32,7 @@ public record Payload(MemoryRecords batch, int records, long valueBytes) {
     for (int i = 0; i < records; i++) {
       byte[] value = new byte[valueBytes];
       random.nextBytes(value);
-      if (valueBytes >= Long.BYTES) {
-        ByteBuffer.wrap(value).putLong(MARKER);
-      }
+
       builder.append(timestamp, null, value);
     }
     return new Payload(builder.build(), records, (long) records * valueBytes);

@@ -4,26 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FloorBroker;
-import io.millrace.benchmark.row.Filled;
-import io.millrace.benchmark.row.ReadBack;
+import io.millrace.benchmark.load.BatchClients;
+import io.millrace.benchmark.load.Filled;
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FloorTest {
   @Test
   void givesBackEveryBatchThatItHasAcknowledged(@TempDir Path directory) throws IOException {
-    try (BrokerUnderTest floor = FloorBroker.prepare(directory)) {
+    try (BrokerUnderTest floor = FloorBroker.prepare(directory);
+        var trial = new Trial("test", floor, Scale.QUICK, false)) {
       floor.start();
-      Filled data =
-          Filled.with(new Trial("fetch", floor, List.of(), Scale.QUICK, 1), "t", 2, 8 << 20);
-      assertThat(data.acknowledged().records()).isGreaterThan(8_000);
-      assertThat(ReadBack.check(data.topic(), data.acknowledged())).endsWith("read back");
-      data.topic().delete();
+      var clients = trial.own(BatchClients.connect(trial.topic(2), Payload.BULK, 3, 2));
+
+      Outcome closed = clients.produce(5, Limit.requests(120));
+      assertThat(closed.requests())
+          .isEqualTo(120)
+          .isEqualTo(closed.latencyMicros().getTotalCount());
+      BatchClients.Paced paced = clients.produceAt(1_000, Limit.requests(10));
+      assertThat(paced.delivered().latencyMicros().getTotalCount()).isEqualTo(2 * 10 * 63);
+
+      Filled data = clients.written();
+      assertThat(data.records()).isEqualTo(closed.records() + paced.acknowledged().records());
+      assertThat(data.readBack()).endsWith("read back");
+      assertThat(trial.own(data.readers(2)).replay(1e6, Limit.requests(40)).bytes())
+          .isGreaterThan(2 * closed.bytes());
     }
   }
 }

@@ -2,12 +2,15 @@ package io.millrace.benchmark.keyed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.benchmark.broker.BrokerCluster;
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FloorBroker;
-import io.millrace.benchmark.broker.TlsCluster;
+import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.row.Nodes;
+import io.millrace.benchmark.row.Scale;
+import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,15 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 class KeyedClientsTest {
   @Test
   void eachGroupReadsEveryRecordFromTheFloorOverTls(@TempDir Path directory) throws IOException {
-    var load = new KeyedLoad(1_000, 1_000, 7, 3, 2, 1, true);
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        BrokerCluster cluster = TlsCluster.of(floor, "tls", 3)) {
-      cluster.begin();
-      try (var clients = new KeyedClients(cluster, "orders", load, false)) {
-        clients.awaitAssignment();
-
-        assertThat(clients.run(1_000, 0.2).latencyNanos().getTotalCount()).isEqualTo(2 * 200);
-        assertThat(clients.run(1_000, 0.1).latencyNanos().getTotalCount()).isEqualTo(2 * 100);
+        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+      var clients = new KeyedClients(trial.start(Nodes.TLS), new KeyedLoad(1_000, 1_000, 7, 2, 1));
+      for (int records : List.of(200, 100)) {
+        assertThat(clients.send(1_000, Limit.requests(records)).latencyMicros().getTotalCount())
+            .isEqualTo(2 * records);
       }
     }
   }

@@ -51,7 +51,7 @@ class ProcStatTest {
   @Test
   void metersThisProcess() {
     long self = ProcessHandle.current().pid();
-    Usage usage = Meter.start(self, List.of()).stop(self);
+    Usage usage = new Meter(() -> List.of(self), false).stop();
     assertThat(usage.rssKb()).isPositive();
     assertThat(usage.peakRssKb()).isGreaterThanOrEqualTo(usage.rssKb());
     assertThat(usage.foreign()).isNotNegative();

@@ -1,11 +1,15 @@
 package io.millrace.benchmark.report;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.plot.TimePlot;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PublicationTest {
   @Test
@@ -39,7 +43,7 @@ class PublicationTest {
   }
 
   @Test
-  void everyFormatShowsLatencyOverTime() {
+  void everyFormatShowsLatencyOverTime() throws IOException {
     double[] p99Ms = {10, Double.NaN, 1_000, 1};
     var plot = new TimePlot("p99", "ms", true, 1, p99Ms, List.of(new TimePlot.Mark(1, "a stop")));
     var log = new RunLog(0.1);
@@ -49,8 +53,48 @@ class PublicationTest {
 
     assertThat(new Publication(report).svg()).contains("points='290,136 475,88 567,160'");
     assertThat(HtmlReport.of(report).toString()).contains("class=\"plot\"", "p99: 1 a stop");
-    assertThat(new Json().of(report))
+    var stored = JSON.readTree(new Json().of(report)).at("/rows/0");
+    var read =
+        new Report(
+            Map.of(), report.brokers(), List.of(Json.readRow(stored, report.brokers(), 0.1)));
+    assertThat(new Json().of(read))
         .contains("[10.0,null,1000.0,1.0]", "{\"second\":1.0,\"text\":\"a stop\"}");
+  }
+
+  @Test
+  void onlyAWarmKafkaHasLatencies(@TempDir Path directory) throws IOException {
+    Publication.update(directory, latencies("a", "paced-1k", 30));
+    assertThat(directory.resolve("benchmark-results.md"))
+        .content()
+        .contains("| 1.000 † | not warm |");
+    assertThat(directory.resolve("benchmark-results.json")).content().doesNotContain("106");
+
+    Publication.update(directory, latencies("a", "paced-1k", 2));
+    assertThat(directory.resolve("benchmark-results.md")).content().contains("| 1.000 | 106.000 |");
+  }
+
+  @Test
+  void keepsEarlierRowsOnlyOfTheSameBuild(@TempDir Path directory) throws IOException {
+    Path page = directory.resolve("benchmark-results.md");
+    Publication.update(directory, latencies("a", "paced-1k", 2));
+    Publication.update(directory, latencies("a", "fleet", 2));
+    assertThat(page)
+        .content()
+        .contains("`fleet`", "| `paced-1k` | latency p99, ms | 1.000 | 106.000 |");
+
+    Publication.update(directory, latencies("b", "fleet", 2));
+    assertThat(page).content().contains("`fleet`").doesNotContain("paced-1k");
+  }
+
+  private static Report latencies(String build, String row, double jitPercent) {
+    List<RunLog> logs = List.of(new RunLog(0.1), new RunLog(0.1));
+    var run = new Measurement(Map.of(Metric.JIT_PERCENT, jitPercent), 0, "");
+    logs.getFirst().add(run.with(Metric.P99_MS, 1));
+    logs.getLast().add(run.with(Metric.P99_MS, 106).noting("p99 106 ms"));
+    return new Report(
+        Map.of("build", build),
+        List.of("millrace", "kafka"),
+        List.of(new Report.Row(row, "", logs)));
   }
 
   private static Publication publication(RunLog millrace, RunLog kafka, RunLog floor) {

@@ -1,10 +1,10 @@
 package io.millrace.server.api.data;
 
-import io.millrace.benchmark.wire.FetchFrame;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchParams;
 import io.millrace.replication.session.PartitionData;
 import io.millrace.replication.session.PartitionKey;
+import io.millrace.toolkit.load.wire.Requests;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -41,12 +41,15 @@ public class FetchDecoding implements FetchParams.Visitor {
 
   @Setup
   public void encode() {
-    FetchFrame request = new FetchFrame(new Uuid(1, 2), FetchFrame.Limits.CONSUMER);
-    request.begin(7, 3, partitions);
+    var request = new Requests("bench", "topic", new Uuid(1, 2), 1 << 20);
+    ByteBuffer out = ByteBuffer.allocateDirect(8 * 1024);
+    short version = ApiKeys.FETCH.latestVersion();
+    request.beginFetch(out, version, 0, 7, 3, partitions);
     for (int i = 0; i < partitions; i++) {
-      request.partition(i, 1_000_000L + i);
+      request.fetchPartition(out, version, i, 1_000_000L + i);
     }
-    frame = request.end(0);
+    request.endFetch(out, version, partitions);
+    frame = out.flip();
     ByteBuffer header = frame.duplicate().position(Integer.BYTES);
     RequestHeader.parse(header);
     body = header.position();

@@ -1,0 +1,29 @@
+package io.millrace.benchmark.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.broker.FloorBroker;
+import io.millrace.benchmark.report.Metric;
+import io.millrace.benchmark.row.Nodes;
+import io.millrace.benchmark.row.Scale;
+import io.millrace.benchmark.row.Trial;
+import io.millrace.toolkit.load.client.LoadShape;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class FleetLoadTest {
+  @Test
+  void everyRecordOfTheFleetPassesThroughTheFloor(@TempDir Path directory) throws IOException {
+    try (BrokerUnderTest floor = FloorBroker.prepare(directory);
+        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+      var fleet = new FleetLoad(trial.start(Nodes.THREE), new LoadShape(20, 12, 6, 1_000), 3);
+      assertThat(fleet.measure(2_000, 0.25).value(Metric.RECORDS_PER_SECOND)).isPositive();
+      assertThat(fleet.check()).endsWith(" 0 lost, 0 duplicated, 0 reordered, 0 corrupt");
+    }
+  }
+}
