@@ -2,10 +2,10 @@ package io.millrace.runtime.real;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator.DelegatingHandle;
 import io.netty.channel.RecvByteBufAllocator.ExtendedHandle;
 import io.netty.util.UncheckedBooleanSupplier;
+import java.util.function.BooleanSupplier;
 
 /// Sizes the reads of a TLS socket. All that is read gets decrypted and must be kept, so a read
 /// takes at most one record while memory [is rationed][ReceiveMemory#isRationed].
@@ -14,20 +14,25 @@ final class EncryptedReads extends DelegatingHandle implements ExtendedHandle {
 
   private final ExtendedHandle adaptive;
   private final ReceiveMemory received;
+  private final LoopMemory memory;
+  private final BooleanSupplier direct;
 
-  private EncryptedReads(ExtendedHandle adaptive, ReceiveMemory received) {
+  /// @param direct whether the next read is decrypted at once, so that its buffer can be shared
+  EncryptedReads(
+      ExtendedHandle adaptive, ReceiveMemory received, LoopMemory memory, BooleanSupplier direct) {
     super(adaptive);
     this.adaptive = adaptive;
     this.received = received;
-  }
-
-  static RecvByteBufAllocator around(RecvByteBufAllocator adaptive, ReceiveMemory received) {
-    return () -> new EncryptedReads((ExtendedHandle) adaptive.newHandle(), received);
+    this.memory = memory;
+    this.direct = direct;
   }
 
   @Override
   public ByteBuf allocate(ByteBufAllocator allocator) {
-    return allocator.ioBuffer(received.isRationed() ? Math.min(guess(), RECORD_BYTES) : guess());
+    if (received.isRationed()) {
+      return allocator.ioBuffer(Math.min(guess(), RECORD_BYTES));
+    }
+    return direct.getAsBoolean() ? memory.ciphertextBuffer() : allocator.ioBuffer(guess());
   }
 
   @Override

@@ -17,6 +17,9 @@ final class FilePart {
   /// Slices are probed and prefetched in parts of this size.
   static final int MAX_BYTES = 1 << 20;
 
+  /// Parts of one connection that are read from the device at the same time.
+  private static final int PARTS_AHEAD = 3;
+
   private final ReadAhead pages;
   private final DiskFile file;
   private final boolean recent;
@@ -102,5 +105,17 @@ final class FilePart {
 
   static IOException truncated(DiskFile file) {
     return new IOException(file.path() + " ends within a slice that was to be sent");
+  }
+
+  /// Starts to read the first uncached parts among a connection's queued messages.
+  static void prefetch(Iterable<Object> messages, Executor loop, Runnable resume) {
+    int ahead = 0;
+    for (Object message : messages) {
+      if (message instanceof FilePart part
+          && !part.ensureCached(loop, resume)
+          && ++ahead == PARTS_AHEAD) {
+        return;
+      }
+    }
   }
 }

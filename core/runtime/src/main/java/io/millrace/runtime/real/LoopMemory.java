@@ -37,6 +37,7 @@ final class LoopMemory {
   /// The part of the direct memory beyond which clients' sockets are not read ahead.
   private static final int SHARE_PART = 8;
 
+  private static final int CIPHERTEXT_BYTES = 64 * 1024;
   private static final int SMALLEST_BYTES = 512;
   private static final int MAX_POOLED_BYTES = 64 * 1024;
 
@@ -57,6 +58,7 @@ final class LoopMemory {
   /// How much the pool of response blocks may still grow. Lent blocks count too.
   private long responseBudget;
 
+  private @Nullable ByteBuf ciphertext;
   private int standardLent;
   private int wideLent;
   private long bytesLent;
@@ -139,6 +141,15 @@ final class LoopMemory {
     return bytes == STANDARD_BYTES ? take(bytes) : lend(new Block(bytes));
   }
 
+  /// The buffer for a TLS read that is decrypted before the loop's next read. The caller releases
+  /// it.
+  ByteBuf ciphertextBuffer() {
+    if (ciphertext == null) {
+      ciphertext = DirectBuffers.make(UnpooledByteBufAllocator.DEFAULT, CIPHERTEXT_BYTES);
+    }
+    return ciphertext.clear().retain();
+  }
+
   boolean isExhausted() {
     return bytesLent > shareBytes;
   }
@@ -189,6 +200,10 @@ final class LoopMemory {
   }
 
   void close() {
+    if (ciphertext != null) {
+      ciphertext.release();
+      ciphertext = null;
+    }
     spare.forEach(block -> block.netty.release());
     spare.clear();
     spareWide.forEach(block -> block.netty.release());

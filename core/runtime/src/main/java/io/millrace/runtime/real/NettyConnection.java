@@ -9,6 +9,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.real.file.ColdReads;
+import io.millrace.runtime.real.tls.BoringSslHandler;
 import io.millrace.runtime.real.tls.FirstBytes;
 import io.millrace.runtime.real.tls.HandshakeBytes;
 import io.millrace.runtime.real.tls.TlsChannels;
@@ -17,6 +18,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator.ExtendedHandle;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
@@ -46,6 +49,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   /// Null until a TLS handshake has completed.
   private @Nullable SSLSession tls;
+
+  /// Null until BoringSSL has decrypted the first application data.
+  private @Nullable BoringSslHandler boringSsl;
 
   /// Null once the client's handshake is over, and where there is none.
   private @Nullable HandshakeBytes handshake;
@@ -77,9 +83,17 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     this.received = new ReceiveMemory(loop.memory(), channel.parent() == null);
     this.output =
         new Output(channel, loop, coldReads, encrypted, () -> loop.execute(this::writable));
-    var config = channel.config();
-    config.setRecvByteBufAllocator(
-        encrypted ? EncryptedReads.around(config.getRecvByteBufAllocator(), received) : received);
+    channel.config().setRecvByteBufAllocator(encrypted ? encryptedReads() : received);
+  }
+
+  private RecvByteBufAllocator encryptedReads() {
+    RecvByteBufAllocator adaptive = channel.config().getRecvByteBufAllocator();
+    return () ->
+        new EncryptedReads(
+            (ExtendedHandle) adaptive.newHandle(),
+            received,
+            loop.memory(),
+            () -> boringSsl != null && boringSsl.isDirect());
   }
 
   // What Netty tells.
@@ -101,6 +115,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     try {
       if (encrypted && !closed) {
         received.add(bytes);
+        maybeUseDirectTls();
       } // Else [#received] holds them already.
     } catch (DirectMemoryFullException full) {
       fail(full);
@@ -113,6 +128,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     offer();
     if (encrypted && !reading && received.isRationed()) {
       channel.config().setAutoRead(false);
+    }
+  }
+
+  private void maybeUseDirectTls() {
+    if (boringSsl == null && channel.pipeline().first() instanceof BoringSslHandler established) {
+      boringSsl = established;
+      established.decryptInto(received::room);
+      output.encryptWith(established);
     }
   }
 
@@ -383,6 +406,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   public void close() {
     if (!closed) {
       closed = true;
+      if (boringSsl != null) {
+        boringSsl.detach(); // Netty may read on while it sends close_notify.
+      }
       if (draining) {
         loop.execute(this::finish);
       } else {

@@ -6,6 +6,7 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.real.DirectSends.Buffer;
 import io.millrace.runtime.real.file.ColdReads;
 import io.millrace.runtime.real.file.ReadAhead;
+import io.millrace.runtime.real.tls.BoringSslHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,6 +16,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// What one connection has to send. Touched by its loop only.
@@ -40,11 +42,6 @@ final class Output implements ChannelFutureListener {
   private static final int COPY_BYTES = 128 * 1024;
 
   private static final long HEAP_AHEAD_BYTES = 2L * COPY_BYTES;
-
-  /// Parts of one connection that are read from the device at the same time.
-  private static final int PARTS_AHEAD = 3;
-
-  private static final int MAX_GROWN_BYTES = 64 * 1024;
 
   private final Channel channel;
   private final ReadAhead pages;
@@ -90,6 +87,7 @@ final class Output implements ChannelFutureListener {
   private @Nullable Throwable failure;
 
   private @Nullable Buffer tail;
+  private @Nullable BoringSslHandler tls;
 
   /// Where a large answer is being encoded.
   private @Nullable ByteBuffer large;
@@ -104,6 +102,11 @@ final class Output implements ChannelFutureListener {
     this.window = loop.memory().sendWindow();
     this.encrypts = encrypts;
     this.onWritable = onWritable;
+  }
+
+  /// Enables direct sends on an encrypted channel.
+  void encryptWith(BoringSslHandler established) {
+    tls = established;
   }
 
   BacklogTurn backlog() {
@@ -150,18 +153,12 @@ final class Output implements ChannelFutureListener {
     return into.view().limit(start + bytes).position(start);
   }
 
-  /// A response with many small slices grows its buffer, so that it takes one send or encryption.
   private Buffer nextTail(int bytes) {
-    Buffer full = tail;
-    if (full == null || stuck || full.bytes().readableBytes() + bytes > MAX_GROWN_BYTES) {
-      closeTail();
-      return sends.buffer(channel.alloc(), bytes);
+    if (tail != null && !stuck && sends.grow(tail, bytes) instanceof Buffer grown) {
+      return grown;
     }
-    int capacity = Math.min(2 * (full.bytes().readableBytes() + bytes), MAX_GROWN_BYTES);
-    Buffer grown = sends.buffer(channel.alloc(), capacity);
-    grown.bytes().writeBytes(full.bytes());
-    sends.giveBack(full);
-    return grown;
+    closeTail();
+    return sends.buffer(channel.alloc(), bytes);
   }
 
   void commit() {
@@ -243,17 +240,36 @@ final class Output implements ChannelFutureListener {
   /// @return whether all of it has left
   private boolean sendsDirectly() {
     Buffer only = tail;
-    if (only == null || encrypts || stuck || queuedBytes != only.bytes().readableBytes()) {
+    if (only == null || stuck || queuedBytes != only.bytes().readableBytes()) {
       return false;
     }
-    queuedBytes -= DirectSends.send(channel, only.bytes());
-    if (only.bytes().isReadable()) {
+    if (!encrypts) {
+      queuedBytes -= DirectSends.send(channel, only.bytes());
+    } else if (tls != null) {
+      sendEncrypted(tls, only.bytes());
+    }
+    if (queuedBytes > 0 || closed) {
       return false;
     }
     tail = null;
     sends.giveBack(only);
     onLess();
     return true;
+  }
+
+  private void sendEncrypted(BoringSslHandler established, ByteBuf plain) {
+    try {
+      ByteBuf unsent = sends.sendEncrypted(channel, established, plain);
+      queuedBytes = plain.readableBytes();
+      if (unsent != null) {
+        queued(unsent.readableBytes());
+        handed.add(unsent.readableBytes());
+        handedBytes += unsent.readableBytes();
+        established.writeEncrypted(unsent).addListener(this);
+      }
+    } catch (SSLException | DirectMemoryFullException e) {
+      fail(e);
+    }
   }
 
   /// Sends what Netty has. Where the socket does not take all of it, an empty message behind it
@@ -398,21 +414,9 @@ final class Output implements ChannelFutureListener {
     channel.close();
   }
 
-  /// While the first part is read from the device, the next ones may be too.
-  private void warmNextParts() {
-    int ahead = 0;
-    for (Object message : held) {
-      if (message instanceof FilePart part
-          && !part.ensureCached(channel.eventLoop(), resume)
-          && ++ahead == PARTS_AHEAD) {
-        return;
-      }
-    }
-  }
-
   private boolean handOverFile(FilePart part, int room) throws IOException {
     if (!part.ensureCached(channel.eventLoop(), resume)) {
-      warmNextParts();
+      FilePart.prefetch(held, channel.eventLoop(), resume);
       return false;
     }
     boolean copies = encrypts || !part.supportsSendfile();

@@ -137,7 +137,7 @@ final class ReceiveMemory implements RecvByteBufAllocator {
   }
 
   /// Memory to read into, with the unfinished frame in front of its writer index.
-  private ByteBuf room() {
+  ByteBuf room() {
     if (isRationed()) {
       return rationedRoom();
     }

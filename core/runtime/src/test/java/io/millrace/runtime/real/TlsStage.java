@@ -47,6 +47,11 @@ final class TlsStage implements Stage {
     world = new EncryptedWorld(real.world(), () -> boringSsl ? SETTINGS : JDK_SETTINGS);
   }
 
+  /// Trusts the stage's certificate, and presents it.
+  static SSLContext context() {
+    return ((MutualTls) SETTINGS.engines()).context();
+  }
+
   /// With a certificate for `localhost` and 127.0.0.1 that signs itself.
   private static TlsSettings settings() {
     try {

@@ -75,7 +75,7 @@ public final class TlsChannels {
     SslHandler handler =
         context == null
             ? new SslHandler(engines.client(host, port))
-            : context.newHandler(channel.alloc(), host, port);
+            : new BoringSslHandler(context.newHandler(channel.alloc(), host, port));
     channel.pipeline().addLast(adjustedAfterHandshake(handler));
   }
 
@@ -88,7 +88,9 @@ public final class TlsChannels {
   SslHandler serverHandler(ByteBufAllocator allocator, ClientHello hello) {
     SslContext context = hello.suitsBoringSsl() ? boringSsl(hello.hasFallback()) : null;
     return adjustedAfterHandshake(
-        context != null ? context.newHandler(allocator) : new SslHandler(engines.server()));
+        context != null
+            ? new BoringSslHandler(context.newHandler(allocator))
+            : new SslHandler(engines.server()));
   }
 
   private @Nullable SslContext boringSsl(boolean fallback) {
