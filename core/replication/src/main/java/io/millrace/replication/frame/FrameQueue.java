@@ -11,13 +11,6 @@ final class FrameQueue implements LongSupplier {
   /// Bounds one step of the follower's loop, and the leader's record of a frame.
   static final int MAX_ROWS = 8192;
 
-  /// The changes that end the wait of a parked request.
-  private enum WakeOn {
-    NOTHING,
-    URGENT,
-    ANY
-  }
-
   final Runnable wakeup;
   volatile int maxRowBytes;
   volatile long lastRequestNanos;
@@ -25,8 +18,15 @@ final class FrameQueue implements LongSupplier {
   private final ArrayDeque<LeaderSlot> ready = new ArrayDeque<>();
   private final ArrayDeque<LeaderSlot> behind = new ArrayDeque<>();
   private volatile int behindCount;
-  private boolean urgent;
-  private WakeOn wakeOn = WakeOn.NOTHING;
+
+  /// The highest among the ready slots.
+  private Urgency urgency = Urgency.LOW;
+
+  /// The least urgency that ends the wait of a parked request; null if none waits.
+  private @Nullable Urgency wakeOn;
+
+  /// Since [#takeDeferrableBatches]. Guarded by this monitor.
+  long deferrableBatches;
 
   FrameQueue(Runnable wakeup) {
     this.wakeup = wakeup;
@@ -40,7 +40,7 @@ final class FrameQueue implements LongSupplier {
   /// The slot's row has changed. Under this monitor.
   ///
   /// @return whether the stream's loop must be woken
-  boolean add(LeaderSlot slot, boolean isUrgent) {
+  boolean add(LeaderSlot slot, Urgency ofChange) {
     if (slot.closed) {
       return false;
     }
@@ -49,9 +49,11 @@ final class FrameQueue implements LongSupplier {
       ready.add(slot);
     }
     noteIfBehind(slot);
-    urgent |= isUrgent;
-    if (wakeOn == WakeOn.ANY || (wakeOn == WakeOn.URGENT && urgent)) {
-      wakeOn = WakeOn.NOTHING;
+    if (ofChange.isAtLeast(urgency)) {
+      urgency = ofChange;
+    }
+    if (wakeOn != null && urgency.isAtLeast(wakeOn)) {
+      wakeOn = null;
       return true;
     }
     return false;
@@ -66,10 +68,16 @@ final class FrameQueue implements LongSupplier {
   }
 
   /// Whether a frame is due. If not, the change that makes it due asks for a wakeup.
-  synchronized boolean isDue(boolean forHighWatermarks) {
-    boolean due = urgent || !behind.isEmpty() || (forHighWatermarks && !ready.isEmpty());
-    wakeOn = due ? WakeOn.NOTHING : forHighWatermarks ? WakeOn.ANY : WakeOn.URGENT;
+  synchronized boolean isDue(Urgency least) {
+    boolean due = !behind.isEmpty() || (!ready.isEmpty() && urgency.isAtLeast(least));
+    wakeOn = due ? null : least;
     return due;
+  }
+
+  synchronized long takeDeferrableBatches() {
+    long batches = deferrableBatches;
+    deferrableBatches = 0;
+    return batches;
   }
 
   int behindCount() {
@@ -99,7 +107,7 @@ final class FrameQueue implements LongSupplier {
         noteIfBehind(slot);
       }
     }
-    urgent = !ready.isEmpty();
-    wakeOn = WakeOn.NOTHING;
+    urgency = ready.isEmpty() ? Urgency.LOW : Urgency.IMMEDIATE;
+    wakeOn = null;
   }
 }

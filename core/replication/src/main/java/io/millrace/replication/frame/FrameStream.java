@@ -13,6 +13,7 @@ public final class FrameStream {
 
   private final FrameSource.Lookup leaders;
   private final FrameQueue queue;
+  private final FrameTicks ticks;
   private final FrameWriter frame = new FrameWriter();
   private final SentFrames sent = new SentFrames();
 
@@ -24,9 +25,10 @@ public final class FrameStream {
   private int maxBytes;
 
   /// @param wakeup runs on any thread when a frame becomes due after [#isDue] has returned false
-  public FrameStream(FrameSource.Lookup leaders, Runnable wakeup) {
+  public FrameStream(FrameSource.Lookup leaders, Runnable wakeup, long nowNanos) {
     this.leaders = leaders;
     this.queue = new FrameQueue(wakeup);
+    this.ticks = new FrameTicks(queue, nowNanos);
   }
 
   /// Executes the tagged field of a [FrameRequest]. The previous request must have its frame.
@@ -104,8 +106,13 @@ public final class FrameStream {
   /// Whether the request should get its frame now.
   ///
   /// @param forHighWatermarks whether high watermarks that no consumer waits for are reason enough
-  public boolean isDue(boolean forHighWatermarks) {
-    return queue.isDue(forHighWatermarks);
+  public boolean isDue(boolean forHighWatermarks, long nowNanos) {
+    return ticks.isDue(forHighWatermarks ? Urgency.LOW : Urgency.DEFERRABLE, nowNanos);
+  }
+
+  /// When to call [#isDue] again without a wakeup: at the caller's deadline, or at an earlier tick.
+  public long nextPollNanos(long deadlineNanos) {
+    return ticks.nextPollNanos(deadlineNanos);
   }
 
   /// Writes the response to the latest request.

@@ -25,6 +25,9 @@ public final class LeaderSlot {
   boolean behind;
   boolean closed;
 
+  // Guarded by the partition's guard.
+  private Urgency urgency = Urgency.IMMEDIATE;
+
   // Owned by the stream's loop.
   private @Nullable FrameSource source;
   private long sentOffset;
@@ -70,6 +73,11 @@ public final class LeaderSlot {
     return next.endOffset;
   }
 
+  /// Whether the following batches and offsets may wait for a tick. Under the partition's guard.
+  public void setDeferrable(boolean deferrable) {
+    urgency = deferrable ? Urgency.DEFERRABLE : Urgency.IMMEDIATE;
+  }
+
   /// Offers the batches from `startOffset` to `endOffset`, with one reference to their file.
   public boolean offer(
       long startOffset, long endOffset, DiskFile file, long position, int length, boolean recent) {
@@ -91,7 +99,10 @@ public final class LeaderSlot {
           next.endOffset = endOffset;
         }
       }
-      wakes = queue.add(this, true);
+      if (urgency == Urgency.DEFERRABLE) {
+        queue.deferrableBatches++;
+      }
+      wakes = queue.add(this, urgency);
     }
     if (!retained) {
       file.release();
@@ -113,7 +124,7 @@ public final class LeaderSlot {
       logEndOffset = logEnd;
       next.highWatermark = highWatermark;
       next.logStartOffset = logStartOffset;
-      return queue.add(this, urgent);
+      return queue.add(this, urgent ? urgency : Urgency.LOW);
     }
   }
 
@@ -122,7 +133,7 @@ public final class LeaderSlot {
     synchronized (queue) {
       next.fallback = reason;
       next.releaseFile();
-      return queue.add(this, true);
+      return queue.add(this, Urgency.IMMEDIATE);
     }
   }
 
@@ -130,7 +141,7 @@ public final class LeaderSlot {
     synchronized (queue) {
       hasConsumers = now;
       if (now && ready) {
-        queue.add(this, true);
+        queue.add(this, Urgency.IMMEDIATE);
       }
     }
   }

@@ -32,6 +32,9 @@ final class Effects {
   /// Whether the step's only progress is an append above the high watermark.
   private boolean uncommitted;
 
+  /// See [AppendResult#setDeferrable].
+  boolean deferrable;
+
   /// Of the streams of frames that have something to send.
   private final ArrayList<Runnable> wakeups = new ArrayList<>(0);
 
@@ -57,6 +60,7 @@ final class Effects {
   void begin() {
     progressBefore = replica.progress();
     uncommitted = false;
+    deferrable = false;
     skipsTick = false;
     proposedBefore = replica.proposal();
   }

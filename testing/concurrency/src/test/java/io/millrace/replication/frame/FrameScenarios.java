@@ -10,6 +10,8 @@ import io.millrace.runtime.EventLoop;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /// Partitions fill their slots on any thread, while the stream's loop sends the rows.
@@ -28,7 +30,7 @@ public final class FrameScenarios {
     var frame = new FrameWriter();
     Runnable send =
         () -> {
-          for (int frames = 1; queue.isDue(false); frames++) {
+          for (int frames = 1; queue.isDue(Urgency.DEFERRABLE); frames++) {
             assertThat(frames).as("at most one frame for each append").isLessThanOrEqualTo(4);
             queue.drainTo(frame, 100);
           }
@@ -55,6 +57,43 @@ public final class FrameScenarios {
       assertThat(row.endOffset).isEqualTo(sent[row.slot]);
     }
     assertThat(sent).containsExactly(2, 2);
+  }
+
+  @Explores({FrameQueue.class, LeaderSlot.class})
+  public static void aTickLosesNeitherADeferredBatchNorTheWakeupOfAnImmediateOne() {
+    long windowNanos = 100_000_000;
+    Threads threads = new Threads();
+    EventLoop loop = threads.newLoop();
+    var queue = new FrameQueue(() -> {});
+    queue.deferrableBatches = 1_000;
+    var ticks = new FrameTicks(queue, 0);
+    var frame = new FrameWriter();
+    LongConsumer poll =
+        nowNanos -> {
+          for (int frames = 1; ticks.isDue(Urgency.DEFERRABLE, nowNanos); frames++) {
+            assertThat(frames).as("at most one frame for each append").isLessThanOrEqualTo(2);
+            queue.drainTo(frame, 100);
+          }
+        };
+    DiskFile file = FakeFiles.reporting(_ -> {});
+    IntConsumer append =
+        number -> {
+          var slot = new LeaderSlot(queue, number, EMPTY_LOG);
+          slot.setDeferrable(number == 1);
+          if (slot.offer(0, 1, file, 0, 1, true)) {
+            loop.execute(() -> poll.accept(windowNanos));
+          }
+        };
+    loop.execute(() -> poll.accept(windowNanos));
+    threads.run(() -> append.accept(0), () -> append.accept(1));
+
+    assertThat(slotsOf(frame)).contains(0);
+    poll.accept(ticks.nextPollNanos(2 * windowNanos));
+    assertThat(slotsOf(frame)).containsExactlyInAnyOrder(0, 1);
+  }
+
+  private static int[] slotsOf(FrameWriter frame) {
+    return IntStream.range(0, frame.count()).map(i -> frame.row(i).slot).toArray();
   }
 
   @Explores({FrameQueue.class, LeaderSlot.class})

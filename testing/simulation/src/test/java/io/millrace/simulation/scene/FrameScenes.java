@@ -160,7 +160,7 @@ public final class FrameScenes {
     frames.append(20);
 
     for (long offset = 0; offset < 20; ) {
-      check(frames.stream.isDue(false), "a backlog waits");
+      check(frames.stream.isDue(false, frames.stage.nanos()), "a backlog waits");
       Row row = frames.exchange().getFirst();
       check(row.startOffset == offset && row.endOffset > offset, "a row skips " + offset);
       check(row.length <= 200, "a row of " + row.length + " bytes");
@@ -176,7 +176,7 @@ public final class FrameScenes {
     frames.append(2);
     frames.exchange();
     frames.exchange();
-    check(!frames.stream.isDue(true), "an idle stream has a frame");
+    check(!frames.stream.isDue(true, frames.stage.nanos()), "an idle stream has a frame");
 
     frames.stage.with(
         _ -> frames.partition.guarded(log -> log.removal().raiseStart(1, 2, StartReason.TRIM)));
@@ -190,7 +190,9 @@ public final class FrameScenes {
     frames.append(1);
     frames.exchange();
     frames.send();
-    check(!frames.stream.isDue(false), "a high watermark gets a frame of its own");
+    check(
+        !frames.stream.isDue(false, frames.stage.nanos()),
+        "a high watermark gets a frame of its own");
     frames.receive();
     frames.request.onFrameProcessed();
 
@@ -199,7 +201,9 @@ public final class FrameScenes {
     frames.exchange();
     frames.send();
 
-    check(frames.stream.isDue(false), "a consumer waits for the high watermark");
+    check(
+        frames.stream.isDue(false, frames.stage.nanos()),
+        "a consumer waits for the high watermark");
     check(frames.receive().getFirst().highWatermark == 2, "the high watermark is not sent");
   }
 

@@ -46,7 +46,8 @@ final class FrameStage {
     stream =
         new FrameStream(
             (join, slot) -> partition.leaderFrames().join(FOLLOWER, BROKER_EPOCH, join, slot),
-            () -> wakeups++);
+            () -> wakeups++,
+            stage.nanos());
     elect(LEADER, EPOCH, LEADER, FOLLOWER);
     fetch(0);
   }

@@ -161,6 +161,10 @@ final class MeteredCluster {
     world.runFor(nanos);
   }
 
+  long nanos() {
+    return world.nanos();
+  }
+
   long wallMs() {
     return world.clock().wallMs();
   }

@@ -28,6 +28,10 @@ final class Producer {
 
   /// Sends one request with a batch for each of these partitions of one topic.
   void send(Client leader, List<TopicIdPartition> partitions) {
+    send(leader, partitions, () -> {});
+  }
+
+  void send(Client leader, List<TopicIdPartition> partitions, Runnable onResponse) {
     TopicProduceData topic = new TopicProduceData().setTopicId(partitions.getFirst().topicId());
     for (TopicIdPartition partition : partitions) {
       int sequence = nextSequences.merge(partition, 1, Integer::sum) - 1;
@@ -44,6 +48,6 @@ final class Producer {
     }
     ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
     request.topicData().add(topic);
-    cluster.send(leader, request, ProduceResponseData.class, _ -> {});
+    cluster.send(leader, request, ProduceResponseData.class, _ -> onResponse.run());
   }
 }

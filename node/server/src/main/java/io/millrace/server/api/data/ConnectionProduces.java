@@ -23,6 +23,7 @@ final class ConnectionProduces {
   private final WireConnection connection;
   private final ClusterTopics topics;
   private final LoopState loop;
+  private final ProduceRate rate;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private @Nullable Timer timer;
   private long timerNanos;
@@ -31,6 +32,7 @@ final class ConnectionProduces {
     this.connection = connection;
     this.topics = topics;
     this.loop = loop;
+    this.rate = new ProduceRate(connection.context().nanos());
     connection.whenClosed(this, this::cancelTimer);
   }
 
@@ -48,6 +50,11 @@ final class ConnectionProduces {
 
   RecentTopics recentTopics() {
     return loop.recentTopics;
+  }
+
+  /// See [ProduceRate#onRequest].
+  boolean onRequest() {
+    return rate.onRequest(connection.context().nanos());
   }
 
   /// Calls [PendingProduce#onTimeout] at the request's deadline, unless [#stopAwaiting] comes

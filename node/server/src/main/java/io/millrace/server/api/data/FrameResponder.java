@@ -63,7 +63,8 @@ final class FrameResponder extends Answer {
     this.clock = clock;
     this.followerId = first.replicaId();
     this.followerEpoch = first.replicaEpoch;
-    this.stream = new FrameStream(this::join, () -> connection.context().mailbox().post(poll));
+    this.stream =
+        new FrameStream(this::join, () -> connection.context().mailbox().post(poll), clock.nanos());
     this.deadline = new Deadline(connection.context(), clock, poll);
     connection.whenClosed(this, this::close);
   }
@@ -114,12 +115,14 @@ final class FrameResponder extends Answer {
     if (!parked) {
       return;
     }
-    long waitedNanos = clock.nanos() - receivedNanos;
+    long nowNanos = clock.nanos();
+    long waitedNanos = nowNanos - receivedNanos;
     boolean idle = waitedNanos >= IDLE_NANOS;
-    if (refused || waitedNanos >= maxWaitNanos || stream.isDue(idle)) {
+    if (refused || waitedNanos >= maxWaitNanos || stream.isDue(idle, nowNanos)) {
       respond();
     } else {
-      deadline.set(receivedNanos + (idle ? maxWaitNanos : Math.min(IDLE_NANOS, maxWaitNanos)));
+      long waitNanos = idle ? maxWaitNanos : Math.min(IDLE_NANOS, maxWaitNanos);
+      deadline.set(stream.nextPollNanos(receivedNanos + waitNanos));
     }
   }
 

@@ -1,0 +1,16 @@
+package io.millrace.replication.frame;
+
+/// How soon a change of a slot needs a frame, in ascending order.
+enum Urgency {
+  /// A high watermark that no consumer waits for.
+  LOW,
+
+  /// On a busy stream it waits for the next of the [FrameTicks].
+  DEFERRABLE,
+
+  IMMEDIATE;
+
+  boolean isAtLeast(Urgency other) {
+    return compareTo(other) >= 0;
+  }
+}
