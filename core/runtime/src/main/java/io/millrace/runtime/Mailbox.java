@@ -8,6 +8,9 @@ import java.util.List;
 /// batch produced. Any thread may post; order is kept per caller.
 public final class Mailbox {
 
+  /// The loop polls its sockets before it delivers more.
+  private static final int MAX_BATCH = 1_024;
+
   private final EventLoop loop;
   private final Runnable afterBatch;
   private final Runnable delivery = this::deliver;
@@ -55,14 +58,13 @@ public final class Mailbox {
     int delivered = 0;
     delivering = true;
     try {
-      for (; delivered < batch.size(); delivered++) {
-        batch.get(delivered).run();
+      while (delivered < Math.min(batch.size(), MAX_BATCH)) {
+        batch.get(delivered++).run();
       }
     } finally {
       if (delivered < batch.size()) {
-        // A message threw: what came after it is not lost with it, and stays ahead of what was
-        // posted meanwhile.
-        putBack(batch.subList(delivered + 1, batch.size()));
+        // Also if a message threw. The rest stays ahead of what was posted meanwhile.
+        putBack(batch.subList(delivered, batch.size()));
       }
       batch.clear();
       delivering = false;
@@ -73,11 +75,11 @@ public final class Mailbox {
   private void putBack(List<Runnable> rest) {
     synchronized (guard) {
       incoming.addAll(0, rest);
-      if (scheduled || incoming.isEmpty()) {
+      if (scheduled) {
         return;
       }
       scheduled = true;
     }
-    loop.execute(delivery);
+    loop.executeAfterPoll(delivery);
   }
 }

@@ -134,6 +134,9 @@ public final class PeerConnection {
   private State state = State.IDLE;
   private @Nullable PeerSession session;
 
+  /// The exchange whose response is handled in part.
+  private @Nullable Exchange sliced;
+
   /// Runs while the other node owes an answer that is late.
   private @Nullable Timer silence;
 
@@ -290,12 +293,17 @@ public final class PeerConnection {
   }
 
   int largestResponseBytes() {
-    return inFlight.peek() instanceof Exchange due && due.request.api() == ApiKeys.FETCH
+    return (sliced != null ? sliced : inFlight.peek()) instanceof Exchange due
+            && due.request.api() == ApiKeys.FETCH
         ? LARGEST_FETCH_RESPONSE_BYTES
         : LARGEST_RESPONSE_BYTES;
   }
 
-  void onResponse(ByteBuffer frame) {
+  /// @return false if the same frame must be offered again
+  boolean onResponse(ByteBuffer frame) {
+    if (sliced != null) {
+      return deliver(sliced, frame);
+    }
     traffic.onResponse(4 + frame.remaining());
     Exchange answered = inFlight.peek();
     if (answered == null) {
@@ -317,18 +325,28 @@ public final class PeerConnection {
     }
     inFlight.remove();
     answered.onAnswered();
-    if (answered.over) {
-      sendWaiting();
-      return;
-    }
-    answered.over = true;
-    try {
-      answered.handler.onResponse(answered.version, frame);
-    } catch (MalformedResponseException e) {
-      answered.handler.onFailure(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage())));
-      throw e;
+    return deliver(answered, frame);
+  }
+
+  private boolean deliver(Exchange answered, ByteBuffer frame) {
+    PeerSession receiver = session;
+    sliced = null;
+    if (!answered.over) {
+      answered.over = true;
+      try {
+        answered.handler.onResponse(answered.version, frame);
+      } catch (MalformedResponseException e) {
+        answered.handler.onFailure(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage())));
+        throw e;
+      }
+      if (session == receiver && answered.handler.hasMoreSlices()) {
+        answered.over = false;
+        sliced = answered;
+        return false;
+      }
     }
     sendWaiting();
+    return true;
   }
 
   void greet() {
@@ -457,6 +475,10 @@ public final class PeerConnection {
       silence = null;
     }
     List<Exchange> lost = new ArrayList<>(inFlight);
+    if (sliced != null) {
+      lost.addFirst(sliced);
+      sliced = null;
+    }
     lost.addAll(waiting);
     inFlight.clear();
     waiting.clear();

@@ -141,7 +141,13 @@ final class PeerSession implements ConnectionHandler {
       ByteBuffer frame = in.bytes().slice(in.readIndex() + 4, size);
       in.readIndex(in.readIndex() + 4 + size);
       try {
-        owner.onResponse(frame);
+        if (!owner.onResponse(frame)) {
+          in.readIndex(in.readIndex() - 4 - size);
+          Connection socket = socket();
+          socket.setReading(false);
+          socket.loop().executeAfterPoll(socket::resumeNow);
+          return 4 + size;
+        }
       } catch (MalformedResponseException e) {
         LOG.warn("{} sent a malformed response; reconnecting", owner.address(), e);
         owner.lose(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage())));

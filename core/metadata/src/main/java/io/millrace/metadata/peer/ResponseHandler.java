@@ -7,8 +7,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
-/// Gets the end of one request: exactly one of the two methods is called, once, on the connection's
-/// loop.
+/// Gets the end of one request: a response or a failure, on the connection's loop.
 public interface ResponseHandler {
 
   /// An answer has come.
@@ -18,6 +17,12 @@ public interface ResponseHandler {
   ///   buffer and is reused after the call. It may be changed
   /// @throws MalformedResponseException when the body is none of its API; [#onFailure] follows then
   void onResponse(short version, ByteBuffer body);
+
+  /// Whether [#onResponse] has handled only a slice of a wide response. After the loop's next poll
+  /// it is then called again with the same bytes, or [#onFailure] is.
+  default boolean hasMoreSlices() {
+    return false;
+  }
 
   void onFailure(PeerFailure failure);
 

@@ -22,6 +22,11 @@ public final class FetchResponseReader {
   private int sessionId;
   private long heldNanos = -1;
 
+  // The place of the next slice.
+  private int position;
+  private int topicsLeft;
+  private int partitionsLeft;
+
   /// Gets one partition after the other.
   @FunctionalInterface
   public interface Sink {
@@ -49,20 +54,48 @@ public final class FetchResponseReader {
   /// @throws MalformedResponseException when it is no Fetch response; some partitions may have been
   ///   given out by then
   public void read(ByteBuffer body, Sink sink) {
-    ByteBuffer records = body.duplicate();
+    open(body);
+    readSlice(body, Integer.MAX_VALUE, sink);
+  }
+
+  /// Reads the fields before the first topic.
+  void open(ByteBuffer body) {
     try {
       body.getInt(); // throttle time
       error = Errors.forCode(body.getShort());
       sessionId = body.getInt();
-      for (int topics = arrayLength(body); topics > 0; topics--) {
-        partition.topicId = new Uuid(body.getLong(), body.getLong());
-        for (int n = arrayLength(body); n > 0; n--) {
+      topicsLeft = arrayLength(body);
+      partitionsLeft = 0;
+      position = body.position();
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new MalformedResponseException("a Fetch response", e);
+    }
+  }
+
+  /// @return whether the response is read to its end
+  boolean readSlice(ByteBuffer body, int maxPartitions, Sink sink) {
+    ByteBuffer records = body.position(position).duplicate();
+    try {
+      int read = 0;
+      while (partitionsLeft > 0 || topicsLeft > 0) {
+        if (partitionsLeft == 0) {
+          topicsLeft--;
+          partition.topicId = new Uuid(body.getLong(), body.getLong());
+          partitionsLeft = arrayLength(body);
+        } else if (read++ == maxPartitions) {
+          position = body.position();
+          return false;
+        } else {
+          partitionsLeft--;
           readPartition(body);
           sink.accept(partition, records);
         }
-        skipTags(body);
+        if (partitionsLeft == 0) {
+          skipTags(body);
+        }
       }
       readTags(body);
+      return true;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedResponseException("a Fetch response", e);
     }

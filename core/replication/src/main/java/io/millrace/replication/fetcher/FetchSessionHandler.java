@@ -23,6 +23,8 @@ public final class FetchSessionHandler {
 
   private static final RawTaggedField PIPELINING = new RawTaggedField(Pipelining.TAG, new byte[0]);
 
+  private static final int MAX_CHANGES = 512;
+
   private final boolean offersPipelining;
   private final Set<Key> members = new LinkedHashSet<>();
   private final Map<Key, FetchPartition> changed = new LinkedHashMap<>();
@@ -58,6 +60,12 @@ public final class FetchSessionHandler {
   /// Whether the next request would add, update or remove a partition.
   boolean hasChanges() {
     return !changed.isEmpty() || !forgotten.isEmpty();
+  }
+
+  /// Whether further positions should wait for another request. That needs a pipelined session, or
+  /// the prospect of one: other leaders would send the same records again, or none.
+  boolean isRequestFull() {
+    return changed.size() >= MAX_CHANGES && (hasId() ? pipelined : offersPipelining && !refused);
   }
 
   /// The leader has no such session: all partitions must be added again.

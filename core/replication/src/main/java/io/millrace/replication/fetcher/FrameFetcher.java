@@ -60,14 +60,22 @@ final class FrameFetcher implements LeaderConnection.Owner {
   private final ArrayList<@Nullable FramedPartition> slots = new ArrayList<>();
 
   private final ArrayDeque<LeftSlot> leftSlots = new ArrayDeque<>();
-  private final ArrayList<FramedPartition> deferred = new ArrayList<>();
+  private final ArrayDeque<FramedPartition> deferred = new ArrayDeque<>();
 
   private State state = State.CLOSED;
   private FrameRequest request;
   private long lastFrameNumber;
   private long lastAppliedNanos;
+
+  /// How many of [#deferred] are still to be applied in slices.
+  private int dueHighWatermarks;
+
   private boolean owesAcknowledgement;
   private boolean hasFallbacks;
+
+  // Of the frame that is being processed.
+  private boolean hasRecords;
+  private int visitsLeft;
 
   FrameFetcher(
       FetcherHost host, int leader, EventLoop loop, FetchMetrics metrics, ReplicaFetcher fetcher) {
@@ -156,7 +164,9 @@ final class FrameFetcher implements LeaderConnection.Owner {
   @Override
   public void maybeSend() {
     int inFlight = pipeline.inFlight();
-    if (state != State.OPEN || inFlight >= pipeline.window().maxInFlight()) {
+    if (state != State.OPEN
+        || connection.isBetweenSlices()
+        || inFlight >= pipeline.window().maxInFlight()) {
       return;
     }
     if (host.brokerEpoch() != request.brokerEpoch()) {
@@ -176,29 +186,41 @@ final class FrameFetcher implements LeaderConnection.Owner {
   }
 
   @Override
-  public void onResponse(long requestNumber, ByteBuffer body) {
+  public boolean onResponse(long requestNumber, ByteBuffer body) {
     boolean hasFrame = reader.open(body, requestNumber);
     if (reader.error() != Errors.NONE) {
       connection.fail(reader.error().name());
     } else if (hasFrame) {
       connection.onSuccess(reader.heldNanos());
-      processFrame(body);
-      lastFrameNumber = requestNumber;
-      if (state == State.OPENING) {
-        state = State.OPEN;
-        fetcher.joinFrames();
-      }
-      flush();
+      hasRecords = false;
+      return onNextSlice(requestNumber, body);
     } else if (state == State.OPENING) {
       close();
       state = State.UNSUPPORTED;
     } else {
       throw new MalformedResponseException("a response without a frame", null);
     }
+    return true;
   }
 
-  private void processFrame(ByteBuffer body) {
-    boolean hasRecords = false;
+  @Override
+  public boolean onNextSlice(long requestNumber, ByteBuffer body) {
+    if (!processSlice(body)) {
+      return false;
+    }
+    request.onFrameProcessed();
+    lastFrameNumber = requestNumber;
+    if (state == State.OPENING) {
+      state = State.OPEN;
+      fetcher.joinFrames();
+    }
+    flush();
+    return true;
+  }
+
+  /// @return whether the frame is finished
+  private boolean processSlice(ByteBuffer body) {
+    visitsLeft = LeaderConnection.SLICE;
     while (reader.next(body, row)) {
       if (row.slot < 0 || row.slot >= slots.size()) {
         throw new MalformedResponseException("a row for the unused slot " + row.slot, null);
@@ -208,20 +230,28 @@ final class FrameFetcher implements LeaderConnection.Owner {
         processRow(framed, body);
       }
       hasRecords |= row.length > 0;
+      if (visitsLeft == 0) {
+        return false;
+      }
     }
-    request.onFrameProcessed();
     long nowNanos = pipeline.receivedNanos();
     if (hasRecords) {
       pipeline.window().onRecords(nowNanos);
     }
     if (!hasRecords || nowNanos - lastAppliedNanos >= MAX_DEFERRAL_NANOS) {
       lastAppliedNanos = nowNanos;
-      applyDeferred();
+      boolean applying = dueHighWatermarks > 0;
+      dueHighWatermarks = deferred.size();
+      if (!applying) {
+        applyDeferred();
+      }
     }
+    return true;
   }
 
   private void processRow(FramedPartition framed, ByteBuffer body) {
     if (row.fallback != Fallback.NONE) {
+      visitsLeft--;
       fallBack(framed, row.fallback);
     } else if (framed.canDefer(row)) {
       framed.slot.defer(row.highWatermark);
@@ -230,6 +260,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
         deferred.add(framed);
       }
     } else {
+      visitsLeft--;
       Fallback fallback = framed.append(row, fetched, body);
       if (fallback != Fallback.NONE) {
         fallBack(framed, fallback);
@@ -243,11 +274,15 @@ final class FrameFetcher implements LeaderConnection.Owner {
   }
 
   private void applyDeferred() {
-    for (int i = 0; i < deferred.size(); i++) {
-      deferred.get(i).listed = false;
-      applyHighWatermark(deferred.get(i));
+    for (int n = 0; n < LeaderConnection.SLICE && dueHighWatermarks > 0; n++) {
+      dueHighWatermarks--;
+      FramedPartition framed = deferred.remove();
+      framed.listed = false;
+      applyHighWatermark(framed);
     }
-    deferred.clear();
+    if (dueHighWatermarks > 0) {
+      fetcher.loop().executeAfterPoll(() -> mailbox.post(this::applyDeferred));
+    }
   }
 
   private void applyHighWatermark(FramedPartition framed) {
@@ -296,6 +331,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
     slots.clear();
     leftSlots.clear();
     deferred.clear();
+    dueHighWatermarks = 0;
     owesAcknowledgement = false;
     flush();
   }

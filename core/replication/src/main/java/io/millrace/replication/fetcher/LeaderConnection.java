@@ -28,13 +28,20 @@ final class LeaderConnection {
       new PeerRequest(
           ApiKeys.API_VERSIONS, (short) 0, (short) 2, _ -> new ApiVersionsRequestData());
 
+  /// Partitions of a response that are appended in one step.
+  static final int SLICE = 128;
+
   /// The user of the connection.
   interface Owner {
     /// A backoff has ended, or a paced request is due.
     void maybeSend();
 
     /// @param requestNumber counts from 0 on each connection
-    void onResponse(long requestNumber, ByteBuffer body);
+    /// @return false while [#onNextSlice] must follow
+    boolean onResponse(long requestNumber, ByteBuffer body);
+
+    /// @param body has the same bytes at the same indexes, but may have moved
+    boolean onNextSlice(long requestNumber, ByteBuffer body);
 
     void onDisconnect();
   }
@@ -79,6 +86,11 @@ final class LeaderConnection {
 
   FetchPipeline pipeline() {
     return pipeline;
+  }
+
+  /// Whether a response is handled in part. No request may leave until it is finished.
+  boolean isBetweenSlices() {
+    return current != null && current.hasMoreSlices;
   }
 
   boolean isBackingOff() {
@@ -184,6 +196,8 @@ final class LeaderConnection {
   private final class Handler implements ResponseHandler {
     final PeerConnection peer;
     final FetcherHost.@Nullable Address address;
+    long requestNumber;
+    boolean hasMoreSlices;
 
     Handler(PeerConnection peer, FetcherHost.@Nullable Address address) {
       this.peer = peer;
@@ -192,10 +206,22 @@ final class LeaderConnection {
 
     @Override
     public void onResponse(short version, ByteBuffer body) {
-      if (current == this) {
-        metrics.responses.increment();
-        owner.onResponse(pipeline.onResponse(body.remaining()), body);
+      if (current != this) {
+        return;
       }
+      if (hasMoreSlices) {
+        hasMoreSlices = false;
+        hasMoreSlices = !owner.onNextSlice(requestNumber, body);
+      } else {
+        metrics.responses.increment();
+        requestNumber = pipeline.onResponse(body.remaining());
+        hasMoreSlices = !owner.onResponse(requestNumber, body);
+      }
+    }
+
+    @Override
+    public boolean hasMoreSlices() {
+      return hasMoreSlices;
     }
 
     @Override

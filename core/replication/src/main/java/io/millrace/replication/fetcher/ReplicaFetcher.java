@@ -11,6 +11,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Mailbox;
 import io.millrace.runtime.PeriodicTask;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +40,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private static final long MAX_THROTTLE_NANOS = 500_000_000L;
 
   private static final long TICK_MS = 1_000;
+  private static final int JOIN_SLICE = 512;
 
   private final FetcherHost host;
   private final EventLoop loop;
@@ -234,11 +236,21 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
 
   /// Tries all partitions, since idle ones get no response that would make them join.
   void joinFrames() {
+    joinFrames(List.copyOf(ordinary).iterator());
+  }
+
+  private void joinFrames(Iterator<FollowedPartition> candidates) {
     long nowNanos = nanos();
-    for (FollowedPartition followed : List.copyOf(ordinary)) {
-      maybeJoinFrames(followed, nowNanos);
+    for (int n = 0; n < JOIN_SLICE && candidates.hasNext(); n++) {
+      maybeJoinFrames(candidates.next(), nowNanos);
     }
     maybeFetch(false);
+    if (candidates.hasNext()) {
+      loop.executeAfterPoll(() -> {
+        joinFrames(candidates);
+        frames.maybeSend();
+      });
+    }
   }
 
   private void onTick() {
@@ -274,7 +286,10 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     boolean pipelined = session.isPipelined();
     int inFlight = pipeline.inFlight();
     int maxInFlight = pipelined ? pipeline.window().maxInFlight() : urgent ? 2 : 1;
-    if (closed || connection.isBackingOff() || inFlight >= maxInFlight) {
+    if (closed
+        || connection.isBackingOff()
+        || connection.isBetweenSlices()
+        || inFlight >= maxInFlight) {
       return;
     }
     long brokerEpoch = host.brokerEpoch();
@@ -305,6 +320,9 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private void send(long brokerEpoch, int maxBytes) {
     ReplicationSettings settings = host.settings();
     int maxWaitMs = session.isOpening() ? 0 : settings.fetchWaitMaxMs();
+    if (session.isRequestFull()) {
+      loop.executeAfterPoll(this::maybeSend);
+    }
     FetchRequestData request =
         session
             .nextRequest()
@@ -321,6 +339,9 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private boolean addPendingToSession() {
     boolean syncing = false;
     for (FollowedPartition followed : List.copyOf(pending)) {
+      if (session.isRequestFull()) {
+        break;
+      }
       if (followed.delayed) {
         continue;
       }
@@ -395,15 +416,28 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   }
 
   @Override
-  public void onResponse(long requestNumber, ByteBuffer body) {
-    reader.read(
-        body,
+  public boolean onResponse(long requestNumber, ByteBuffer body) {
+    reader.open(body);
+    return processSlice(requestNumber, body, false);
+  }
+
+  /// An urgent request may have been held back between the slices.
+  @Override
+  public boolean onNextSlice(long requestNumber, ByteBuffer body) {
+    return processSlice(requestNumber, body, true);
+  }
+
+  private boolean processSlice(long requestNumber, ByteBuffer body, boolean urgent) {
+    FetchResponseReader.Sink sink =
         (fetched, response) -> {
           FollowedPartition followed = find(fetched.topicId, fetched.index, requestNumber);
           if (followed != null) {
             responses.process(followed, fetched, response);
           }
-        });
+        };
+    if (!reader.readSlice(body, LeaderConnection.SLICE, sink)) {
+      return false;
+    }
     responses.afterResponse(ordinary);
     switch (reader.error()) {
       case NONE -> {
@@ -416,8 +450,9 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
           resetSession();
       default -> connection.fail(reader.error().name());
     }
-    maybeFetch(false);
+    maybeFetch(urgent);
     frames.maybeSend();
+    return true;
   }
 
   /// Null unless the response is about the partition's current position.

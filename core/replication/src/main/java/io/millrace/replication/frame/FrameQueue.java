@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// that also guards their rows.
 final class FrameQueue implements LongSupplier {
 
-  /// Bounds one step of the follower's loop, and the leader's record of a frame.
-  static final int MAX_ROWS = 8192;
+  /// Bounds the step that collects the rows, and the leader's record of a frame.
+  static final int MAX_ROWS = 4096;
 
   final Runnable wakeup;
   volatile int maxRowBytes;

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Belongs to the connection's loop.
 public final class FrameStream {
 
+  /// Commands, acknowledged rows or refills in one step. Each takes a partition's guard.
+  static final int SLICE = 256;
+
   private final FrameSource.Lookup leaders;
   private final FrameQueue queue;
   private final FrameTicks ticks;
@@ -24,6 +27,9 @@ public final class FrameStream {
   private long acknowledgedFrames;
   private int maxBytes;
 
+  /// The commands of the latest request that are not executed yet.
+  private @Nullable ByteBuffer unexecuted;
+
   /// @param wakeup runs on any thread when a frame becomes due after [#isDue] has returned false
   public FrameStream(FrameSource.Lookup leaders, Runnable wakeup, long nowNanos) {
     this.leaders = leaders;
@@ -34,8 +40,10 @@ public final class FrameStream {
   /// Executes the tagged field of a [FrameRequest]. The previous request must have its frame.
   ///
   /// @param maxFrameBytes limits the records in the next frame
+  /// @return false while [#executeSlice] must follow
   /// @throws FrameProtocolException after which only [#close] may be called
-  public void onRequest(ByteBuffer in, int position, int length, int maxFrameBytes, long nowNanos) {
+  public boolean onRequest(
+      ByteBuffer in, int position, int length, int maxFrameBytes, long nowNanos) {
     require(length >= FrameRequest.HEADER_BYTES, "a truncated frame request");
     require(in.getLong(position) == sentFrames, "a frame request out of order");
     long frames = in.getLong(position + Long.BYTES);
@@ -49,16 +57,31 @@ public final class FrameStream {
       queue.maxRowBytes = rowBytes;
     }
     queue.lastRequestNanos = nowNanos;
-    if (length > FrameRequest.HEADER_BYTES) {
-      execute(in.slice(position, length).position(FrameRequest.HEADER_BYTES));
-    }
     acknowledgedFrames = frames;
-    sent.acknowledge(frames);
+    if (length > FrameRequest.HEADER_BYTES) {
+      ByteBuffer commands = in.slice(position, length).position(FrameRequest.HEADER_BYTES);
+      execute(commands);
+      if (commands.hasRemaining()) {
+        unexecuted = ByteBuffer.allocate(commands.remaining()).put(commands).flip();
+        return false;
+      }
+    }
+    return sent.acknowledge(frames);
+  }
+
+  /// Continues [#onRequest]. All commands precede the acknowledgement (F3).
+  public boolean executeSlice() {
+    if (unexecuted != null && unexecuted.hasRemaining()) {
+      execute(unexecuted);
+      return false;
+    }
+    unexecuted = null;
+    return sent.acknowledge(acknowledgedFrames);
   }
 
   private void execute(ByteBuffer commands) {
     try {
-      while (commands.hasRemaining()) {
+      for (int n = 0; n < SLICE && commands.hasRemaining(); n++) {
         byte type = commands.get();
         int number = commands.getInt();
         switch (type) {
@@ -116,8 +139,10 @@ public final class FrameStream {
   }
 
   /// Writes the response to the latest request.
-  public void writeFrame(Connection out, int correlationId, int heldMicros) {
-    for (int n = queue.behindCount(); n > 0; n--) {
+  ///
+  /// @return false while [#writeSlice] must follow
+  public boolean writeFrame(Connection out, int correlationId, int heldMicros) {
+    for (int n = Math.min(SLICE, queue.behindCount()); n > 0; n--) {
       LeaderSlot behind = queue.takeBehind();
       if (behind != null) {
         behind.refill();
@@ -134,7 +159,12 @@ public final class FrameStream {
         }
       }
     }
-    frame.write(out, correlationId, sentFrames++, heldMicros);
+    frame.writeHead(out, correlationId, sentFrames++, heldMicros);
+    return frame.writeRows(out);
+  }
+
+  public boolean writeSlice(Connection out) {
+    return frame.writeRows(out);
   }
 
   /// Detaches all partitions, and releases their files.
@@ -145,6 +175,7 @@ public final class FrameStream {
       }
     }
     slots.clear();
+    frame.discard();
   }
 
   private static void require(boolean holds, String problem) {

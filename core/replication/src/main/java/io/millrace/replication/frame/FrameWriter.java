@@ -20,6 +20,7 @@ public final class FrameWriter {
 
   private final ArrayList<Row> rows = new ArrayList<>();
   private int count;
+  private int written;
 
   FrameWriter() {}
 
@@ -39,31 +40,39 @@ public final class FrameWriter {
     return rows.get(count++);
   }
 
-  /// Hands the rows' file references to the connection.
-  void write(Connection out, int correlationId, long number, int heldMicros) {
-    try {
-      long frameBytes = Row.FRAME_HEADER_BYTES;
-      for (int i = 0; i < count; i++) {
-        frameBytes += Row.HEADER_BYTES + (long) rows.get(i).length;
-      }
-      int size = Math.toIntExact(frameBytes);
-      int headBytes = RESPONSE_BYTES + TAG_BYTES + ByteUtils.sizeOfUnsignedVarint(size);
-      ByteBuffer head = out.reserve(Integer.BYTES + headBytes + Row.FRAME_HEADER_BYTES);
-      writeResponse(head.putInt(Math.addExact(headBytes, size)), correlationId, Errors.NONE, 1);
-      ByteUtils.writeUnsignedVarint(WireTags.FRAMES, head);
-      ByteUtils.writeUnsignedVarint(size, head);
-      head.putLong(number).putInt(heldMicros);
-      out.commit();
-      for (int i = 0; i < count; i++) {
-        writeRow(out, rows.get(i));
-      }
-    } finally {
-      // The connection may have run out of memory.
-      for (int i = 0; i < count; i++) {
-        rows.get(i).releaseFile();
-      }
-      count = 0;
+  void writeHead(Connection out, int correlationId, long number, int heldMicros) {
+    long frameBytes = Row.FRAME_HEADER_BYTES;
+    for (int i = 0; i < count; i++) {
+      frameBytes += Row.HEADER_BYTES + (long) rows.get(i).length;
     }
+    int size = Math.toIntExact(frameBytes);
+    int headBytes = RESPONSE_BYTES + TAG_BYTES + ByteUtils.sizeOfUnsignedVarint(size);
+    ByteBuffer head = out.reserve(Integer.BYTES + headBytes + Row.FRAME_HEADER_BYTES);
+    writeResponse(head.putInt(Math.addExact(headBytes, size)), correlationId, Errors.NONE, 1);
+    ByteUtils.writeUnsignedVarint(WireTags.FRAMES, head);
+    ByteUtils.writeUnsignedVarint(size, head);
+    head.putLong(number).putInt(heldMicros);
+    out.commit();
+  }
+
+  /// Writes a slice of the rows, and hands their file references to the connection.
+  ///
+  /// @return whether the frame is complete
+  boolean writeRows(Connection out) {
+    for (int end = Math.min(count, written + FrameStream.SLICE); written < end; written++) {
+      writeRow(out, rows.get(written));
+    }
+    if (written < count) {
+      return false;
+    }
+    count = 0;
+    written = 0;
+    return true;
+  }
+
+  /// The connection has closed, possibly within a frame.
+  void discard() {
+    rows.forEach(Row::releaseFile);
   }
 
   private static void writeRow(Connection out, Row row) {

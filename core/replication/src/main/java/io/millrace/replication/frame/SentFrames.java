@@ -29,8 +29,13 @@ final class SentFrames {
   }
 
   /// Acknowledges the rows of the frames below `frames`.
-  void acknowledge(long frames) {
-    while (!entries.isEmpty() && entries.getFirst().frame < frames) {
+  ///
+  /// @return false if rows are left for another call
+  boolean acknowledge(long frames) {
+    for (int n = 0; !entries.isEmpty() && entries.getFirst().frame < frames; n++) {
+      if (n == FrameStream.SLICE) {
+        return false;
+      }
       Entry entry = entries.remove();
       Invariant.present(entry.slot, "the slot of a sent row").acknowledge(entry.endOffset);
       entry.slot = null;
@@ -38,5 +43,6 @@ final class SentFrames {
         spare.add(entry);
       }
     }
+    return true;
   }
 }

@@ -87,7 +87,23 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
       return new Steps();
     }
     String site = type.substring(type.lastIndexOf('.') + 1) + "." + method.methodName();
-    return new Steps().andThen(new ProductProbes(bySite ? site : "product", method));
+    CodeTransform probes =
+        new Steps().andThen(new ProductProbes(bySite ? site : "product", method));
+    return site.equals("LoopScheduler.runTurn") ? new TurnProbe().andThen(probes) : probes;
+  }
+
+  /// A scheduler's round ends by the clock, which computation does not advance here. So each of its
+  /// turns counts as a task.
+  private static final class TurnProbe implements CodeTransform {
+    @Override
+    public void atStart(CodeBuilder code) {
+      call(code, "endTask");
+    }
+
+    @Override
+    public void accept(CodeBuilder code, CodeElement element) {
+      code.with(element);
+    }
   }
 
   private static void call(CodeBuilder code, String method, ClassDesc... parameters) {

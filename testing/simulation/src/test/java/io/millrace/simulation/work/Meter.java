@@ -57,13 +57,20 @@ public final class Meter {
     return stepsBySite.values().stream().mapToLong(it -> it[0]).sum();
   }
 
-  /// Also ends the previous task.
-  public static void beginTask(@Nullable EventLoop loop) {
+  public static void endTask() {
+    String current = site;
     at(null);
     if (!task.isEmpty()) {
       longest = total(task) > total(longest) ? task : longest;
       task = new HashMap<>();
     }
+    at(current);
+  }
+
+  /// Also ends the previous task.
+  public static void beginTask(@Nullable EventLoop loop) {
+    at(null);
+    endTask();
     onConnectionLoop =
         countingTasks
             && loop != null

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -155,6 +156,14 @@ final class MeteredCluster {
   void drain() {
     world.runUntil(() -> outstanding == 0, TIMEOUT_NANOS);
     runFor(2 * MILLISECOND);
+  }
+
+  void runUntil(BooleanSupplier condition) {
+    world.runUntil(condition, TIMEOUT_NANOS);
+  }
+
+  void resetConnections(int broker, int other) {
+    world.network().reset(cluster.host(broker), cluster.host(other));
   }
 
   void runFor(long nanos) {

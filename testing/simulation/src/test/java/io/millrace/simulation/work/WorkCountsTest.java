@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,24 +49,17 @@ class WorkCountsTest {
 
   @Test
   void noTaskOnAConnectionLoopIsLongOnALargeNode() throws Exception {
-    assertShortTasks(
-        CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"), Set.of("Produce", "Fetch"), 105);
+    assertShortTasks(CountingJvm.run(LongestTaskLoad.class, "1", "PT65S"));
   }
 
   /// Longer than the intervals of retention, offset expiry and idle connections.
   @Test
   @Tag("long")
   void replicationAndRareTimersAddNoOtherLongTask() throws Exception {
-    assertShortTasks(
-        CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"),
-        Set.of("Produce", "Fetch", "WriteTxnMarkers", "DeleteRecords", "DeleteTopics"),
-        800);
+    assertShortTasks(CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"));
   }
 
-  /// @param dataPlane APIs whose own task, or that of their replication, grows with the partitions
-  ///   in the request
-  private static void assertShortTasks(
-      Map<String, Double> counts, Set<String> dataPlane, int stepsPerPartition) {
+  private static void assertShortTasks(Map<String, Double> counts) {
     assertThat(counts).containsKeys("scrape", "timers", "operation.lag", "controller.Vote");
     assertThat(counts.get("broker.Metadata")).isPositive();
     assertSoftly(softly ->
@@ -75,10 +67,7 @@ class WorkCountsTest {
             softly
                 .assertThat(steps)
                 .as("%s; -Dcounts.sites=true shows the methods", name)
-                .isLessThanOrEqualTo(
-                    dataPlane.contains(name.replace("broker.", ""))
-                        ? stepsPerPartition * LargeNode.PARTITIONS
-                        : MAX_TASK_STEPS)));
+                .isLessThanOrEqualTo(MAX_TASK_STEPS)));
   }
 
   @Test

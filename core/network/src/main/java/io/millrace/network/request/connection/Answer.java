@@ -111,14 +111,15 @@ public abstract class Answer {
     return false;
   }
 
-  /// Encodes the whole frame, length prefix included, to the connection's output. Called once, when
-  /// all earlier answers have been encoded.
+  /// Encodes the frame, length prefix included, to the connection's output. Called when all earlier
+  /// responses have been encoded.
   ///
   /// @param throttleMs how long the client is to send nothing, for the response to say
-  protected abstract void encode(Connection out, int throttleMs);
+  /// @return false after one slice of a wide response; it is called again in a later turn
+  protected abstract boolean encode(Connection out, int throttleMs);
 
   /// The connection is gone or will not send this: gives back what the answer holds (file slices,
-  /// places in waiting lists). Called at most once, instead of [#encode].
+  /// places in waiting lists). Called at most once, unless [#encode] has finished.
   protected abstract void discard();
 
   /// The client has sent another request, which cannot start before this one is answered: an answer

@@ -69,9 +69,10 @@ final class BareTokens {
     private byte[] bytes = new byte[0];
 
     @Override
-    protected void encode(Connection out, int throttleMs) {
+    protected boolean encode(Connection out, int throttleMs) {
       out.reserve(4 + bytes.length).putInt(bytes.length).put(bytes);
       out.commit();
+      return true;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.scheduling.WorkClass;
-import io.millrace.security.Authorization.Refusal;
 import io.millrace.security.ClientIdentity;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -79,25 +78,22 @@ final class ClientAccount {
     usage = connection.context().applications().connect(application, connection.peer());
     usage.onSoftware(software);
     identified = connection.isAuthenticated();
-    node =
-        node
-            || (identified
-                && software.softwareName().equals(NODE_SOFTWARE)
-                && mayBeNode(Refusal.QUIET));
+    node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode());
     publish();
   }
 
-  void onFollowerFetch() {
-    if (!node && mayBeNode(Refusal.LOGGED)) {
+  /// The client has sent an authorized follower fetch.
+  void markNode() {
+    if (!node) {
       node = true;
       publish();
     }
   }
 
   /// The quorum must form before the authorizer can start.
-  private boolean mayBeNode(Refusal refusal) {
+  private boolean mayBeNode() {
     return connection.listener().role() == ListenerRole.CONTROLLER
-        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null), refusal);
+        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null));
   }
 
   private void publish() {

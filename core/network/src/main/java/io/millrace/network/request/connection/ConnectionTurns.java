@@ -71,7 +71,7 @@ final class ConnectionTurns {
     return receivedNanos;
   }
 
-  /// When the work on the current request began.
+  /// When the work on the current request began, or that on the last one ended.
   long startedNanos() {
     return sinceNanos;
   }

@@ -161,21 +161,28 @@ final class Dispatcher {
     }
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
     wireHeader.followerFetch = apiId == ApiKeys.FETCH.id && row.wire() == null;
+    wireHeader.fromNode =
+        wireHeader.followerFetch && listener.role() == Request.ListenerRole.CONTROLLER;
     try {
       handle(row, bytes, start, size);
     } finally {
       short countedAs = wireHeader.followerFetch ? LoopTraffic.FOLLOWER_FETCH : apiId;
       connection.context().traffic().onRequest(countedAs, wireHeader.version, size);
     }
-    if (wireHeader.followerFetch) {
-      connection.account().onFollowerFetch();
-    }
+    maybeMarkNode();
   }
 
   /// Continues a request that its [WireHandler] has suspended. Its bytes may have moved.
   void resume(ByteBuffer bytes, int start, int size) {
     connection.throttle().onRequest(wireHeader.caller(), 0);
     handleWire(Invariant.present(current, "request"), bytes, start, size);
+    maybeMarkNode();
+  }
+
+  private void maybeMarkNode() {
+    if (wireHeader.fromNode) {
+      connection.account().markNode();
+    }
   }
 
   private void handle(ApiTable.Row row, ByteBuffer bytes, int start, int size) {

@@ -305,14 +305,13 @@ final class MessageAnswer extends Answer implements Responder {
   }
 
   @Override
-  protected void encode(Connection out, int throttleMs) {
+  protected boolean encode(Connection out, int throttleMs) {
     if (throttleMs > 0) {
       ThrottleTimes.set(message(), throttleMs);
     }
     AnswerErrors.count(countedAs(), message(), connection.context().traffic());
     if (!slices.isEmpty()) {
-      encodeWithSlices(out);
-      return;
+      encodeWithSlices(out); return true;
     }
     int bytes = encodedBytes();
     ByteBuffer buffer =
@@ -327,7 +326,7 @@ final class MessageAnswer extends Answer implements Responder {
       throw new IllegalStateException(
           request.api() + " answer: " + buffer.remaining() + " bytes short of its size");
     }
-    out.commit();
+    out.commit(); return true;
   }
 
   private void encodeWithSlices(Connection out) {

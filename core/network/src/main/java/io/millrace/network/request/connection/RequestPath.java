@@ -179,8 +179,9 @@ public final class RequestPath {
     authorization = started;
   }
 
-  boolean mayActAsNode(Caller caller, Authorization.Refusal refusal) {
-    return authorization.allowsOnCluster(caller, AclOperation.CLUSTER_ACTION, refusal);
+  boolean mayActAsNode(Caller caller) {
+    return authorization.allowsOnCluster(
+        caller, AclOperation.CLUSTER_ACTION, Authorization.Refusal.QUIET);
   }
 
   boolean isServing(Request.ListenerRole role) {

@@ -37,6 +37,13 @@ public final class ResponseQueue {
 
   private boolean flushQueued;
 
+  private @Nullable Runnable encodeInTurn;
+
+  /// Whether the first response is encoded in part, and its next slice is scheduled.
+  private boolean sliced;
+
+  private int throttleMs;
+
   // The current request. A suspended one adds its response in a later step.
   private short current;
   private long receivedNanos;
@@ -145,8 +152,20 @@ public final class ResponseQueue {
       return;
     }
     answer.markReady();
-    if (pending.peek() == answer && encodeReady()) {
-      flushSoon();
+    if (pending.peek() == answer) {
+      encodeReady();
+    }
+  }
+
+  /// Like [#ready], but on a busy loop the response is encoded in its application's turn. One sync
+  /// or frame can complete the requests of thousands of connections.
+  public void readyInTurn(Answer answer) {
+    answer.markReady();
+    if (encodeInTurn == null) {
+      encodeInTurn = owner.scheduled(this::encodeReady);
+    }
+    if (pending.peek() == answer) {
+      encodeInTurn.run();
     }
   }
 
@@ -155,8 +174,8 @@ public final class ResponseQueue {
     Answer head = pending.peek();
     if (head != null && head.isPostponed()) {
       head.again();
-    } else if (encodeReady()) {
-      flushSoon();
+    } else {
+      encodeReady();
     }
   }
 
@@ -172,48 +191,40 @@ public final class ResponseQueue {
     flushQueued = false;
   }
 
-  private boolean encodeReady() {
-    boolean some = false;
-    Answer head;
-    while ((head = pending.peek()) != null && head.isReady()) {
-      if (!encode(head, owner.transport())) {
-        return some;
-      }
-      some = true;
+  private void encodeReady() {
+    while (!sliced && pending.peek() instanceof Answer head && head.isReady() && encode(head)) {
+      flushSoon();
     }
-    return some;
+  }
+
+  private void encodeNextSlice() {
+    if (pending.peek() instanceof Answer head && encode(head)) {
+      flushSoon();
+      encodeReady();
+    }
   }
 
   /// A response that cannot be encoded costs its connection: those behind it could not be told
   /// apart from it.
-  private boolean encode(Answer answer, Connection out) {
+  ///
+  /// @return false if it waits for memory, or has failed
+  private boolean encode(Answer answer) {
+    Connection out = owner.transport();
+    LoopTraffic traffic = owner.context().traffic();
     try {
-      int bytes = answer.encodedBytes();
-      if (needsHeap(bytes, out) && !memory.mayEncode(bytes, isLast(out))) {
-        answer.postpone();
-        path.watchMemory();
+      if (!sliced && !tryBegin(answer, out, traffic)) {
         return false;
       }
       pending.poll();
-      LoopTraffic traffic = owner.context().traffic();
-      traffic.onAnswer(
-          answer.countedAs(),
-          answer.begunNanos(),
-          answer.queueNanos(),
-          answer.localNanos(),
-          answer.producedRecords());
-      int throttleMs = owner.throttle().onAnswer(answer);
-      if (throttleMs > 0) {
-        traffic.onThrottle(answer.countedAs(), throttleMs);
-      }
       long queuedBefore = out.queuedBytes();
       long errorsBefore = traffic.errors();
-      answer.encode(out, throttleMs);
-      owner
-          .account()
-          .usage()
-          .onResponse(
-              Math.max(0, out.queuedBytes() - queuedBefore), traffic.errors() - errorsBefore);
+      sliced = !answer.encode(out, throttleMs);
+      if (sliced) {
+        pending.addFirst(answer);
+        owner.continueLater(this::encodeNextSlice);
+      }
+      long bytes = Math.max(0, out.queuedBytes() - queuedBefore);
+      owner.account().usage().onResponse(bytes, traffic.errors() - errorsBefore);
       return true;
     } catch (DirectMemoryFullException e) {
       path.counters().onClosedForMemory(1);
@@ -225,6 +236,22 @@ public final class ResponseQueue {
     }
     owner.close();
     return false;
+  }
+
+  /// Takes the response's memory, and counts it in the metrics and quotas.
+  private boolean tryBegin(Answer answer, Connection out, LoopTraffic traffic) {
+    int bytes = answer.encodedBytes();
+    if (needsHeap(bytes, out) && !memory.mayEncode(bytes, isLast(out))) {
+      answer.postpone();
+      path.watchMemory();
+      return false;
+    }
+    traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.queueNanos(), answer.localNanos(), answer.producedRecords());
+    throttleMs = owner.throttle().onAnswer(answer);
+    if (throttleMs > 0) {
+      traffic.onThrottle(answer.countedAs(), throttleMs);
+    }
+    return true;
   }
 
   /// Whether a response is encoded on the heap, where it may have to wait for memory.

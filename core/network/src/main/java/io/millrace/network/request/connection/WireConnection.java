@@ -167,7 +167,7 @@ public final class WireConnection implements ClientConnection {
   }
 
   /// Closes a connection whose client does not follow the protocol.
-  void closeMalformed(@Nullable String what) {
+  public void closeMalformed(@Nullable String what) {
     path.counters().onMalformed();
     context.warn(LOG, "closing {} ({}): {}", id, identity().software(), what);
     close();
@@ -297,6 +297,13 @@ public final class WireConnection implements ClientConnection {
   /// during that wait are merged, and the step may run after the connection has closed.
   public Runnable scheduled(Runnable step) {
     return turns.scheduled(step);
+  }
+
+  /// Runs the next slice of long work after the loop's next poll, in a turn if the loop is busy.
+  /// It is dropped if the connection closes first.
+  public void continueLater(Runnable slice) {
+    Runnable inTurn = scheduled(() -> { if (!closed) { slice.run(); } });
+    loop().executeAfterPoll(() -> context.step(inTurn));
   }
 
   /// Runs a step on the loop: at once if the caller is there.

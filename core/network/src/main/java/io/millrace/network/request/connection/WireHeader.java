@@ -11,11 +11,15 @@ public final class WireHeader {
   short version;
   int correlationId;
   boolean followerFetch;
+  boolean fromNode;
   @Nullable String clientId;
   @Nullable Caller caller;
 
   /// The body has shown it to be the Fetch of a follower, which is counted apart.
-  public void markFollowerFetch() {
+  ///
+  /// @param authorized whether the client has the permission of a node
+  public void markFollowerFetch(boolean authorized) {
+    fromNode = authorized;
     followerFetch = true;
   }
 

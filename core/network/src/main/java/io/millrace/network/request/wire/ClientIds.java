@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// for the second and later ones.
 public final class ClientIds {
 
-  private byte[] lastBytes = {};
+  private ByteBuffer lastBytes = ByteBuffer.allocate(0);
   private String last = "";
 
   public @Nullable String read(WireReader reader) {
@@ -21,21 +21,25 @@ public final class ClientIds {
     if (!matches(reader.bytes(), at, n)) {
       byte[] copy = new byte[n];
       reader.bytes().get(at, copy);
-      lastBytes = copy;
+      lastBytes = ByteBuffer.wrap(copy);
       last = new String(copy, StandardCharsets.UTF_8);
     }
     return last;
   }
 
+  /// Compares eight bytes at a time. The last word overlaps the one before it.
   private boolean matches(ByteBuffer bytes, int at, int n) {
-    if (n != lastBytes.length) {
-      return false;
-    }
-    for (int i = 0; i < n; i++) {
-      if (bytes.get(at + i) != lastBytes[i]) {
-        return false;
+    boolean same = n == lastBytes.capacity();
+    if (n < Long.BYTES) {
+      for (int i = 0; same && i < n; i++) {
+        same = bytes.get(at + i) == lastBytes.get(i);
       }
+      return same;
     }
-    return true;
+    int lastWord = n - Long.BYTES;
+    for (int i = 0; same && i < lastWord; i += Long.BYTES) {
+      same = bytes.getLong(at + i) == lastBytes.getLong(i);
+    }
+    return same && bytes.getLong(at + lastWord) == lastBytes.getLong(lastWord);
   }
 }

@@ -72,6 +72,10 @@ public final class WireReader {
 
   /// An unsigned varint of at most 32 bits.
   public int unsignedVarint() {
+    // Nearly all lengths and tag counts take one byte.
+    if (position < end && bytes.get(position) >= 0) {
+      return bytes.get(position++);
+    }
     int value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
       byte b = int8();

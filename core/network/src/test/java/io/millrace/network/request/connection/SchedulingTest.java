@@ -189,8 +189,9 @@ class SchedulingTest {
     loop.mailbox().post(() -> loop.loop().scheduler().record(10 * COST_NANOS));
     apis.produces.forEach(TestApis.HeldAnswer::release);
 
-    stage.until(() -> apis.throttles.size() == clients.size() && stage.accepted.getLast().isIdle());
-    assertThat(stage.accepted.get(599).isIdle()).isFalse();
+    stage.until(() -> stage.accepted.getLast().isIdle());
+
+    assertThat(apis.throttles).as("encoded responses").hasSizeLessThan(300);
     stage.until(() -> clients.stream().allMatch(client -> client.frames.size() == 1));
   }
 

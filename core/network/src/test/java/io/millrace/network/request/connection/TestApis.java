@@ -106,7 +106,7 @@ final class TestApis {
     }
 
     void release() {
-      connection.context().mailbox().post(() -> connection.responses().ready(this));
+      connection.context().mailbox().post(() -> connection.responses().readyInTurn(this));
     }
 
     @Override
@@ -120,7 +120,7 @@ final class TestApis {
     }
 
     @Override
-    protected void encode(Connection out, int throttleMs) {
+    protected boolean encode(Connection out, int throttleMs) {
       throttles.add(throttleMs);
       int slice = produce ? 0 : fetchBytes;
       ByteBuffer buffer = out.reserve(8);
@@ -131,6 +131,7 @@ final class TestApis {
         source.retain();
         out.write(new FileSlice(source, 0, slice));
       }
+      return true;
     }
 
     @Override

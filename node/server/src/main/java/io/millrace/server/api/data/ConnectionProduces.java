@@ -24,6 +24,7 @@ final class ConnectionProduces {
   private final ClusterTopics topics;
   private final LoopState loop;
   private final ProduceRate rate;
+  private final ProduceEncoder encoder;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private @Nullable Timer timer;
   private long timerNanos;
@@ -33,6 +34,7 @@ final class ConnectionProduces {
     this.topics = topics;
     this.loop = loop;
     this.rate = new ProduceRate(connection.context().nanos());
+    this.encoder = new ProduceEncoder(connection, topics);
     connection.whenClosed(this, this::cancelTimer);
   }
 
@@ -42,6 +44,10 @@ final class ConnectionProduces {
 
   ClusterTopics topics() {
     return topics;
+  }
+
+  ProduceEncoder encoder() {
+    return encoder;
   }
 
   ProducePool pool() {

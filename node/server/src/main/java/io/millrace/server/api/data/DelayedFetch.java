@@ -3,21 +3,15 @@ package io.millrace.server.api.data;
 import io.millrace.network.request.connection.Answer;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHeader;
-import io.millrace.network.request.traffic.DeliveryTimes;
 import io.millrace.network.request.traffic.LoopTraffic;
-import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.session.FetchContext;
-import io.millrace.replication.session.FetchPartition;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.waiting.ProgressWatcher;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
-import io.millrace.runtime.FileSlice;
 import io.millrace.runtime.Invariant;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
-import java.util.List;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A connection's Fetch request, from its first read until its response is encoded.
@@ -57,6 +51,7 @@ final class DelayedFetch extends Answer {
   private long receivedNanos;
   private boolean delayed;
   private boolean expired;
+  private boolean encoding;
   private Pass pass = Pass.NONE;
 
   DelayedFetch(
@@ -70,7 +65,7 @@ final class DelayedFetch extends Answer {
         new FetchContext(sessions, () -> Invariant.present(caller, "caller").application());
     AllowedTopics readable = ConnectionData.of(connection).readable();
     this.reader = new FetchReader(request, context, topics, authorization, readable);
-    this.encoder = new FetchEncoder(request, context, topics, connection.listener().name());
+    this.encoder = new FetchEncoder(request, context, topics, connection, clock);
     this.deadline = new Deadline(connection.context(), clock, this::onExpiration);
     Runnable tryComplete = connection.scheduled(this::tryComplete);
     this.watcher =
@@ -117,8 +112,7 @@ final class DelayedFetch extends Answer {
     while (!reader.readSlice()) {
       if (context.isReserved()) {
         pass = current;
-        Runnable nextSlice = connection.scheduled(this::continuePass);
-        connection.loop().executeAfterPoll(() -> connection.context().step(nextSlice));
+        connection.continueLater(this::continuePass);
         return;
       }
     }
@@ -136,9 +130,7 @@ final class DelayedFetch extends Answer {
   }
 
   private void continuePass() {
-    if (pass != Pass.NONE) {
-      read(pass);
-    }
+    read(pass);
     if (expired) {
       onExpiration();
     } else if (delayed && pass == Pass.NONE) {
@@ -220,29 +212,20 @@ final class DelayedFetch extends Answer {
   }
 
   @Override
-  protected void encode(Connection out, int throttleMs) {
-    List<FetchPartition> partitions = context.beginResponse(request.replicaId());
-    long nowNanos = clock.nanos();
-    recordMetrics(partitions, nowNanos);
-    encoder.encode(out, correlationId, throttleMs, partitions, heldMicros(nowNanos));
-    context.release();
-  }
-
-  /// Counts the errors, and samples the age of the records that consumers receive.
-  private void recordMetrics(List<FetchPartition> partitions, long nowNanos) {
-    LoopTraffic traffic = connection.context().traffic();
-    DeliveryTimes deliveries = request.fromFollower() ? null : traffic.deliveries();
-    for (int i = 0; i < partitions.size(); i++) {
-      ReadResult result = partitions.get(i).result();
-      if (result.error() != Errors.NONE) {
-        traffic.onError(countedAs(), result.error());
-      } else if (deliveries != null && result.bytes() > 0) {
-        double weight = deliveries.nextWeight(result.bytes(), nowNanos);
-        if (weight > 0 && result.slice() instanceof FileSlice records) {
-          deliveries.sample(records, weight, clock.wallMs());
-        }
+  protected boolean encode(Connection out, int throttleMs) {
+    if (!encoding) {
+      encoding = true;
+      long nowNanos = clock.nanos();
+      encoder.begin(correlationId, throttleMs, heldMicros(nowNanos), nowNanos);
+    }
+    while (!encoder.encodeSlice(out)) {
+      if (context.isReserved()) {
+        return false;
       }
     }
+    encoding = false;
+    context.release();
+    return true;
   }
 
   /// How long a pipelined request has waited here; otherwise -1.

@@ -9,6 +9,8 @@ import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.LeaderHints;
@@ -16,18 +18,24 @@ import io.millrace.replication.partition.ReadResult;
 import io.millrace.replication.session.FetchContext;
 import io.millrace.replication.session.FetchPartition;
 import io.millrace.replication.session.PartitionKey;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
+import io.millrace.runtime.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a Fetch response, versions 4 to 18: the fields go to the connection's output, the records
 /// between them as file slices. Reused for each request of a connection.
+///
+/// One pass over the partitions finds the response's size, and a second one writes them. Both work
+/// in slices.
 final class FetchEncoder {
 
   /// Tag 0 of a partition: epoch and end offset of where the reader's log leaves the leader's.
@@ -46,67 +54,91 @@ final class FetchEncoder {
 
   private static final LeaderHints.@Nullable Leader[] NO_LEADERS = {};
 
+  /// Partitions of one pass in one turn.
+  private static final int SLICE = 256;
+
   private final FetchRequest request;
   private final FetchContext context;
   private final ClusterTopics topics;
   private final ListenerName listener;
+  private final LoopTraffic traffic;
+  private final Clock clock;
 
   // Of the response that is being encoded.
   private List<FetchPartition> partitions = List.of();
   private boolean flexible;
   private short version;
+  private int correlationId;
+  private int throttleMs;
+  private int heldMicros;
+  private long beginNanos;
+  private int topicCount;
+  private long topicsSize;
+  private int measured;
+  private int written;
+  private int topicEnd;
+  private @Nullable LeaderHints hints;
 
   /// The leader hint of each partition; empty if none has one.
   private LeaderHints.@Nullable Leader[] leaders = NO_LEADERS;
 
   FetchEncoder(
-      FetchRequest request, FetchContext context, ClusterTopics topics, ListenerName listener) {
+      FetchRequest request,
+      FetchContext context,
+      ClusterTopics topics,
+      WireConnection connection,
+      Clock clock) {
     this.request = request;
     this.context = context;
     this.topics = topics;
-    this.listener = listener;
+    this.listener = connection.listener().name();
+    this.traffic = connection.context().traffic();
+    this.clock = clock;
+  }
+
+  /// @param heldMicros -1 unless the session is pipelined
+  void begin(int correlationId, int throttleMs, int heldMicros, long nowNanos) {
+    this.correlationId = correlationId;
+    this.throttleMs = throttleMs;
+    this.heldMicros = heldMicros;
+    beginNanos = nowNanos;
+    partitions = context.beginResponse(request.replicaId());
+    flexible = request.flexible();
+    version = request.version;
+    topicCount = 0;
+    topicsSize = 0;
+    measured = 0;
+    written = 0;
+    topicEnd = 0;
   }
 
   /// Takes the records out of the partitions' results.
   ///
-  /// @param heldMicros -1 unless the session is pipelined
-  void encode(
-      Connection out,
-      int correlationId,
-      int throttleMs,
-      List<FetchPartition> included,
-      int heldMicros) {
-    partitions = included;
-    flexible = request.flexible();
-    version = request.version;
-    Collection<Node> nodes = findLeaders();
+  /// @return whether the response is complete
+  boolean encodeSlice(Connection out) {
+    int count = partitions.size();
+    for (int end = Math.min(count, measured + SLICE); measured < end; measured++) {
+      measure(measured);
+    }
+    if (measured < count) {
+      return false;
+    }
+    Collection<Node> nodes = hints == null ? List.of() : hints.nodes();
     int tagsSize = flexible ? LeaderHintEncoder.tagsSize(nodes) : 0;
     tagsSize += heldMicros < 0 ? 0 : PIPELINING_HEAD_BYTES + Integer.BYTES;
-    int topicCount = 0;
-    long topicsSize = 0;
-    for (int start = 0, end; start < partitions.size(); start = end) {
-      end = endOfTopic(start);
-      topicCount++;
-      topicsSize += topicSize(start, end);
+    if (written == 0) {
+      encodeHead(out, topicsSize + tagsSize);
+      topicEnd = 0;
     }
-    int headSize =
-        4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + sizeOfLength(flexible, topicCount);
-
-    ByteBuffer head = out.reserve(4 + headSize);
-    head.putInt(Math.toIntExact(headSize + topicsSize + tagsSize)).putInt(correlationId);
-    if (flexible) {
-      head.put((byte) 0);
+    for (int end = Math.min(count, written + SLICE); written < end; written++) {
+      if (written == topicEnd) {
+        topicEnd = endOfTopic(written);
+        encodeTopicHead(out, written, topicEnd);
+      }
+      encodePartition(out, partitions.get(written), leader(written));
     }
-    head.putInt(throttleMs);
-    if (version >= 7) {
-      head.putShort(context.error().code()).putInt(context.sessionId());
-    }
-    length(head, flexible, topicCount);
-    out.commit();
-
-    for (int start = 0, end; start < partitions.size(); start = end) {
-      end = endOfTopic(start);
-      encodeTopic(out, start, end);
+    if (written < count) {
+      return false;
     }
     if (flexible) {
       ByteBuffer tail = out.reserve(tagsSize);
@@ -119,25 +151,58 @@ final class FetchEncoder {
     }
     partitions = List.of();
     leaders = NO_LEADERS;
+    hints = null;
+    return true;
   }
 
-  /// Looks up the leaders of the partitions that were requested from the wrong broker.
-  ///
-  /// @return their endpoints
-  private Collection<Node> findLeaders() {
-    LeaderHints hints = null;
-    for (int i = 0; version >= FIRST_WITH_HINTS && i < partitions.size(); i++) {
-      Errors error = partitions.get(i).result().error();
-      if (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH) {
-        if (hints == null) {
-          hints = new LeaderHints(topics.image(), topics.hosted(), listener);
-          leaders = new LeaderHints.@Nullable Leader[partitions.size()];
-        }
-        PartitionKey key = partitions.get(i).key();
-        leaders[i] = hints.leader(hints.image().topics().getTopic(key.topicId()), key.index());
+  /// Also counts an error, or samples the age of the records that a consumer receives.
+  private void measure(int i) {
+    if (i == topicEnd) {
+      topicEnd = endOfTopic(i);
+      topicCount++;
+      topicsSize += topicHeadSize(i, topicEnd) + (flexible ? 1L : 0L);
+    }
+    ReadResult result = partitions.get(i).result();
+    int bytes = result.bytes();
+    if (result.error() != Errors.NONE) {
+      onError(i, result.error());
+    } else if (bytes > 0 && !request.fromFollower()) {
+      double weight = traffic.deliveries().nextWeight(bytes, beginNanos);
+      if (weight > 0 && result.slice() instanceof FileSlice records) {
+        traffic.deliveries().sample(records, weight, clock.wallMs());
       }
     }
-    return hints == null ? List.of() : hints.nodes();
+    topicsSize += (long) partitionHeadSize(result) + bytes + tagsSize(result, leader(i));
+  }
+
+  /// Looks up the leader of a partition that was requested from the wrong broker.
+  private void onError(int i, Errors error) {
+    traffic.onError(request.fromFollower() ? LoopTraffic.FOLLOWER_FETCH : ApiKeys.FETCH.id, error);
+    if (version >= FIRST_WITH_HINTS
+        && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
+      if (hints == null) {
+        hints = new LeaderHints(topics.image(), topics.hosted(), listener);
+        leaders = new LeaderHints.@Nullable Leader[partitions.size()];
+      }
+      PartitionKey key = partitions.get(i).key();
+      leaders[i] = hints.leader(hints.image().topics().getTopic(key.topicId()), key.index());
+    }
+  }
+
+  private void encodeHead(Connection out, long restSize) {
+    int headSize =
+        4 + (flexible ? 1 : 0) + 4 + (version >= 7 ? 6 : 0) + sizeOfLength(flexible, topicCount);
+    ByteBuffer head = out.reserve(4 + headSize);
+    head.putInt(Math.toIntExact(headSize + restSize)).putInt(correlationId);
+    if (flexible) {
+      head.put((byte) 0);
+    }
+    head.putInt(throttleMs);
+    if (version >= 7) {
+      head.putShort(context.error().code()).putInt(context.sessionId());
+    }
+    length(head, flexible, topicCount);
+    out.commit();
   }
 
   private LeaderHints.@Nullable Leader leader(int i) {
@@ -166,16 +231,7 @@ final class FetchEncoder {
     return topic + sizeOfLength(flexible, end - start);
   }
 
-  private long topicSize(int start, int end) {
-    long size = topicHeadSize(start, end) + (flexible ? 1L : 0L);
-    for (int i = start; i < end; i++) {
-      ReadResult result = partitions.get(i).result();
-      size += (long) partitionHeadSize(result) + result.bytes() + tagsSize(result, leader(i));
-    }
-    return size;
-  }
-
-  private void encodeTopic(Connection out, int start, int end) {
+  private void encodeTopicHead(Connection out, int start, int end) {
     FetchPartition first = partitions.get(start);
     ByteBuffer head = out.reserve(topicHeadSize(start, end));
     if (request.usesTopicIds()) {
@@ -185,13 +241,6 @@ final class FetchEncoder {
     }
     length(head, flexible, end - start);
     out.commit();
-    for (int i = start; i < end; i++) {
-      encodePartition(out, partitions.get(i), leader(i));
-    }
-    if (flexible) {
-      out.reserve(1).put((byte) 0);
-      out.commit();
-    }
   }
 
   private int partitionHeadSize(ReadResult result) {
@@ -267,7 +316,8 @@ final class FetchEncoder {
 
   private void encodeTags(Connection out, ReadResult result, LeaderHints.@Nullable Leader leader) {
     EpochEnd diverging = result.diverging();
-    ByteBuffer tags = out.reserve(tagsSize(result, leader));
+    boolean endsTopic = written + 1 == topicEnd;
+    ByteBuffer tags = out.reserve(tagsSize(result, leader) + (endsTopic ? 1 : 0));
     boolean pipelined = result.readOffset() >= 0;
     tags.put((byte) ((diverging == null ? 0 : 1) + (leader == null ? 0 : 1) + (pipelined ? 1 : 0)));
     if (diverging != null) {
@@ -284,6 +334,9 @@ final class FetchEncoder {
       unsignedVarint(tags, Pipelining.TAG);
       tags.put((byte) (2 * Long.BYTES));
       tags.putLong(result.readOffset()).putLong(result.nextOffset());
+    }
+    if (endsTopic) {
+      tags.put((byte) 0);
     }
     out.commit();
   }

@@ -60,9 +60,10 @@ public final class FetchHandler implements WireHandler {
     }
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
-      header.markFollowerFetch();
-      if (topics.regionLinks().isActive()
-          && authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION)) {
+      request.mayFollow =
+          authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION);
+      header.markFollowerFetch(request.mayFollow);
+      if (request.mayFollow && topics.regionLinks().isActive()) {
         boolean heartbeat =
             request.sessionId() == 0 && !request.hasPartitions() && request.framesPosition < 0;
         topics.regionLinks().onFetch(request.replicaId(), heartbeat);

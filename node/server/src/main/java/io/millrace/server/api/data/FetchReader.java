@@ -153,7 +153,10 @@ final class FetchReader {
   boolean readSlice() {
     if (!lastRead.isEmpty()) {
       Caller client = Invariant.present(caller, "caller");
-      mayFollow = follower && authorization.allowsOnCluster(client, AclOperation.CLUSTER_ACTION);
+      mayFollow =
+          follower
+              && request.mayFollow
+              && (firstPass || authorization.allowsOnCluster(client, AclOperation.CLUSTER_ACTION));
       TopicTable hosted = topics.hosted();
       for (int end = Math.min(lastRead.size(), next + SLICE); next < end; next++) {
         FetchPartition fetched = lastRead.get(next);

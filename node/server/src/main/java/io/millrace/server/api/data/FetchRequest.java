@@ -48,6 +48,9 @@ final class FetchRequest implements FetchParams {
 
   long authorizationVersion;
 
+  /// Whether a follower had its permission when the request arrived.
+  boolean mayFollow;
+
   private int replicaId;
   private boolean readCommitted;
   private boolean pipelining;
@@ -217,16 +220,30 @@ final class FetchRequest implements FetchParams {
   }
 
   private void readEntry(WireReader in, @Nullable Visitor visitor) {
+    boolean requested = arraysBegun == 1;
+    if (visitor == null) {
+      skipEntry(in, requested);
+      return;
+    }
     key.setIndex(in.int32());
-    if (arraysBegun == 1) {
+    if (requested) {
       readPartition(in);
-      if (visitor == null) {
-        partitionCount++;
-      } else {
-        visitor.onPartition(key, data);
-      }
-    } else if (visitor != null) {
+      visitor.onPartition(key, data);
+    } else {
       visitor.onForgotten(key);
+    }
+  }
+
+  /// Any value of the fixed fields is valid, so validation does not decode them.
+  private void skipEntry(WireReader in, boolean requested) {
+    if (!requested) {
+      in.skip(4);
+      return;
+    }
+    partitionCount++;
+    in.skip(16 + (version >= 5 ? 8 : 0) + (version >= 9 ? 4 : 0) + (version >= 12 ? 4 : 0));
+    if (flexible) {
+      in.skipTaggedFields();
     }
   }
 

@@ -49,6 +49,7 @@ final class FrameResponder extends Answer {
   private long receivedNanos;
   private long maxWaitNanos;
   private boolean parked;
+  private boolean writing;
 
   /// @param first the stream's first request
   FrameResponder(
@@ -78,23 +79,41 @@ final class FrameResponder extends Answer {
     correlationId = header.correlationId();
     receivedNanos = clock.nanos();
     maxWaitNanos = request.maxWaitMs * 1_000_000L;
-    try {
-      if (authorize()) {
-        stream.onRequest(
-            bytes, request.framesPosition, request.framesLength, request.maxBytes, receivedNanos);
-      }
-    } catch (FrameProtocolException e) {
-      throw new MalformedRequestException(String.valueOf(e.getMessage()));
-    }
     reset();
     connection.responses().add(this);
-    parked = true;
-    poll();
+    try {
+      afterSlice(
+          !authorize(request.mayFollow)
+              || stream.onRequest(
+                  bytes,
+                  request.framesPosition,
+                  request.framesLength,
+                  request.maxBytes,
+                  receivedNanos));
+    } catch (FrameProtocolException e) {
+      connection.closeMalformed(e.getMessage());
+    }
   }
 
-  private boolean authorize() {
-    Caller follower = Invariant.present(caller, "caller");
-    if (!refused && !authorization.allowsOnCluster(follower, AclOperation.CLUSTER_ACTION)) {
+  private void executeSlice() {
+    try {
+      afterSlice(stream.executeSlice());
+    } catch (FrameProtocolException e) {
+      connection.closeMalformed(e.getMessage());
+    }
+  }
+
+  private void afterSlice(boolean executed) {
+    if (executed) {
+      parked = true;
+      poll();
+    } else {
+      connection.continueLater(this::executeSlice);
+    }
+  }
+
+  private boolean authorize(boolean allowed) {
+    if (!refused && !allowed) {
       refused = true;
       stream.close();
     }
@@ -134,6 +153,7 @@ final class FrameResponder extends Answer {
 
   @Override
   protected void onSuccessor() {
+    maxWaitNanos = 0;
     if (parked) {
       respond();
     }
@@ -141,14 +161,20 @@ final class FrameResponder extends Answer {
 
   /// Authorizes again, since rights may end while a request is parked.
   @Override
-  protected void encode(Connection out, int throttleMs) {
-    if (authorize()) {
+  protected boolean encode(Connection out, int throttleMs) {
+    if (writing) {
+      writing = !stream.writeSlice(out);
+    } else if (!refused
+        && authorize(
+            authorization.allowsOnCluster(
+                Invariant.present(caller, "caller"), AclOperation.CLUSTER_ACTION))) {
       int heldMicros = Math.clamp((clock.nanos() - receivedNanos) / 1_000, 0, Integer.MAX_VALUE);
-      stream.writeFrame(out, correlationId, heldMicros);
+      writing = !stream.writeFrame(out, correlationId, heldMicros);
     } else {
       connection.context().traffic().onError(countedAs(), Errors.CLUSTER_AUTHORIZATION_FAILED);
       FrameWriter.writeError(out, correlationId, Errors.CLUSTER_AUTHORIZATION_FAILED);
     }
+    return !writing;
   }
 
   @Override

@@ -195,7 +195,7 @@ final class PendingProduce extends Answer {
     WireConnection connection = owner().connection();
     if (acks == 0) {
       // Without a response, only a disconnect can report an error.
-      if (hasErrors()) {
+      if (takeOutcomes()) {
         connection.close();
       }
       release();
@@ -203,7 +203,7 @@ final class PendingProduce extends Answer {
     }
     connection.responses().add(this);
     if (!startCountdown()) {
-      respond();
+      respond(false);
     } else if (connection.isClosed()) {
       cancelAcks();
     } else {
@@ -230,14 +230,14 @@ final class PendingProduce extends Answer {
     if (waiting) {
       waiting = false;
       owner().stopAwaiting(this);
-      respond();
+      respond(true);
     }
   }
 
   void onTimeout() {
     if (waiting) {
       cancelAcks();
-      respond();
+      respond(true);
     }
   }
 
@@ -257,26 +257,30 @@ final class PendingProduce extends Answer {
     }
   }
 
-  private void respond() {
-    for (int i = 0; i < partitionCount; i++) {
-      partitions.get(i).takeOutcome();
-    }
+  /// @param delayed whether the request's own turn is over
+  private void respond(boolean delayed) {
     WireConnection connection = owner().connection();
-    // A producer whose write fails on an isolated broker need not wait for the periodic disconnect.
-    boolean disconnect = owner().topics().regionLinks().isolation().isIsolated() && hasErrors();
-    connection.responses().ready(this);
-    if (disconnect) {
+    if (takeOutcomes() && owner().topics().regionLinks().isolation().isIsolated()) {
+      // The producer need not wait for the periodic disconnect of an isolated broker.
+      connection.responses().ready(this);
       connection.close();
+    } else if (delayed) {
+      connection.responses().readyInTurn(this);
+    } else {
+      connection.responses().ready(this);
     }
   }
 
-  private boolean hasErrors() {
+  /// @return whether a partition has failed
+  private boolean takeOutcomes() {
+    boolean failed = false;
     for (int i = 0; i < partitionCount; i++) {
-      if (partitions.get(i).error() != Errors.NONE) {
-        return true;
-      }
+      ProducePartition partition = partitions.get(i);
+      partition.takeOutcome();
+      failed |= partition.error() != Errors.NONE;
     }
-    return false;
+    reusable &= !failed;
+    return failed;
   }
 
   @Override
@@ -285,9 +289,12 @@ final class PendingProduce extends Answer {
   }
 
   @Override
-  protected void encode(Connection out, int throttleMs) {
-    ProduceEncoder.write(this, owner().connection(), owner().topics(), out, throttleMs);
-    release();
+  protected boolean encode(Connection out, int throttleMs) {
+    boolean complete = owner().encoder().encodeSlice(this, out, throttleMs);
+    if (complete) {
+      release();
+    }
+    return complete;
   }
 
   /// An object that holds error messages is not kept.
@@ -295,7 +302,7 @@ final class PendingProduce extends Answer {
     ProducePool pool = owner().pool();
     owner = null;
     queued = 0;
-    if (reusable && !hasErrors()) {
+    if (reusable) {
       pool.put(this);
     }
   }

@@ -16,13 +16,18 @@ import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.runtime.Connection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a Produce response into the connection's output buffer.
+/// Writes a Produce response into the connection's output. Reused for each response of a
+/// connection.
+///
+/// One pass over the topics and partitions finds the size, and a second one writes them. A wide
+/// response takes several turns for each, and is assembled on the heap.
 final class ProduceEncoder {
 
   private static final short FIRST_WITH_LOG_START = 5;
@@ -34,147 +39,170 @@ final class ProduceEncoder {
   /// The tag of a partition's current leader.
   private static final int CURRENT_LEADER = 0;
 
-  /// @param leaders by the partition's position in the response; null if it needs no hint
-  private record Hints(LeaderHints source, LeaderHints.@Nullable Leader[] leaders) {}
+  /// Topics and partitions of one pass in one turn.
+  private static final int SLICE = 1_024;
 
-  private ProduceEncoder() {}
+  private final WireConnection connection;
+  private final ClusterTopics topics;
 
-  static void write(
-      PendingProduce response,
-      WireConnection connection,
-      ClusterTopics topics,
-      Connection out,
-      int throttleMs) {
-    short version = response.version();
-    boolean flexible = version >= FIRST_FLEXIBLE_VERSION;
-    Hints hints = needsHints(response) ? findLeaders(response, connection, topics) : null;
-    int size = size(response, hints);
-    ByteBuffer buffer = out.reserve(4 + size);
-    buffer.putInt(size).putInt(response.correlationId());
-    noTags(buffer, flexible);
-    length(buffer, flexible, response.topicCount());
-    int next = 0;
-    for (int i = 0; i < response.topicCount(); i++) {
-      PendingProduce.Topic topic = response.topic(i);
-      if (version >= FIRST_TOPIC_ID_VERSION) {
-        uuid(buffer, topic.id);
-      } else {
-        string(buffer, flexible, topic.name);
+  // Of the current response.
+  private short version;
+  private boolean flexible;
+  private int topicsSize;
+  private @Nullable LeaderHints hints;
+
+  /// Null during the first pass.
+  private @Nullable ByteBuffer target;
+
+  // The position in the current pass.
+  private int nextTopic;
+  private int nextPartition;
+  private boolean inTopic;
+
+  ProduceEncoder(WireConnection connection, ClusterTopics topics) {
+    this.connection = connection;
+    this.topics = topics;
+  }
+
+  /// @return whether the response is complete
+  boolean encodeSlice(PendingProduce response, Connection out, int throttleMs) {
+    version = response.version();
+    flexible = version >= FIRST_FLEXIBLE_VERSION;
+    int topicCount = response.topicCount();
+    boolean wide = topicCount + response.partitionCount() > SLICE;
+    ByteBuffer buffer = target;
+    if (buffer == null) {
+      if (!visitSlice(response, null)) {
+        return false;
       }
-      length(buffer, flexible, topic.end - next);
-      for (; next < topic.end; next++) {
-        ProducePartition partition = response.partition(next);
-        if (partition.error() != Errors.NONE) {
-          connection.context().traffic().onError(ApiKeys.PRODUCE.id, partition.error());
-        }
-        write(buffer, version, partition);
-        if (hints != null && hints.leaders[next] instanceof LeaderHints.Leader leader) {
-          buffer.put((byte) 1).put((byte) CURRENT_LEADER);
-          buffer.put((byte) LeaderHintEncoder.LEADER_BYTES);
-          LeaderHintEncoder.write(buffer, leader);
-        } else {
-          noTags(buffer, flexible);
-        }
-      }
-      noTags(buffer, flexible);
+      int tags = flexible ? 1 : 0;
+      int size = 4 + tags + sizeOfLength(flexible, topicCount) + topicsSize + 4;
+      size += hints != null ? LeaderHintEncoder.tagsSize(hints.nodes()) : tags;
+      buffer = wide ? ByteBuffer.allocate(4 + size) : out.reserve(4 + size);
+      noTags(buffer.putInt(size).putInt(response.correlationId()));
+      length(buffer, flexible, topicCount);
+    }
+    if (!visitSlice(response, buffer)) {
+      target = buffer;
+      return false;
     }
     buffer.putInt(throttleMs);
     if (hints != null) {
-      LeaderHintEncoder.writeTags(buffer, hints.source.nodes(), 0);
+      LeaderHintEncoder.writeTags(buffer, hints.nodes(), 0);
     } else {
-      noTags(buffer, flexible);
+      noTags(buffer);
+    }
+    if (wide) {
+      out.reserve(buffer.position()).put(buffer.flip());
     }
     out.commit();
+    target = null;
+    hints = null;
+    topicsSize = 0;
+    return true;
   }
 
-  private static void write(ByteBuffer buffer, short version, ProducePartition partition) {
-    boolean flexible = version >= FIRST_FLEXIBLE_VERSION;
+  /// @param buffer null to add up the size
+  /// @return whether the pass has ended
+  private boolean visitSlice(PendingProduce response, @Nullable ByteBuffer buffer) {
+    for (int visited = 0, count = response.topicCount(); nextTopic < count; visited++) {
+      if (visited == SLICE) {
+        return false;
+      }
+      PendingProduce.Topic topic = response.topic(nextTopic);
+      if (!inTopic) {
+        visitTopic(topic, buffer);
+      } else if (buffer == null) {
+        topicsSize += measure(topic, response.partition(nextPartition++));
+      } else {
+        write(buffer, response.partition(nextPartition++));
+      }
+      inTopic = nextPartition < topic.end;
+      if (!inTopic) {
+        nextTopic++;
+        noTags(buffer);
+      }
+    }
+    nextTopic = 0;
+    nextPartition = 0;
+    return true;
+  }
+
+  private void visitTopic(PendingProduce.Topic topic, @Nullable ByteBuffer buffer) {
+    if (buffer == null) {
+      topicsSize += version >= FIRST_TOPIC_ID_VERSION ? 16 : sizeOfString(flexible, topic.name);
+      topicsSize += sizeOfLength(flexible, topic.end - nextPartition) + (flexible ? 1 : 0);
+      return;
+    }
+    if (version >= FIRST_TOPIC_ID_VERSION) {
+      uuid(buffer, topic.id);
+    } else {
+      string(buffer, flexible, topic.name);
+    }
+    length(buffer, flexible, topic.end - nextPartition);
+  }
+
+  /// Also counts an error, and finds the leader for a client that has written to the wrong broker.
+  private int measure(PendingProduce.Topic topic, ProducePartition partition) {
+    int tags = flexible ? 1 : 0;
+    int size = 4 + 2 + 8 + 8 + (version >= FIRST_WITH_LOG_START ? 8 : 0) + tags;
+    if (version >= FIRST_WITH_RECORD_ERRORS) {
+      List<RecordError> errors = partition.recordErrors();
+      size += sizeOfLength(flexible, errors.size());
+      for (int i = 0; i < errors.size(); i++) {
+        size += 4 + sizeOfNullableString(flexible, utf8(errors.get(i).message())) + tags;
+      }
+      size += sizeOfNullableString(flexible, utf8(partition.message()));
+    }
+    Errors error = partition.error();
+    if (error != Errors.NONE) {
+      connection.context().traffic().onError(ApiKeys.PRODUCE.id, error);
+    }
+    if (error == Errors.NOT_LEADER_OR_FOLLOWER && version >= FIRST_WITH_HINTS) {
+      partition.setLeaderHint(findLeader(topic, partition.index()));
+      size += 2 + LeaderHintEncoder.LEADER_BYTES;
+    }
+    return size;
+  }
+
+  private LeaderHints.Leader findLeader(PendingProduce.Topic topic, int index) {
+    if (hints == null) {
+      hints = new LeaderHints(topics.image(), topics.hosted(), connection.listener().name());
+    }
+    TopicsImage all = hints.image().topics();
+    TopicImage image =
+        version >= FIRST_TOPIC_ID_VERSION
+            ? all.getTopic(topic.id)
+            : all.getTopic(new String(topic.name, StandardCharsets.UTF_8));
+    return hints.leader(image, index);
+  }
+
+  private void write(ByteBuffer buffer, ProducePartition partition) {
     buffer.putInt(partition.index()).putShort(partition.error().code());
     buffer.putLong(partition.baseOffset()).putLong(partition.logAppendTimeMs());
     if (version >= FIRST_WITH_LOG_START) {
       buffer.putLong(partition.logStartOffset());
     }
     if (version >= FIRST_WITH_RECORD_ERRORS) {
-      length(buffer, flexible, partition.recordErrors().size());
-      for (int i = 0; i < partition.recordErrors().size(); i++) {
-        RecordError error = partition.recordErrors().get(i);
-        buffer.putInt(error.batchIndex());
-        nullableString(buffer, flexible, utf8(error.message()));
-        noTags(buffer, flexible);
+      List<RecordError> errors = partition.recordErrors();
+      length(buffer, flexible, errors.size());
+      for (int i = 0; i < errors.size(); i++) {
+        buffer.putInt(errors.get(i).batchIndex());
+        nullableString(buffer, flexible, utf8(errors.get(i).message()));
+        noTags(buffer);
       }
       nullableString(buffer, flexible, utf8(partition.message()));
     }
-  }
-
-  private static int size(PendingProduce response, @Nullable Hints hints) {
-    short version = response.version();
-    boolean flexible = version >= FIRST_FLEXIBLE_VERSION;
-    int tags = flexible ? 1 : 0;
-    int size = 4 + tags + sizeOfLength(flexible, response.topicCount()) + 4;
-    size += hints != null ? LeaderHintEncoder.tagsSize(hints.source.nodes()) : tags;
-    int next = 0;
-    for (int i = 0; i < response.topicCount(); i++) {
-      PendingProduce.Topic topic = response.topic(i);
-      size += version >= FIRST_TOPIC_ID_VERSION ? 16 : sizeOfString(flexible, topic.name);
-      size += sizeOfLength(flexible, topic.end - next) + tags;
-      for (; next < topic.end; next++) {
-        size += size(version, response.partition(next)) + tags;
-        if (hints != null && hints.leaders[next] != null) {
-          size += 2 + LeaderHintEncoder.LEADER_BYTES;
-        }
-      }
+    if (hints != null && partition.leaderHint() instanceof LeaderHints.Leader leader) {
+      buffer.put((byte) 1).put((byte) CURRENT_LEADER).put((byte) LeaderHintEncoder.LEADER_BYTES);
+      LeaderHintEncoder.write(buffer, leader);
+    } else {
+      noTags(buffer);
     }
-    return size;
   }
 
-  private static int size(short version, ProducePartition partition) {
-    boolean flexible = version >= FIRST_FLEXIBLE_VERSION;
-    int size = 4 + 2 + 8 + 8 + (version >= FIRST_WITH_LOG_START ? 8 : 0);
-    if (version >= FIRST_WITH_RECORD_ERRORS) {
-      size += sizeOfLength(flexible, partition.recordErrors().size());
-      for (int i = 0; i < partition.recordErrors().size(); i++) {
-        byte @Nullable [] message = utf8(partition.recordErrors().get(i).message());
-        size += 4 + sizeOfNullableString(flexible, message) + (flexible ? 1 : 0);
-      }
-      size += sizeOfNullableString(flexible, utf8(partition.message()));
-    }
-    return size;
-  }
-
-  /// Only a client that has written to the wrong broker needs to know the leader.
-  private static boolean needsHints(PendingProduce response) {
-    for (int i = 0; response.version() >= FIRST_WITH_HINTS && i < response.partitionCount(); i++) {
-      if (response.partition(i).error() == Errors.NOT_LEADER_OR_FOLLOWER) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static Hints findLeaders(
-      PendingProduce response, WireConnection connection, ClusterTopics topics) {
-    var source = new LeaderHints(topics.image(), topics.hosted(), connection.listener().name());
-    var hints = new Hints(source, new LeaderHints.Leader[response.partitionCount()]);
-    TopicsImage all = source.image().topics();
-    int next = 0;
-    for (int i = 0; i < response.topicCount(); i++) {
-      PendingProduce.Topic topic = response.topic(i);
-      TopicImage image =
-          response.version() >= FIRST_TOPIC_ID_VERSION
-              ? all.getTopic(topic.id)
-              : all.getTopic(new String(topic.name, StandardCharsets.UTF_8));
-      for (; next < topic.end; next++) {
-        ProducePartition partition = response.partition(next);
-        if (partition.error() == Errors.NOT_LEADER_OR_FOLLOWER) {
-          hints.leaders[next] = source.leader(image, partition.index());
-        }
-      }
-    }
-    return hints;
-  }
-
-  private static void noTags(ByteBuffer buffer, boolean flexible) {
-    if (flexible) {
+  private void noTags(@Nullable ByteBuffer buffer) {
+    if (flexible && buffer != null) {
       buffer.put((byte) 0);
     }
   }

@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.append.RecordError;
+import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.PendingAck;
@@ -24,6 +25,7 @@ final class ProducePartition extends PendingAck {
   private long logStartOffset;
   private @Nullable String message;
   private List<RecordError> recordErrors = List.of();
+  private LeaderHints.@Nullable Leader leaderHint;
 
   /// Null unless the outcome of an acknowledgement is still to be taken.
   private @Nullable Partition queuedAt;
@@ -76,6 +78,7 @@ final class ProducePartition extends PendingAck {
     logAppendTimeMs = result.logAppendTimeMs();
     logStartOffset = result.logStartOffset();
     message = result.message();
+    leaderHint = null;
     recordErrors = result.recordErrors();
   }
 
@@ -137,5 +140,13 @@ final class ProducePartition extends PendingAck {
 
   List<RecordError> recordErrors() {
     return recordErrors;
+  }
+
+  LeaderHints.@Nullable Leader leaderHint() {
+    return leaderHint;
+  }
+
+  void setLeaderHint(LeaderHints.Leader leader) {
+    leaderHint = leader;
   }
 }
