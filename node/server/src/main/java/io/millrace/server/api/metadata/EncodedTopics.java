@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,6 +37,7 @@ final class EncodedTopics {
   private @Nullable ByteBuffer last;
   private int count;
   private int bytes;
+  private int sharedBytes;
 
   EncodedTopics(short version) {
     this.version = version;
@@ -52,9 +52,26 @@ final class EncodedTopics {
     byte[] name = topic.name().getBytes(StandardCharsets.UTF_8);
     begin(Errors.NONE, name.length).put(name);
     afterName(topic.id(), internal, topic.partitions().size());
-    IntFunction<ByteBuffer> room = this::take;
-    topic.partitions().forEach((index, partition) -> encoder.encode(index, partition, room));
+    if (encoder.cached(topic) instanceof ByteBuffer partitions) {
+      share(partitions);
+    } else {
+      encoder.encode(topic, this::take);
+    }
     end(operations);
+  }
+
+  private void share(ByteBuffer piece) {
+    pieces.add(piece);
+    bytes += piece.position();
+    sharedBytes += piece.position();
+    if (last != null) {
+      last = last.slice();
+      pieces.add(last);
+    }
+  }
+
+  int sharedBytes() {
+    return sharedBytes;
   }
 
   /// Adds a topic of which only an error is told.
@@ -144,7 +161,9 @@ final class EncodedTopics {
   private ByteBuffer take(int size) {
     ByteBuffer piece = last;
     if (piece == null || piece.remaining() < size) {
-      piece = ByteBuffer.allocate(Math.max(size, Math.clamp(bytes, LEAST_PIECE, LARGEST_PIECE)));
+      piece =
+          ByteBuffer.allocate(
+              Math.max(size, Math.clamp(bytes - sharedBytes, LEAST_PIECE, LARGEST_PIECE)));
       pieces.add(piece);
       last = piece;
     }
@@ -158,6 +177,7 @@ final class EncodedTopics {
     last = null;
     count += others.count;
     bytes += others.bytes;
+    sharedBytes += others.sharedBytes;
   }
 
   /// Size of the whole array.

@@ -68,6 +68,11 @@ public final class MetadataAnswer implements PreparedResponse {
   }
 
   @Override
+  public int sharedBytes() {
+    return topics.sharedBytes();
+  }
+
+  @Override
   public void addSize(MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
     boolean compact = version >= FIRST_FLEXIBLE;
     size.addBytes(version >= FIRST_WITH_THROTTLE_TIME ? 4 : 0);

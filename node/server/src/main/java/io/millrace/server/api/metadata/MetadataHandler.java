@@ -15,8 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -27,8 +29,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +52,19 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
   private static final int LAST_WITH_CLUSTER_OPERATIONS = 10;
   private static final int FIRST_WITH_IDS_IN_REQUEST = 12;
 
+  /// Each may cache about 50 bytes per partition.
+  private static final int MAX_ENCODERS = 8;
+
+  private record Format(String listener, short version) {}
+
+  private record Encoders(
+      TopicsImage topics, ClusterImage brokers, Map<Format, PartitionEncoder> byFormat) {}
+
   private final ClusterView cluster;
   private final Authorization authorization;
   private final ConfigView configs;
   private final TopicCreation creation;
+  private volatile @Nullable Encoders encoders;
 
   public MetadataHandler(
       ClusterView cluster,
@@ -219,7 +232,7 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
       Request request, MetadataQuestion question, Set<String> names, EncodedTopics answers) {
     MetadataImage image = cluster.image();
     PartitionEncoder encoder =
-        new PartitionEncoder(image.cluster(), request.listenerName().value(), request.version());
+        encoder(image, new Format(request.listenerName().value(), request.version()));
     for (String name : names) {
       TopicImage topic = image.topics().getTopic(name);
       if (topic == null
@@ -234,6 +247,21 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
         answers.add(topic, /* internal= */ true, encoder, topicOperations(request, question, name));
       }
     }
+  }
+
+  /// An image keeps the identity of its unchanged parts.
+  @SuppressWarnings("ReferenceEquality")
+  private PartitionEncoder encoder(MetadataImage image, Format format) {
+    Encoders current = encoders;
+    if (current == null
+        || current.topics != image.topics()
+        || current.brokers != image.cluster()
+        || current.byFormat.size() > MAX_ENCODERS) {
+      current = new Encoders(image.topics(), image.cluster(), new ConcurrentHashMap<>());
+      encoders = current;
+    }
+    return current.byFormat.computeIfAbsent(
+        format, _ -> new PartitionEncoder(image.cluster(), format.listener, format.version));
   }
 
   /// A pattern must not match a side topic. The Java consumer skips internal topics; librdkafka

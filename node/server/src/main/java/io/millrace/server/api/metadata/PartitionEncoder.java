@@ -5,10 +5,14 @@ import static io.millrace.network.request.wire.WireWriter.sizeOfLength;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
@@ -17,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the partitions of a Metadata response straight from the image, as one listener shows
 /// them. The bytes are those of Kafka's `KRaftMetadataCache`, without its objects for each
 /// partition: all clients ask at once in a failover.
-record PartitionEncoder(ClusterImage cluster, String listener, short version) {
+///
+/// It serves one image, and caches the bytes of wide topics. Thread-safe.
+final class PartitionEncoder {
+  private static final int MIN_CACHED_PARTITIONS = 16;
 
   private static final int FIRST_WITH_ABSENT_REPLICAS = 1;
   private static final int FIRST_WITH_OFFLINE_REPLICAS = 5;
@@ -25,8 +32,43 @@ record PartitionEncoder(ClusterImage cluster, String listener, short version) {
   private static final int FIRST_WITH_EPOCH = 7;
   private static final int FIRST_FLEXIBLE = 9;
 
+  private final ClusterImage cluster;
+  private final String listener;
+  private final short version;
+  private final Map<Uuid, ByteBuffer> cache = new ConcurrentHashMap<>();
+
+  PartitionEncoder(ClusterImage cluster, String listener, short version) {
+    this.cluster = cluster;
+    this.listener = listener;
+    this.version = version;
+  }
+
+  /// The topic's partitions, up to the buffer's position; null for a narrow topic. Read-only.
+  @Nullable ByteBuffer cached(TopicImage topic) {
+    if (topic.partitions().size() < MIN_CACHED_PARTITIONS) {
+      return null;
+    }
+    ByteBuffer cached = cache.get(topic.id());
+    if (cached != null) {
+      return cached;
+    }
+    // Not computeIfAbsent: a connection loop must not wait for another thread's encoding.
+    int maxBytes =
+        topic.partitions().values().stream()
+            .mapToInt(it -> size(it.replicas, it.isr, it.replicas))
+            .sum();
+    ByteBuffer out = ByteBuffer.allocate(maxBytes);
+    encode(topic, _ -> out);
+    cache.put(topic.id(), out);
+    return out;
+  }
+
   /// @param room gives a buffer for so many bytes
-  void encode(int index, PartitionRegistration partition, IntFunction<ByteBuffer> room) {
+  void encode(TopicImage topic, IntFunction<ByteBuffer> room) {
+    topic.partitions().forEach((index, partition) -> encode(index, partition, room));
+  }
+
+  private void encode(int index, PartitionRegistration partition, IntFunction<ByteBuffer> room) {
     int[] replicas = shown(partition.replicas);
     int[] isr = shown(partition.isr);
     int[] offline = offline(partition);
