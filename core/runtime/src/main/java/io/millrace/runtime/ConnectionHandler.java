@@ -25,8 +25,8 @@ public interface ConnectionHandler {
   /// The read is over (several [#onReceive] may have come): the moment to flush what was answered.
   void onReceiveComplete();
 
-  /// What was queued has gone down below half of [Connection#HIGH_MARK], after it had passed it.
-  /// May also be called when a smaller backlog has been sent.
+  /// What was queued has gone down below half of [Connection#HIGH_MARK], after it had passed it. A
+  /// paused connection is also told when a smaller backlog has been sent.
   void onWritable();
 
   /// The peer has closed the connection, and some received bytes are not handled yet. Called at

@@ -41,6 +41,7 @@ final class VirtualConnection implements Connection {
   private boolean readPosted;
   private boolean peerHasClosed;
   private boolean draining;
+  private boolean backlogged;
 
   /// Bytes that may still be sent before the other end has read some.
   private int credit;
@@ -271,7 +272,9 @@ final class VirtualConnection implements Connection {
       VirtualConnection to = other;
       wire.send("data", bytes.length, crc.getValue(), () -> to.onData(bytes));
     }
-    if (output.becameWritable()) {
+    boolean emptied = backlogged && output.queuedBytes() == 0;
+    backlogged = output.queuedBytes() > 0;
+    if (output.becameWritable() || (emptied && !reading)) {
       post(() -> handler().onWritable());
     }
   }

@@ -17,7 +17,7 @@ final class ConnectionMemory {
   /// The first buffer of a large request, which connections have anyway.
   private static final int FIRST_BYTES = 256 * 1024;
 
-  /// Requests up to this size never wait for memory.
+  /// Requests up to this size wait only when the loop's share is exhausted.
   private static final int SMALL_BYTES = 32 * 1024;
 
   /// A request that is merely announced claims nothing.
@@ -25,6 +25,7 @@ final class ConnectionMemory {
 
   private final WireConnection connection;
   private final RequestPath path;
+  private final MemoryWatch watch;
 
   /// Changes when the client signs in, while the connection has nothing of either.
   private MemoryShare requests;
@@ -52,9 +53,15 @@ final class ConnectionMemory {
   /// What the loop's sum has of this connection.
   private long counted;
 
+  private Object countedFor = MemoryWatch.UNIDENTIFIED;
+
+  /// Whether [MemoryWatch] keeps the next request in the kernel.
+  private boolean deferred;
+
   ConnectionMemory(WireConnection connection, RequestPath path) {
     this.connection = connection;
     this.path = path;
+    watch = connection.context().memory();
     requests = path.requestMemory(connection.listener().role());
     heap = path.heapMemory(connection.listener().role());
     ofRequests = new Claim(this::onGranted);
@@ -91,9 +98,8 @@ final class ConnectionMemory {
     if (holdsRequest || (frameBytes > FIRST_BYTES && have > FREE_BYTES)) {
       return true;
     }
-    return frameBytes > SMALL_BYTES
-        && have > BEGUN_BYTES
-        && connection.context().memory().isShort()
+    return have > BEGUN_BYTES
+        && (frameBytes > SMALL_BYTES ? watch.isShort() : watch.isExhausted())
         && connection.isAuthenticated()
         && !connection.account().isNode();
   }
@@ -154,7 +160,7 @@ final class ConnectionMemory {
 
   /// Whether the connection had better read nothing, since it could not take it in.
   boolean isWaiting() {
-    return ofRequests.waits() || ofHeap.waits();
+    return deferred || ofRequests.waits() || ofHeap.waits();
   }
 
   /// A request was received whole and handled.
@@ -177,6 +183,7 @@ final class ConnectionMemory {
   }
 
   void close() {
+    watch.cancelDeferral(connection);
     requests.release(ofRequests);
     heap.release(ofHeap);
   }
@@ -191,11 +198,22 @@ final class ConnectionMemory {
     }
     // Large requests have a share of their own.
     long held = holdsRequest || connection.isClosed() ? 0 : transport.heldBytes();
-    long more = held - counted;
-    counted = held;
-    if (more != 0) {
-      connection.context().memory().add(more);
+    if (held != counted) {
+      watch.add(countedFor, -counted);
+      ClientAccount account = connection.account();
+      countedFor = account.isIdentified() ? account.application() : MemoryWatch.UNIDENTIFIED;
+      counted = held;
+      watch.add(countedFor, held);
     }
+    if (watch.isExhausted() && held == 0 && !holdsRequest && watch.tryDefer(connection)) {
+      deferred = true;
+      connection.pauses().begin(Pause.MEMORY);
+    }
+  }
+
+  void endDeferral() {
+    deferred = false;
+    connection.pauses().review();
   }
 
   /// What the loop's sum has of this connection.
@@ -210,7 +228,7 @@ final class ConnectionMemory {
     long queuedBytes = connection.transport().queuedBytes();
     boolean reading = connection.pauses().isEmpty();
     long holds = 0;
-    if (!isWaiting()) {
+    if (!ofRequests.waits() && !ofHeap.waits()) {
       holds += requests.isShort() ? ofRequests.held() : 0;
       holds += heap.isShort() ? ofHeap.held() : 0;
     }

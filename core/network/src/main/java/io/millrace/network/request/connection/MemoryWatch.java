@@ -5,19 +5,28 @@ import io.millrace.network.request.memory.Pace;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sees to it that clients that do not go on hold no memory that others need. One for each loop.
+/// Bounds the memory of one loop's small unfinished requests and unread responses.
 ///
-/// - Small unfinished requests and unread answers are added up. Over the loop's share, stalled
-///   connections are closed: those of clients that have not signed in first, then those silent
-///   longest. Others are closed only beyond twice the share.
-/// - While somebody waits for a [io.millrace.network.request.memory.MemoryShare], those that hold
-///   some of it have to go on.
+/// | held, to the loop's share | consequence |
+/// |---|---|
+/// | 3/4 | requests over 32 KiB claim their memory, and none starts behind an unread response |
+/// | 1 | stalled connections are closed: unauthenticated ones first, then the longest idle |
+/// | 2 | small requests claim their memory too, and the largest applications are not read |
+///
+/// Unidentified connections are always read, since one may be a node's. The oldest are closed if
+/// they alone hold twice the share.
+///
+/// It also closes stalled holders of a [io.millrace.network.request.memory.MemoryShare] for which
+/// others wait.
 final class MemoryWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
@@ -27,12 +36,23 @@ final class MemoryWatch {
   /// The kernel reports a slow reader's progress only when a third of its send buffer is free.
   private static final long SEND_STALL_NANOS = 30 * SECOND_NANOS;
 
+  static final Object UNIDENTIFIED = "unidentified";
+
+  // Deferred connections are resumed gradually, because each may read at once.
+  private static final long RESUME_INTERVAL_NANOS = 10_000_000L;
+  private static final int FIRST_READ_BYTES = 16 * 1024;
+  private static final int MAX_RESUMED = 128;
+
   private final EventLoop loop;
   private final Clock clock;
   private final LoopConnections connections;
   private final RequestPath path;
   private final long limit;
+  private final Map<Object, Long> heldByOwner = new HashMap<>();
+  private final LinkedHashSet<WireConnection> deferred = new LinkedHashSet<>();
   private long held;
+  private long heldAtLastScan;
+  private boolean resuming;
 
   /// Responses on the heap that wait for their turn.
   private long queuedResponseBytes;
@@ -63,6 +83,10 @@ final class MemoryWatch {
     return held > limit / 4 * 3;
   }
 
+  boolean isExhausted() {
+    return held > 2 * limit;
+  }
+
   boolean tryQueueResponse(int bytes) {
     if (queuedResponseBytes + bytes > path.shares().heapBytes() / 8 / path.contexts().size()) {
       return false;
@@ -76,11 +100,53 @@ final class MemoryWatch {
   }
 
   /// A connection holds more, or less.
-  void add(long bytes) {
+  void add(Object owner, long bytes) {
+    if (bytes == 0) {
+      return;
+    }
     held += bytes;
-    if (held > (timed ? 2 * limit : limit)) {
+    heldByOwner.merge(owner, bytes, (a, b) -> a + b == 0 ? null : a + b);
+    heldAtLastScan = Math.min(heldAtLastScan, held);
+    if (held > (timed ? Math.max(2 * limit, heldAtLastScan + limit / 8) : limit)) {
       maybeRelieve();
     }
+  }
+
+  private long heldBy(Object owner) {
+    return heldByOwner.getOrDefault(owner, 0L);
+  }
+
+  /// Queues a connection that holds nothing, if its application holds at least the average.
+  boolean tryDefer(WireConnection connection) {
+    ClientAccount account = connection.account();
+    if (connection.isClosed()
+        || account.isNode()
+        || heldBy(account.application()) * heldByOwner.size() < held) {
+      return false;
+    }
+    deferred.add(connection);
+    maybeScheduleResume();
+    return true;
+  }
+
+  void cancelDeferral(WireConnection connection) {
+    deferred.remove(connection);
+  }
+
+  private void maybeScheduleResume() {
+    if (!resuming && !deferred.isEmpty()) {
+      resuming = true;
+      loop.schedule(RESUME_INTERVAL_NANOS, this::resume);
+    }
+  }
+
+  private void resume() {
+    resuming = false;
+    int count = Math.clamp((2 * limit - held) / FIRST_READ_BYTES, 0, MAX_RESUMED);
+    for (; count > 0 && !deferred.isEmpty(); count--) {
+      deferred.removeFirst().memory().endDeferral();
+    }
+    maybeScheduleResume();
   }
 
   private void maybeRelieve() {
@@ -94,7 +160,8 @@ final class MemoryWatch {
   private void collect(WireConnection connection, Queue<Candidate> holders) {
     connection.memory().recount();
     connection.activity().noteReading();
-    if (connection.memory().counted() > 0 && (held > 2 * limit || isStalled(connection))) {
+    if (connection.memory().counted() > 0
+        && (!connection.account().isIdentified() || isStalled(connection))) {
       holders.add(new Candidate(connection));
     }
   }
@@ -108,17 +175,19 @@ final class MemoryWatch {
   private void relieve(Queue<Candidate> holders) {
     int closed = 0;
     if (held > limit) {
-      long enoughForActive = held > 2 * limit ? limit / 2 * 3 : 2 * limit;
+      long maxUnidentified = heldBy(UNIDENTIFIED) > 2 * limit ? limit / 2 * 3 : 2 * limit;
       while (isShort() && holders.poll() instanceof Candidate next) {
         WireConnection connection = next.connection();
         if (connection.memory().counted() > 0
-            && (held > enoughForActive || isStalled(connection))) {
+            && ((heldBy(UNIDENTIFIED) > maxUnidentified && !connection.account().isIdentified())
+                || isStalled(connection))) {
           connection.close();
           closed++;
         }
       }
     }
     relieving = false;
+    heldAtLastScan = held;
     report(closed, "unfinished requests and unread responses");
     if (held > limit && !timed) {
       timed = true;

@@ -110,7 +110,9 @@ final class MessageAnswer extends Answer implements Responder {
           }
           accept(message);
         };
-    connection.onLoop(bytes > ENCODED_ON_LOOP ? () -> deliverInTurn(deliver, bytes) : deliver);
+    int ownBytes =
+        message instanceof PreparedResponse prepared ? bytes - prepared.sharedBytes() : bytes;
+    connection.onLoop(bytes > ENCODED_ON_LOOP ? () -> deliverInTurn(deliver, ownBytes) : deliver);
   }
 
   /// Copying and sending a large response takes a turn, if there is memory for it to wait.
@@ -311,7 +313,8 @@ final class MessageAnswer extends Answer implements Responder {
     }
     AnswerErrors.count(countedAs(), message(), connection.context().traffic());
     if (!slices.isEmpty()) {
-      encodeWithSlices(out); return true;
+      encodeWithSlices(out);
+      return true;
     }
     int bytes = encodedBytes();
     ByteBuffer buffer =
@@ -326,7 +329,8 @@ final class MessageAnswer extends Answer implements Responder {
       throw new IllegalStateException(
           request.api() + " answer: " + buffer.remaining() + " bytes short of its size");
     }
-    out.commit(); return true;
+    out.commit();
+    return true;
   }
 
   private void encodeWithSlices(Connection out) {

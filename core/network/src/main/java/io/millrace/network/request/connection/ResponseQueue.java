@@ -21,6 +21,8 @@ public final class ResponseQueue {
   /// Bytes that the client has not read, above which no further request is taken.
   static final int MAX_UNREAD_BYTES = 1 << 20;
 
+  private static final int MAX_UNREAD_BYTES_IF_SHORT = 4 * 1024;
+
   /// Requests that wait for their response, above which no further one is taken.
   static final int MAX_PENDING = 512;
 
@@ -103,7 +105,11 @@ public final class ResponseQueue {
 
   /// Whether the client reads too little of what it is sent.
   boolean isUnread() {
-    return owner.transport().queuedBytes() > MAX_UNREAD_BYTES;
+    long bytes = owner.transport().queuedBytes();
+    return bytes > MAX_UNREAD_BYTES
+        || (bytes > MAX_UNREAD_BYTES_IF_SHORT
+            && owner.context().memory().isShort()
+            && !owner.account().isNode());
   }
 
   /// Whether a request of this API may start before all earlier ones are answered.
@@ -137,7 +143,7 @@ public final class ResponseQueue {
   /// Notes for the figures when the last requests began to wait.
   private void hold() {
     if (!added.isEmpty() && !pending.isEmpty()) {
-      long now = path.clock().nanos();
+      long now = owner.turns().startedNanos();
       for (int i = Math.max(0, added.size() - pending.size()); i < added.size(); i++) {
         added.get(i).hold(now);
       }
@@ -160,6 +166,10 @@ public final class ResponseQueue {
   /// Like [#ready], but on a busy loop the response is encoded in its application's turn. One sync
   /// or frame can complete the requests of thousands of connections.
   public void readyInTurn(Answer answer) {
+    if (owner.isClosed()) {
+      answer.discard();
+      return;
+    }
     answer.markReady();
     if (encodeInTurn == null) {
       encodeInTurn = owner.scheduled(this::encodeReady);
@@ -246,7 +256,12 @@ public final class ResponseQueue {
       path.watchMemory();
       return false;
     }
-    traffic.onAnswer(answer.countedAs(), answer.begunNanos(), answer.queueNanos(), answer.localNanos(), answer.producedRecords());
+    traffic.onAnswer(
+        answer.countedAs(),
+        answer.begunNanos(),
+        answer.queueNanos(),
+        answer.localNanos(),
+        answer.producedRecords());
     throttleMs = owner.throttle().onAnswer(answer);
     if (throttleMs > 0) {
       traffic.onThrottle(answer.countedAs(), throttleMs);

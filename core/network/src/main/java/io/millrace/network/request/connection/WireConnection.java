@@ -53,7 +53,7 @@ public final class WireConnection implements ClientConnection {
   private final Activity activity;
   private final SignInDeadline deadline;
   private final ConnectionMemory memory;
-  private final Runnable recount;
+  private final Runnable onFlushed = this::onFlushed;
   private final ResponseQueue responses;
   private final ReadPauses pauses;
   private final Throttle throttle;
@@ -85,7 +85,7 @@ public final class WireConnection implements ClientConnection {
     this.activity = new Activity(this, path.clock());
     this.deadline = new SignInDeadline(this);
     this.memory = new ConnectionMemory(this, path);
-    this.recount = memory::recount;
+
     this.responses = new ResponseQueue(this, path, memory);
     this.pauses = new ReadPauses(this, path, memory, responses);
     this.throttle = new Throttle(this, path.quotas());
@@ -147,9 +147,16 @@ public final class WireConnection implements ClientConnection {
 
   void onReceiveComplete() {
     if (!closed) {
-      connection.flushSoon(recount);
+      connection.flushSoon(onFlushed);
     }
     context.leave();
+  }
+
+  private void onFlushed() {
+    memory.recount();
+    if (pauses.reasons().contains(Pause.UNREAD_RESPONSES)) {
+      pauses.review();
+    }
   }
 
   /// The end of a step in which responses were encoded.
@@ -299,10 +306,15 @@ public final class WireConnection implements ClientConnection {
     return turns.scheduled(step);
   }
 
-  /// Runs the next slice of long work after the loop's next poll, in a turn if the loop is busy.
-  /// It is dropped if the connection closes first.
+  /// Runs the next slice of long work after the loop's next poll, in a turn if the loop is busy. It
+  /// is dropped if the connection closes first.
   public void continueLater(Runnable slice) {
-    Runnable inTurn = scheduled(() -> { if (!closed) { slice.run(); } });
+    Runnable inTurn =
+        scheduled(() -> {
+          if (!closed) {
+            slice.run();
+          }
+        });
     loop().executeAfterPoll(() -> context.step(inTurn));
   }
 

@@ -3,10 +3,12 @@ package io.millrace.network.request.memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// A bounded amount of memory that connections take as they need it, and wait for. A monitor;
@@ -16,16 +18,22 @@ import java.util.function.Consumer;
 /// some and wait for the rest: memory is given only if all that hold some could still be finished
 /// one after the other, those first that lack least (the banker's algorithm). Claims that hold
 /// nothing yet are queued, and their owners take turns.
+///
+/// Slow clients can hold their memory for long. So each owner may have one claim that does not wait
+/// for them, but is completed from an *overdraft* beyond the limit.
 public final class MemoryShare {
+  /// The overdraft is this part of the limit, and one claim gets at most half of it.
+  private static final int OVERDRAFT_PART = 8;
 
   /// What one connection has of a share. Guarded by the share, except for `waits`.
   public static final class Claim {
     private final Consumer<Claim> onGranted;
     private long held;
+    private long overdrawn;
     private long wanted;
     private volatile Object owner = this;
 
-    /// What it will hold in the end.
+    /// What it will hold in the end. Like [#held] and [#wanted], without its overdraft.
     private long whole;
 
     /// Whether the connection is in line. Belongs to its loop.
@@ -36,9 +44,13 @@ public final class MemoryShare {
       this.onGranted = onGranted;
     }
 
+    /// Has no effect until the claim is released.
+    ///
     /// @param application compared with `equals`
     public void setOwner(Object application) {
-      owner = application;
+      if (held() == 0 && !waits) {
+        owner = application;
+      }
     }
 
     /// On the connection's loop.
@@ -53,7 +65,7 @@ public final class MemoryShare {
 
     /// On the connection's loop, while it does not wait.
     public long held() {
-      return held;
+      return held + overdrawn;
     }
 
     private long missing() {
@@ -67,9 +79,8 @@ public final class MemoryShare {
   private final List<Claim> line = new ArrayList<>();
   private long used;
 
-  /// No holder lacks more than this. Avoids a scan of the holders while memory is plentiful.
-  private long largestWhole;
-
+  private final Set<Object> overdrawnOwners = new HashSet<>();
+  private long overdrawn;
   private volatile boolean shortage;
 
   public MemoryShare(long limit) {
@@ -80,14 +91,13 @@ public final class MemoryShare {
   /// now, the claim is in line until `onGranted` is called.
   public boolean take(Claim claim, long bytes, long whole) {
     synchronized (guard) {
-      long most = Math.min(bytes, limit);
+      long most = Math.min(bytes, limit) - claim.overdrawn;
       if (most <= claim.held) {
         return true;
       }
-      claim.whole = Math.min(whole, limit);
-      largestWhole = Math.max(largestWhole, claim.whole);
+      claim.whole = Math.min(whole, limit) - claim.overdrawn;
       boolean first = claim.held > 0 || line.stream().allMatch(other -> other.held > 0);
-      if (first && give(claim, most)) {
+      if ((first && give(claim, most)) || overdraw(claim)) {
         return true;
       }
       claim.wanted = most;
@@ -113,10 +123,13 @@ public final class MemoryShare {
   /// Gives what is asked for if all holders could still be finished afterwards.
   private boolean give(Claim claim, long bytes) {
     long before = claim.held;
+    if (bytes - before > limit - used) {
+      return false;
+    }
     used += bytes - before;
     claim.held = bytes;
     boolean isNew = holders.add(claim);
-    if (canFinishAll()) {
+    if (claim.missing() <= limit - used || canFinishAll()) {
       return true;
     }
     used -= bytes - before;
@@ -127,18 +140,20 @@ public final class MemoryShare {
     return false;
   }
 
+  private boolean overdraw(Claim claim) {
+    long bytes = claim.missing();
+    long maxBytes = limit / OVERDRAFT_PART;
+    if (bytes > Math.min(maxBytes / 2, maxBytes - overdrawn) || !overdrawnOwners.add(claim.owner)) {
+      return false;
+    }
+    overdrawn += bytes;
+    claim.overdrawn = bytes;
+    claim.whole = claim.held;
+    return true;
+  }
+
   private boolean canFinishAll() {
     long free = limit - used;
-    if (largestWhole <= free) {
-      return true;
-    }
-    long most = 0;
-    for (Claim holder : holders) {
-      most = Math.max(most, holder.missing());
-    }
-    if (most <= free || free < 0) {
-      return free >= 0;
-    }
     Claim[] inOrder = holders.toArray(Claim[]::new);
     Arrays.sort(inOrder, (a, b) -> Long.compare(a.missing(), b.missing()));
     for (Claim next : inOrder) {
@@ -158,6 +173,11 @@ public final class MemoryShare {
         used -= claim.held;
         claim.held = 0;
       }
+      if (claim.overdrawn > 0) {
+        overdrawnOwners.remove(claim.owner);
+        overdrawn -= claim.overdrawn;
+        claim.overdrawn = 0;
+      }
       if (!line.isEmpty()) {
         line.remove(claim);
         advance(granted);
@@ -171,7 +191,7 @@ public final class MemoryShare {
     boolean mayBegin = true;
     for (Iterator<Claim> waiting = line.iterator(); waiting.hasNext(); ) {
       Claim next = waiting.next();
-      if ((next.held > 0 || mayBegin) && give(next, next.wanted)) {
+      if (((next.held > 0 || mayBegin) && give(next, next.wanted)) || overdraw(next)) {
         granted.add(next);
         waiting.remove();
       } else {
@@ -188,7 +208,7 @@ public final class MemoryShare {
   /// Bytes that are taken.
   public long used() {
     synchronized (guard) {
-      return used;
+      return used + overdrawn;
     }
   }
 

@@ -13,6 +13,10 @@ public final class Pace {
   /// No connection counts as stalled until others have waited this long.
   private static final long GRACE_NANOS = 10_000_000_000L;
 
+  /// Less than one TCP segment. A slow link delivers whole segments, so single bytes are no
+  /// progress.
+  private static final int MIN_PROGRESS_BYTES = 512;
+
   private long progressNanos;
   private long remainingBytes;
   private int completed;
@@ -26,7 +30,8 @@ public final class Pace {
   /// @param nowCompleted counts the client's completed requests and responses
   public boolean isStalled(
       long nowNanos, long sinceNanos, int nowCompleted, long missingBytes, long unreadBytes) {
-    if (completed != nowCompleted || remainingBytes != missingBytes + unreadBytes) {
+    if (completed != nowCompleted
+        || Math.abs(remainingBytes - missingBytes - unreadBytes) >= MIN_PROGRESS_BYTES) {
       completed = nowCompleted;
       remainingBytes = missingBytes + unreadBytes;
       progressNanos = nowNanos;

@@ -354,4 +354,104 @@ class BackPressureTest {
 
     assertThat(apis.produced).hasSize(3);
   }
+
+  @Test
+  void slowUploadsDoNotBlockAnotherApplication() {
+    WireStage stage = new WireStage(17, apis.table(), 8 << 20);
+    for (int i = 0; i < 10; i++) {
+      stage.connect().send(unfinished(1 << 20));
+    }
+    stage.pass(1_000);
+    assertThat(stage.path.requestMemory(BROKER).isShort()).isTrue();
+
+    byte[] request = java.util.Arrays.copyOf(unfinished(400_000), 400_000);
+    stage.connect("checkout", 9092).send(request, request, request);
+    stage.pass(1_000);
+
+    assertThat(apis.produced).hasSize(3);
+    assertThat(stage.path.counters().closedForMemory()).isZero();
+  }
+
+  @Test
+  void singleBytesDoNotKeepMemoryThatOthersNeed() {
+    WireStage stage = new WireStage(18, apis.table(), 400_000);
+    Client slow = stage.connect();
+    slow.send(java.util.Arrays.copyOf(unfinished(400_000), 300_000));
+    stage.pass(100);
+    stage.connect().send(unfinished(400_000), new byte[1]);
+
+    for (int second = 0; second < 15 && !slow.closed; second++) {
+      slow.send(new byte[1]);
+      stage.pass(1_000);
+    }
+
+    assertThat(slow.closed).isTrue();
+    stage.until(() -> apis.produced.size() == 1);
+  }
+
+  @Test
+  void uploadsFarBeyondTheShareWaitInTheKernel() {
+    long share = 100_000;
+    WireStage stage = new WireStage(19, apis.table(), new MemoryShares(share, share, share));
+    List<Client> clients = IntStream.range(0, 100).mapToObj(_ -> stage.connect()).toList();
+    clients.forEach(client -> client.send(versions(0)));
+    for (Client client : clients) {
+      client.send(unfinished(20_000));
+      stage.pass(10);
+      assertThat(stage.path.contexts().getFirst().heldBytes()).isLessThan(3 * share);
+    }
+    Client checkout = stage.connect();
+    byte[] request = frame("checkout", ApiKeys.API_VERSIONS, 0, 1, new ApiVersionsRequestData());
+    for (int i = 1; i <= 2; i++) {
+      checkout.send(request);
+      stage.pass(10);
+      assertThat(checkout.frames).hasSize(i);
+    }
+
+    clients.forEach(client -> client.send(new byte[1]));
+
+    stage.until(() -> apis.produced.size() == clients.size());
+    assertThat(stage.path.counters().closedForMemory()).isZero();
+  }
+
+  @Test
+  void unreadResponsesDoNotPileUpWhileMemoryIsShort() {
+    apis.topics = 1;
+    WireStage stage = new WireStage(20, apis.table(), new MemoryShares(1 << 20, 50_000, 1 << 20));
+    Client client = stage.connect();
+    client.setReading(false);
+    for (int i = 0; i < 100; i++) {
+      client.send(frame(ApiKeys.METADATA, 0, i, new MetadataRequestData()));
+      stage.pass(10);
+    }
+    assertThat(stage.accepted.getFirst().transport().queuedBytes()).isBetween(1L, 100_000L);
+
+    client.setReading(true);
+
+    stage.until(() -> client.frames.size() == 100);
+  }
+
+  @Test
+  void writesThatWaitForMemoryOutlastTheirClient() {
+    WireStage stage = new WireStage(21, apis.table(), new MemoryShares(40_000, 1_000, 1 << 20));
+    Client holder = stage.connect();
+    Client producer = stage.connect();
+    holder.send(versions(0));
+    producer.send(versions(0));
+    for (int sent = 0; sent < 15_000; sent += 5_000) {
+      holder.send(java.util.Arrays.copyOfRange(unfinished(40_000), sent, sent + 5_000));
+      stage.pass(100);
+    }
+    upload(stage, List.of(producer), 15_000, 100);
+    producer.send(unfinished(100), new byte[1]);
+    producer.close();
+    stage.pass(1_000);
+    assertThat(stage.accepted.getLast().pauses().reasons()).containsExactly(Pause.MEMORY);
+    assertThat(stage.accepted.getLast().isDraining()).isTrue();
+
+    holder.close();
+
+    stage.until(() -> stage.gate.open() == 0);
+    assertThat(apis.produced).hasSize(2);
+  }
 }

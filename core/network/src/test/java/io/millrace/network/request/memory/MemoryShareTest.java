@@ -89,7 +89,7 @@ class MemoryShareTest {
         } else {
           next.grow();
         }
-        assertThat(share.used()).isBetween(0L, (long) LIMIT);
+        assertThat(share.used()).isBetween(0L, LIMIT + LIMIT / 8L);
       }
       assertThat(share.used()).isZero();
     }
@@ -114,5 +114,21 @@ class MemoryShareTest {
         parts /= 4;
       }
     }
+  }
+
+  @Test
+  void eachOwnerHasOneSmallClaimThatDoesNotWait() {
+    share.take(claim(), LIMIT, LIMIT);
+    Claim first = claim();
+    Claim second = claim();
+    first.setOwner("shop");
+    second.setOwner("shop");
+    assertThat(share.take(first, 1, 6)).isTrue();
+    assertThat(share.take(first, 6, 6)).isTrue();
+    assertThat(share.take(second, 6, 6)).isFalse();
+    assertThat(share.take(claim(), 6, 6)).isTrue();
+    assertThat(share.take(claim(), 1, 1)).as("beyond the overdraft").isFalse();
+    share.release(first);
+    assertThat(granted).hasSize(1);
   }
 }
