@@ -142,7 +142,7 @@ final class MemoryWatch {
 
   private void resume() {
     resuming = false;
-    int count = Math.clamp((2 * limit - held) / FIRST_READ_BYTES, 0, MAX_RESUMED);
+    int count = Math.clamp(Math.ceilDiv(2 * limit - held, FIRST_READ_BYTES), 0, MAX_RESUMED);
     for (; count > 0 && !deferred.isEmpty(); count--) {
       deferred.removeFirst().memory().endDeferral();
     }
