@@ -139,10 +139,10 @@ final class PeerSession implements ConnectionHandler {
         return 4 + size;
       }
       ByteBuffer frame = in.bytes().slice(in.readIndex() + 4, size);
-      
+
       try {
         if (!owner.onResponse(frame)) {
-          
+
           Connection socket = socket();
           socket.setReading(false);
           socket.loop().executeAfterPoll(socket::resumeNow);
@@ -150,8 +150,9 @@ final class PeerSession implements ConnectionHandler {
         }
       } catch (MalformedResponseException e) {
         LOG.warn("{} sent a malformed response; reconnecting", owner.address(), e);
-        owner.lose(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage()))); }
-in.readIndex(in.readIndex() + 4 + size);
+        owner.lose(new PeerFailure(Kind.MALFORMED, String.valueOf(e.getMessage())));
+      }
+      in.readIndex(in.readIndex() + 4 + size);
     }
     if (ended) {
       in.readIndex(in.writeIndex());

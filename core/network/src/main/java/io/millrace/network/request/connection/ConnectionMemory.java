@@ -4,7 +4,9 @@ import io.millrace.network.request.memory.MemoryShare;
 import io.millrace.network.request.memory.MemoryShare.Claim;
 import io.millrace.network.request.memory.MemoryShares;
 import io.millrace.network.request.memory.Pace;
+import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Connection;
+import org.jspecify.annotations.Nullable;
 
 /// What one connection has of the node's [MemoryShares], and what it waits for. Belongs to its
 /// loop. Small requests and answers ask nobody: the loop only adds up what its connections hold
@@ -53,7 +55,7 @@ final class ConnectionMemory {
   /// What the loop's sum has of this connection.
   private long counted;
 
-  private Object countedFor = MemoryWatch.UNIDENTIFIED;
+  private @Nullable ApplicationUsage countedFor;
 
   /// Whether [MemoryWatch] keeps the next request in the kernel.
   private boolean deferred;
@@ -201,7 +203,7 @@ final class ConnectionMemory {
     if (held != counted) {
       watch.add(countedFor, -counted);
       ClientAccount account = connection.account();
-      countedFor = account.isIdentified() ? account.application() : MemoryWatch.UNIDENTIFIED;
+      countedFor = account.isIdentified() ? account.usage() : null;
       counted = held;
       watch.add(countedFor, held);
     }

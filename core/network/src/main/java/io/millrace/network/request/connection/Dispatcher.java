@@ -123,10 +123,9 @@ final class Dispatcher {
               + row.maxVersion()
               + " are)");
     }
-    WireReader reader = connection.context().reader().reset(bytes, start, size);
-    reader.skip(4);
+    WireReader reader = connection.context().reader().reset(bytes, start + 8, size - 8);
     wireHeader.version = version;
-    wireHeader.correlationId = reader.int32();
+    wireHeader.correlationId = bytes.getInt(start + 4);
     wireHeader.clientId = clientIds.read(reader);
     if (row.api().requestHeaderVersion(version) >= 2) {
       reader.skipTaggedFields();

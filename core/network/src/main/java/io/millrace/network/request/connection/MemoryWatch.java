@@ -2,15 +2,15 @@ package io.millrace.network.request.connection;
 
 import io.millrace.network.request.connection.LoopConnections.Candidate;
 import io.millrace.network.request.memory.Pace;
+import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +36,6 @@ final class MemoryWatch {
   /// The kernel reports a slow reader's progress only when a third of its send buffer is free.
   private static final long SEND_STALL_NANOS = 30 * SECOND_NANOS;
 
-  static final Object UNIDENTIFIED = "unidentified";
-
   // Deferred connections are resumed gradually, because each may read at once.
   private static final long RESUME_INTERVAL_NANOS = 10_000_000L;
   private static final int FIRST_READ_BYTES = 16 * 1024;
@@ -48,9 +46,11 @@ final class MemoryWatch {
   private final LoopConnections connections;
   private final RequestPath path;
   private final long limit;
-  private final Map<Object, Long> heldByOwner = new HashMap<>();
+
   private final LinkedHashSet<WireConnection> deferred = new LinkedHashSet<>();
   private long held;
+  private long heldByUnidentified;
+  private int holdingApplications;
   private long heldAtLastScan;
   private boolean resuming;
 
@@ -100,20 +100,24 @@ final class MemoryWatch {
   }
 
   /// A connection holds more, or less.
-  void add(Object owner, long bytes) {
+  ///
+  /// @param owner null for an unidentified connection
+  void add(@Nullable ApplicationUsage owner, long bytes) {
     if (bytes == 0) {
       return;
     }
     held += bytes;
-    heldByOwner.merge(owner, bytes, (a, b) -> a + b == 0 ? null : a + b);
+    if (owner == null) {
+      heldByUnidentified += bytes;
+    } else {
+      long before = owner.heldBytes();
+      owner.addHeldBytes(bytes);
+      holdingApplications += Long.signum(before + bytes) - Long.signum(before);
+    }
     heldAtLastScan = Math.min(heldAtLastScan, held);
     if (held > (timed ? Math.max(2 * limit, heldAtLastScan + limit / 8) : limit)) {
       maybeRelieve();
     }
-  }
-
-  private long heldBy(Object owner) {
-    return heldByOwner.getOrDefault(owner, 0L);
   }
 
   /// Queues a connection that holds nothing, if its application holds at least the average.
@@ -121,7 +125,9 @@ final class MemoryWatch {
     ClientAccount account = connection.account();
     if (connection.isClosed()
         || account.isNode()
-        || heldBy(account.application()) * heldByOwner.size() < held) {
+        || !account.isIdentified()
+        || account.usage().heldBytes() * holdingApplications
+            < Math.max(limit, held - heldByUnidentified)) {
       return false;
     }
     deferred.add(connection);
@@ -175,11 +181,11 @@ final class MemoryWatch {
   private void relieve(Queue<Candidate> holders) {
     int closed = 0;
     if (held > limit) {
-      long maxUnidentified = heldBy(UNIDENTIFIED) > 2 * limit ? limit / 2 * 3 : 2 * limit;
+      long maxUnidentified = heldByUnidentified > 2 * limit ? limit / 2 * 3 : 2 * limit;
       while (isShort() && holders.poll() instanceof Candidate next) {
         WireConnection connection = next.connection();
         if (connection.memory().counted() > 0
-            && ((heldBy(UNIDENTIFIED) > maxUnidentified && !connection.account().isIdentified())
+            && ((heldByUnidentified > maxUnidentified && !connection.account().isIdentified())
                 || isStalled(connection))) {
           connection.close();
           closed++;

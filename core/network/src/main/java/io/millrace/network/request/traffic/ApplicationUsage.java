@@ -43,6 +43,7 @@ public final class ApplicationUsage {
   private long requests;
   private long bytesIn;
   private long bytesOut;
+  private long heldBytes;
   private long loopNanos;
   private long errors;
   private long commits;
@@ -115,6 +116,15 @@ public final class ApplicationUsage {
   public void onResponse(long bytes, long errorCodes) {
     bytesOut += bytes;
     errors += errorCodes;
+  }
+
+  /// The memory of its unfinished requests and unread responses.
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  public void addHeldBytes(long bytes) {
+    heldBytes += bytes;
   }
 
   public void onLoopTime(long nanos) {

@@ -35,7 +35,8 @@ public final class WireReader {
     return end - position;
   }
 
-  private int take(int n) {
+  /// Passes over `n` bytes and returns their position, so that adjacent fields need one check.
+  public int take(int n) {
     if (n < 0 || n > end - position) {
       throw new MalformedRequestException(
           "field of " + n + " bytes where " + (end - position) + " are left in the request");

@@ -9,6 +9,7 @@ import io.millrace.replication.session.PartitionData;
 import io.millrace.replication.session.PartitionKey;
 import io.millrace.runtime.Invariant;
 import io.millrace.security.Authorization;
+import java.nio.ByteBuffer;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -145,12 +146,14 @@ final class FetchRequest implements FetchParams {
     framesPosition = -1;
     partitionCount = 0;
     replicaId = version < 15 ? in.int32() : CONSUMER;
-    maxWaitMs = in.int32();
-    minBytes = in.int32();
-    maxBytes = in.int32();
-    readCommitted = in.int8() == 1;
-    sessionId = version >= 7 ? in.int32() : FetchMetadata.INVALID_SESSION_ID;
-    sessionEpoch = version >= 7 ? in.int32() : FetchMetadata.FINAL_EPOCH;
+    ByteBuffer bytes = in.bytes();
+    int at = in.take(version >= 7 ? 21 : 13);
+    maxWaitMs = bytes.getInt(at);
+    minBytes = bytes.getInt(at + 4);
+    maxBytes = bytes.getInt(at + 8);
+    readCommitted = bytes.get(at + 12) == 1;
+    sessionId = version >= 7 ? bytes.getInt(at + 13) : FetchMetadata.INVALID_SESSION_ID;
+    sessionEpoch = version >= 7 ? bytes.getInt(at + 17) : FetchMetadata.FINAL_EPOCH;
     topicsFromEnd = in.remaining();
     nextFromEnd = topicsFromEnd;
     validated = false;
@@ -247,10 +250,14 @@ final class FetchRequest implements FetchParams {
     }
   }
 
-  private void readTopic(WireReader in, boolean needsName) {
+  private void readTopic(WireReader in, boolean decodes) {
     if (usesTopicIds()) {
-      key.setTopicId(in.int64(), in.int64());
-    } else if (needsName) {
+      if (decodes) {
+        key.setTopicId(in.int64(), in.int64());
+      } else {
+        in.skip(16);
+      }
+    } else if (decodes) {
       lastTopic = readString(in, lastTopic);
       key.setTopic(lastTopic);
     } else {
