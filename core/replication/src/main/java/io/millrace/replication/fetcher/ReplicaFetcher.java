@@ -40,7 +40,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private static final long MAX_THROTTLE_NANOS = 500_000_000L;
 
   private static final long TICK_MS = 1_000;
-  private static final int JOIN_SLICE = 512;
+  private static final int JOIN_SLICE = 256;
 
   private final FetcherHost host;
   private final EventLoop loop;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameQueue implements LongSupplier {
 
   /// Bounds the step that collects the rows, and the leader's record of a frame.
-  static final int MAX_ROWS = 4096;
+  static final int MAX_ROWS = 2048;
 
   final Runnable wakeup;
   volatile int maxRowBytes;

@@ -52,6 +52,10 @@ final class DelayedFetch extends Answer {
   private boolean delayed;
   private boolean expired;
   private boolean encoding;
+
+  /// Whether a pass has taken several turns, so that the response begins in one of its own.
+  private boolean wide;
+
   private Pass pass = Pass.NONE;
 
   DelayedFetch(
@@ -103,6 +107,7 @@ final class DelayedFetch extends Answer {
     }
     reset();
     expired = false;
+    wide = false;
     connection.responses().add(this);
     reader.begin(header.caller());
     read(Pass.FIRST);
@@ -112,6 +117,7 @@ final class DelayedFetch extends Answer {
     while (!reader.readSlice()) {
       if (context.isReserved()) {
         pass = current;
+        wide = true;
         connection.continueLater(this::continuePass);
         return;
       }
@@ -180,7 +186,11 @@ final class DelayedFetch extends Answer {
     delayed = false;
     deadline.clear();
     reader.end();
-    connection.responses().ready(this);
+    if (wide) {
+      connection.continueLater(() -> connection.responses().ready(this));
+    } else {
+      connection.responses().ready(this);
+    }
   }
 
   @Override
