@@ -3,9 +3,12 @@ package io.millrace.log;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochsView;
 import io.millrace.log.segment.AbortedTransaction;
+import io.millrace.log.segment.CorruptRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Read-only access to a [PartitionLog], for features and request handlers. Valid only under the
 /// log's guard.
@@ -40,6 +43,28 @@ public interface LogView {
 
   /// Counts cuts: what was copied before one may be gone.
   int truncations();
+
+  /// The partition's folder. Any thread.
+  Path dir();
+
+  /// Where the first file begins: at the local start, or below it.
+  long firstSegmentOffset();
+
+  /// What `recovery-point-offset-checkpoint` may say: everything below is durable, index files
+  /// included, and recovery can begin here. Never above the recovery point, nor above damage, so
+  /// that every start finds the damage again.
+  long checkpointOffset();
+
+  /// Damage that recovery found and left in place; while there is any, appends are refused. It is
+  /// among what is [#corruption], and over when it is repaired, cut or deleted.
+  List<CorruptRange> damage();
+
+  /// What is left of the first damage; null when there is none. A replica acknowledges nothing from
+  /// there on.
+  @Nullable CorruptRange firstDamage();
+
+  /// All that is known to be corrupt, in ascending order.
+  List<CorruptRange> corruption();
 
   EpochsView epochs();
 

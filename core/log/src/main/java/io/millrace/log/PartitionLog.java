@@ -79,7 +79,7 @@ public final class PartitionLog implements LogView {
     return opened;
   }
 
-  /// The partition's folder. Any thread.
+  @Override
   public Path dir() {
     return log.dir();
   }
@@ -111,7 +111,7 @@ public final class PartitionLog implements LogView {
     return log.localStartOffset();
   }
 
-  /// Where the first file begins: at the local start, or below it.
+  @Override
   public long firstSegmentOffset() {
     return log.segments.first().baseOffset();
   }
@@ -131,9 +131,7 @@ public final class PartitionLog implements LogView {
     return progress.durableEnd();
   }
 
-  /// What `recovery-point-offset-checkpoint` may say: everything below is durable, index files
-  /// included, and recovery can begin here. Never above [#recoveryPoint], nor above damage, so that
-  /// every start finds the damage again.
+  @Override
   public long checkpointOffset() {
     return Math.min(progress.indexedPoint(), log.damage.firstOffset());
   }
@@ -206,8 +204,8 @@ public final class PartitionLog implements LogView {
     return new LogTruncation(log, progress, bounds, this);
   }
 
-  public SegmentLinks links() {
-    return new SegmentLinks(log);
+  public Trashable trashable() {
+    return new Trashable(log, this);
   }
 
   public Tierable tierable() {
@@ -226,14 +224,12 @@ public final class PartitionLog implements LogView {
     return compactable;
   }
 
-  /// Damage that recovery found and left in place; while there is any, appends are refused. It is
-  /// among what is [#corruption], and over when it is repaired, cut or deleted.
+  @Override
   public List<CorruptRange> damage() {
     return log.damage.ranges();
   }
 
-  /// What is left of the first damage; null when there is none. A replica acknowledges nothing from
-  /// there on.
+  @Override
   public @Nullable CorruptRange firstDamage() {
     return log.damage.first();
   }
@@ -272,7 +268,7 @@ public final class PartitionLog implements LogView {
     }
   }
 
-  /// All that is known to be corrupt, in ascending order.
+  @Override
   public List<CorruptRange> corruption() {
     List<CorruptRange> all = new ArrayList<>();
     log.segments.all().forEach(segment -> all.addAll(segment.corruption().ranges()));

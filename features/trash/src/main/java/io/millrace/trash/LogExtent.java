@@ -1,6 +1,6 @@
 package io.millrace.trash;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.epoch.LeaderEpochs;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,13 +15,13 @@ import java.util.TreeMap;
 public record LogExtent(
     long start, long committed, long end, long recoveryPoint, SortedMap<Integer, Long> epochs) {
 
-  public static LogExtent of(PartitionLog log, long start, long committed) {
+  public static LogExtent of(LogView log, long start, long committed) {
     return new LogExtent(start, committed, 0, 0, new TreeMap<>())
         .continuedBy(log, log.logEndOffset());
   }
 
   /// This extent, followed by the log's records below `newEnd`.
-  LogExtent continuedBy(PartitionLog log, long newEnd) {
+  LogExtent continuedBy(LogView log, long newEnd) {
     SortedMap<Integer, Long> later = new TreeMap<>();
     log.epochs().forEach(later::put);
     return new LogExtent(start, committed, newEnd, Math.min(newEnd, log.checkpointOffset()), epochs)
@@ -50,7 +50,7 @@ public record LogExtent(
   }
 
   /// Whether the log is a prefix of the log that this extent was taken from, and reaches its start.
-  boolean includesEndOf(PartitionLog log) {
+  boolean includesEndOf(LogView log) {
     long logEnd = log.logEndOffset();
     return start <= logEnd
         && logEnd <= end

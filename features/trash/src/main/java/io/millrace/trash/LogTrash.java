@@ -1,8 +1,9 @@
 package io.millrace.trash;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.log.RemovalListener;
 import io.millrace.log.StartReason;
+import io.millrace.log.Trashable;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.history.TruncationDriver.Saved;
@@ -46,7 +47,8 @@ public final class LogTrash implements RemovalListener {
 
   private final Trash trash;
   private final HostedLog hosted;
-  private final PartitionLog log;
+  private final Trashable segments;
+  private final LogView log;
   private final TopicIdPartition id;
   private final long compactedAtLoad;
   private @Nullable TrashItem head;
@@ -62,9 +64,10 @@ public final class LogTrash implements RemovalListener {
   LogTrash(Trash trash, HostedLog hosted) {
     this.trash = trash;
     this.hosted = hosted;
-    this.log = hosted.log();
+    this.segments = hosted.trashable();
+    this.log = segments.view();
     this.id = new TopicIdPartition(hosted.topicId(), hosted.partition());
-    this.compactedAtLoad = log.compactable().compactedBelow();
+    this.compactedAtLoad = segments.compactedBelow();
     this.head =
         trash
             .itemsOf(
@@ -77,8 +80,8 @@ public final class LogTrash implements RemovalListener {
   }
 
   /// @param log of a log directory
-  public static LogTrash of(PartitionLog log) {
-    return (LogTrash) log.removal().listener();
+  public static LogTrash of(Trashable log) {
+    return (LogTrash) log.listener();
   }
 
   private @Nullable TopicPolicy policy() {
@@ -139,13 +142,13 @@ public final class LogTrash implements RemovalListener {
     if (pending.erases) {
       if (pending.reason == StartReason.TRIM
           || !RoutineRetention.explains(
-              log.config(), log, pending.before.start(), pending.remote)) {
+              log.config(), segments, pending.before.start(), pending.remote)) {
         eraseHeads();
       }
     } else if (pending.reason == StartReason.TRIM || policy == null) {
       onRemoved(TrashCause.TRIM, pending.before, log.logStartOffset());
     } else if (!RoutineRetention.explains(
-        policy.established(), log, pending.before.start(), pending.remote)) {
+        policy.established(), segments, pending.before.start(), pending.remote)) {
       onRemoved(
           policy.changed() || pending.reason == StartReason.RETENTION
               ? TrashCause.RETENTION
@@ -271,7 +274,7 @@ public final class LogTrash implements RemovalListener {
     if (head != null
         && (head.isRemoved()
             || trash.isErased(head.note())
-            || !log.links().isBoundary(head.note().extent().end()))) {
+            || !segments.isBoundary(head.note().extent().end()))) {
       if (head.isEvicted()) {
         onHeadEvicted(head.note());
       }
@@ -352,7 +355,7 @@ public final class LogTrash implements RemovalListener {
   private void keep(long endOffset) throws IOException {
     Path folder = Invariant.present(head, "an open head").folder();
     updateHead(note -> {
-      log.links().linkInto(folder, note.extent().end(), endOffset);
+      segments.linkInto(folder, note.extent().end(), endOffset);
       return note.with(note.extent().continuedBy(log, endOffset), note.keepBelow());
     });
   }
@@ -410,7 +413,7 @@ public final class LogTrash implements RemovalListener {
       }
       Path folder = item.folder();
       item.update(note -> {
-        log.links().linkInto(folder, start, end);
+        segments.linkInto(folder, start, end);
         return note.with(
             note.extent().withRange(Math.min(start, note.extent().start()), note.extent().end()),
             TrashNote.CLOSED);
@@ -422,27 +425,27 @@ public final class LogTrash implements RemovalListener {
   /// See [Trash#saveTail].
   static @Nullable Saved saveTail(OwnedLog source, long offset, TruncationReason reason)
       throws IOException {
-    LogTrash self = of(source.hosted().log());
+    LogTrash self = of(source.hosted().trashable());
     TrashCause cause = TrashCause.of(reason);
     if (!cause.isPinned() && !self.isEnabled()) {
       return Saved.TRASH_DISABLED;
     }
     @Nullable TrashItem[] saved = new TrashItem[1];
     @Nullable CorruptRange[] corrupt = new CorruptRange[1];
-    boolean[] usable = new boolean[1];
+
     try {
-      source.guarded(_ -> {
-        saved[0] = self.keepTail(offset, cause);
-        corrupt[0] = self.log.firstDamage();
-        usable[0] = true;
-      });
+      boolean usable =
+          source.guardedForTrash(_ -> {
+            saved[0] = self.keepTail(offset, cause);
+            corrupt[0] = self.log.firstDamage();
+          });
       if (saved[0] instanceof TrashItem item) {
         if (cause == TrashCause.CORRUPTION && corrupt[0] instanceof CorruptRange range) {
           self.beginAfter(range, item);
         }
         self.onTailSaved(item);
       }
-      return usable[0] ? Saved.TRASH : null;
+      return usable ? Saved.TRASH : null;
     } catch (DiskFullException e) {
       if (cause.isPinned()) {
         throw e;

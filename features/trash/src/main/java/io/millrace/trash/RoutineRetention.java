@@ -1,6 +1,6 @@
 package io.millrace.trash;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.Trashable;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.segment.CorruptIndexException;
@@ -19,20 +19,20 @@ final class RoutineRetention {
   ///
   /// @param remote null unless the log has remote records
   static boolean explains(
-      LogConfig established, PartitionLog log, long formerStart, RemoteTrash.@Nullable Split remote)
+      LogConfig established, Trashable log, long formerStart, RemoteTrash.@Nullable Split remote)
       throws IOException {
     if (!established.delete()) {
       return false;
     }
-    long start = log.logStartOffset();
+    long start = log.view().logStartOffset();
     try {
-      long bytes = log.links().bytesFrom(start) + (remote == null ? 0 : remote.bytesFrom());
+      long bytes = log.bytesFrom(start) + (remote == null ? 0 : remote.bytesFrom());
       long newestMs =
           Math.max(
-              log.links().newestTimestamp(formerStart, start),
+              log.newestTimestamp(formerStart, start),
               remote == null ? -1 : remote.newestBelowMs());
       return reaches(bytes, established.retentionBytes())
-          || reaches(log.nowMs() - newestMs, established.retentionMs());
+          || reaches(log.view().nowMs() - newestMs, established.retentionMs());
     } catch (CorruptIndexException | DamagedBatchException _) {
       return false;
     }

@@ -2,8 +2,10 @@ package io.millrace.trash;
 
 import io.millrace.directories.DirectoryTrash;
 import io.millrace.log.LogOpenState;
+import io.millrace.log.LogView;
 import io.millrace.log.OpenTransactions;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Trashable;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.LogDirectory;
@@ -62,9 +64,9 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     try {
       @Nullable LogExtent[] linked = new LogExtent[1];
       if (live != null) {
-        live.guarded(log -> linked[0] = linkLive(item, log, staged.folder()));
+        live.guardedForTrash(log -> linked[0] = linkLive(item, log, staged.folder()));
         // After a power failure, the source must not append to a shared segment again.
-        trash.disk.syncDirectory(live.hosted().log().dir());
+        trash.disk.syncDirectory(live.hosted().trashable().view().dir());
       }
       LogExtent extent = linked[0];
       if (extent == null && item != null) {
@@ -96,18 +98,19 @@ public final class Staging implements DirectoryTrash.StagedLogs {
         complete);
   }
 
-  private @Nullable LogExtent linkLive(@Nullable TrashItem item, PartitionLog log, Path folder)
+  private @Nullable LogExtent linkLive(@Nullable TrashItem item, Trashable segments, Path folder)
       throws IOException {
-    LogTrash source = LogTrash.of(log);
+    LogView log = segments.view();
+    LogTrash source = LogTrash.of(segments);
     source.beforeStartStored();
     LogExtent extent =
         item == null ? LogExtent.of(log, log.logStartOffset(), 0) : source.continuation(item);
     if (extent == null || !log.damage().isEmpty()) {
       return null;
     }
-    log.roll();
+    segments.seal();
     long from = item == null ? log.firstSegmentOffset() : linkItem(item, folder, false).end();
-    log.links().linkInto(folder, from, extent.end());
+    segments.linkInto(folder, from, extent.end());
     return extent;
   }
 

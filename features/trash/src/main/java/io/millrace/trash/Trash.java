@@ -111,13 +111,13 @@ public final class Trash implements DirectoryTrash {
 
   @Override
   public void watch(HostedLog hosted) {
-    hosted.log().removal().listen(new LogTrash(this, hosted));
+    hosted.trashable().listen(new LogTrash(this, hosted));
   }
 
   @Override
   public boolean keepDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
       throws IOException {
-    return LogTrash.of(hosted.log()).keepDeleted(deletion.highWatermark(), deletion.inSync());
+    return LogTrash.of(hosted.trashable()).keepDeleted(deletion.highWatermark(), deletion.inSync());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.millrace.trash;
 
-import io.millrace.log.PartitionLog;
+import io.millrace.log.LogView;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ public record TrashNote(
       TopicIdPartition partition,
       TrashCause cause,
       TopicPolicy.Definition topic,
-      PartitionLog log,
+      LogView log,
       long committed,
       boolean inSync) {
     long nowMs = log.nowMs();

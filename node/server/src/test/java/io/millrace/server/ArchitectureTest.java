@@ -6,12 +6,15 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.millrace.config.builtin.Features;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.hosted.LogOwner;
 import io.millrace.spi.Feature;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +94,42 @@ class ArchitectureTest {
         .resideInAPackage("io.millrace.trash")
         .because("others use DirectoryTrash and RemovalListener")
         .check(CLASSES);
+  }
+
+  @Test
+  void featuresGetNoMutableLogOfAReplica() {
+    String[] features = {
+      tree("spi"), tree("sharing"), tree("trash"), tree("tiering"), tree("linking")
+    };
+    noClasses()
+        .that()
+        .resideInAnyPackage(features)
+        .should()
+        .accessTargetWhere(
+            describe(
+                "a replica's PartitionLog is obtained",
+                access ->
+                    access.getTarget() instanceof CodeUnitAccessTarget target
+                        && exposesLog(target)))
+        .because("features use LogView, Tierable and Trashable")
+        .check(CLASSES);
+    // These open logs of their own, in the trash's folders.
+    noClasses()
+        .that()
+        .resideInAnyPackage(features)
+        .and()
+        .haveNameNotMatching(".*[.]trash[.](Trash|Staging|TrashImport)")
+        .should()
+        .dependOnClassesThat()
+        .areAssignableTo(PartitionLog.class)
+        .check(CLASSES);
+  }
+
+  private static boolean exposesLog(CodeUnitAccessTarget target) {
+    return (target.getRawReturnType().isEquivalentTo(PartitionLog.class)
+            && !target.getName().equals("open"))
+        || target.getRawParameterTypes().stream()
+            .anyMatch(it -> it.isEquivalentTo(LogOwner.LogStep.class));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.millrace.log.hosted;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Trashable;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -8,4 +9,9 @@ import org.apache.kafka.common.Uuid;
 ///
 /// @param directory where its folder lies
 public record HostedLog(
-    TopicPartition partition, Uuid topicId, LogDirectory directory, PartitionLog log) {}
+    TopicPartition partition, Uuid topicId, LogDirectory directory, PartitionLog log) {
+
+  public Trashable trashable() {
+    return log.trashable();
+  }
+}

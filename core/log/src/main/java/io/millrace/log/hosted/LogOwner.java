@@ -1,6 +1,7 @@
 package io.millrace.log.hosted;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Trashable;
 import io.millrace.runtime.DiskMonitor;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,10 @@ public interface LogOwner {
 
   /// Runs one short step under the log's guard, on the calling thread.
   void guarded(LogStep step) throws IOException;
+
+  default void guardedForTrash(Trashable.Step step) throws IOException {
+    guarded(log -> step.run(log.trashable()));
+  }
 
   /// Bounds what retention may take and what `replication-offset-checkpoint` says. Any thread.
   long highWatermark();

@@ -1,5 +1,6 @@
 package io.millrace.log.hosted;
 
+import io.millrace.log.Trashable;
 import java.io.IOException;
 
 /// A log that background work goes through, with whoever holds its guard.
@@ -18,5 +19,9 @@ public record OwnedLog(HostedLog hosted, LogOwner owner) {
       }
     });
     return ran[0];
+  }
+
+  public boolean guardedForTrash(Trashable.Step step) throws IOException {
+    return guarded(log -> step.run(log.trashable()));
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.replication.partition;
 
+import io.millrace.log.OpenTransactions;
+import io.millrace.log.tier.LogPrefix;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.DamagedBatchException;
@@ -31,8 +33,10 @@ public final class LogRewrites {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRewrites.class);
 
-  /// A change after which the log ends at `endOffset` or later.
-  public record Rewrite(long endOffset, LogOwner.LogStep change) {}
+  /// Empties the log, so that it continues after records in remote storage.
+///
+/// @param onRestarted runs without the guard, before the replica leads
+public record Restart(LogPrefix prefix, boolean abortsTransactions, Runnable onRestarted) {}
 
   private final Guard guard;
   private final Replica replica;
@@ -83,23 +87,27 @@ public final class LogRewrites {
   /// Lets a replica lead that its policy has delayed in this epoch.
   ///
   /// @param plan runs under the guard; returns null if the log stays as it is
-  public void lead(int leaderEpoch, Function<GuardedReplica, @Nullable Rewrite> plan) {
-    Optional<Rewrite> planned =
+  public void lead(int leaderEpoch, Function<GuardedReplica, @Nullable Restart> plan) {
+    Optional<Restart> planned =
         guard.update(effects -> {
           if (replica.view().delayedEpoch() != leaderEpoch) {
             return Optional.empty();
           }
-          Rewrite rewrite = plan.apply(replica.view());
-          if (rewrite == null) {
+          Restart restart = plan.apply(replica.view());
+          if (restart == null) {
             effects.apply(replica.state());
           } else {
             replica.beginRewrite();
             replica.roles().postpone(replica.state());
           }
-          return Optional.ofNullable(rewrite);
+          return Optional.ofNullable(restart);
         });
-    planned.ifPresent(it -> rewrite(it.endOffset(), () -> it.change().run(replica.log())));
-  }
+    planned.ifPresent(it -> rewrite(it.prefix().endOffset(), () -> restart(it, leaderEpoch))); }
+
+private void restart(Restart restart, int leaderEpoch) throws IOException {
+replica.log().removal().restartAfter(restart.prefix());
+if (restart.abortsTransactions()) { OpenTransactions.abort(replica.log(), leaderEpoch); }
+restart.onRestarted().run(); }
 
   /// Carries out the decision on one [CutPoint]. The guard is free while records are saved, so the
   /// decision is made again afterwards.

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.fail;
 import io.millrace.log.FlushTicket;
 import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.history.Decision;
 import io.millrace.log.history.Receipt;
 import io.millrace.log.history.TruncationDriver;
@@ -106,9 +108,9 @@ class PartitionPolicyTest {
     assertThat(partition.<Integer>inspect(GuardedReplica::delayedEpoch)).isEqualTo(2);
     apply(PartitionPolicy.DEFAULT);
 
-    partition
-        .rewrites()
-        .lead(2, _ -> new LogRewrites.Rewrite(0, _ -> partition.transitions().stopServing()));
+    var prefix = new LogPrefix(0, 0, EpochFile.content(new LeaderEpochs(), 0), new byte[0]);
+    var restart = new LogRewrites.Restart(prefix, false, partition.transitions()::stopServing);
+    partition.rewrites().lead(2, _ -> restart);
 
     assertThat(partition.isLeader()).isFalse();
     assertThat(partition.<Boolean>inspect(GuardedReplica::isUsable)).isTrue();

@@ -1,7 +1,6 @@
 package io.millrace.tiering.host;
 
 import io.millrace.log.LogView;
-import io.millrace.log.OpenTransactions;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.partition.LogRewrites;
 import io.millrace.replication.partition.Partition;
@@ -83,7 +82,7 @@ public record PartitionTier(Partition partition) {
     partition.rewrites().lead(leaderEpoch, replica -> planPrefix(replica, stored));
   }
 
-  private static LogRewrites.@Nullable Rewrite planPrefix(
+  private static LogRewrites.@Nullable Restart planPrefix(
       GuardedReplica replica, @Nullable LogPrefix stored) {
     State state = State.of(replica);
     int leaderEpoch = replica.leaderEpoch();
@@ -96,16 +95,8 @@ public record PartitionTier(Partition partition) {
       state.checkedEpoch = leaderEpoch;
       return null;
     }
-    return new LogRewrites.Rewrite(
-        prefix.endOffset(),
-        log -> {
-          log.removal().restartAfter(prefix);
-          if (!mirror) {
-            // Their markers were lost with the disks.
-            OpenTransactions.abort(log, leaderEpoch);
-          }
-          state.checkedEpoch = leaderEpoch;
-        });
+    // The markers of open transactions were lost with the disks. A mirror copies them again.
+    return new LogRewrites.Restart(prefix, !mirror, () -> state.checkedEpoch = leaderEpoch);
   }
 
   /// Has the offsets just before the local start copied from another replica. Blocks.

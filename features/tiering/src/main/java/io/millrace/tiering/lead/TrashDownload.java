@@ -45,7 +45,7 @@ public final class TrashDownload {
     this.reign = reign;
     this.host = reign.host();
     this.lane = host.uploads().of(hosted.directory());
-    this.trash = LogTrash.of(hosted.log());
+    this.trash = LogTrash.of(hosted.trashable());
     this.target = trash.newImport(id);
     this.remaining = new ArrayDeque<>(segments);
     this.then = then;

@@ -189,7 +189,7 @@ final class LocalTrash {
     for (int index = 0; live != null && index < live.partitions().size(); index++) {
       if (hosted(new TopicIdPartition(live.id(), index, live.name()))
           instanceof Partition partition) {
-        partition.guarded(log ->
+        partition.guardedForTrash(log ->
             copies.add(
                 new LogCopy(
                     broker.nodeId(),
@@ -202,7 +202,8 @@ final class LocalTrash {
                     0,
                     0,
                     TopicPolicy.Definition.UNKNOWN,
-                    LogExtent.of(log, log.logStartOffset(), log.logStartOffset()),
+                    LogExtent.of(
+                        log.view(), log.view().logStartOffset(), log.view().logStartOffset()),
                     0,
                     partition.isInSync(),
                     false,
@@ -220,11 +221,11 @@ final class LocalTrash {
     LogExtent[] extent = {item.note().extent()};
     boolean[] inSync = {item.note().inSync()};
     if (hosted(item.note().partition()) instanceof Partition partition) {
-      partition.guarded(log -> {
+      partition.guardedForTrash(log -> {
         if (LogTrash.of(log).continuation(item) instanceof LogExtent whole) {
           extent[0] = whole;
           inSync[0] = partition.isInSync();
-          folders.add(log.dir());
+          folders.add(log.view().dir());
         }
       });
     }

@@ -7,13 +7,42 @@ import io.millrace.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The view of a log that the trash uses: segment boundaries, ages and hard links. Used under the
-/// log's guard.
-public final class SegmentLinks {
-  private final StoredLog log;
+/// A log as the trash sees it: segment boundaries, ages and hard links. Nothing here adds or
+/// removes a record. Used under the log's guard.
+public final class Trashable {
+  @FunctionalInterface
+  public interface Step {
+    void run(Trashable log) throws IOException;
+  }
 
-  SegmentLinks(StoredLog log) {
+  private final StoredLog log;
+  private final PartitionLog owner;
+
+  Trashable(StoredLog log, PartitionLog owner) {
     this.log = log;
+    this.owner = owner;
+  }
+
+  public LogView view() {
+    return owner;
+  }
+
+  public RemovalListener listener() {
+    return owner.removal().listener();
+  }
+
+  public void listen(RemovalListener listener) {
+    owner.removal().listen(listener);
+  }
+
+  /// See [Compactable#compactedBelow].
+  public long compactedBelow() {
+    return owner.compactable().compactedBelow();
+  }
+
+  /// Rolls the active segment, so that no append changes a linked file.
+  public void seal() throws IOException {
+    owner.roll();
   }
 
   public boolean isBoundary(long offset) {
