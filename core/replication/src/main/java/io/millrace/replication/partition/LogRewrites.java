@@ -1,8 +1,7 @@
 package io.millrace.replication.partition;
 
-import io.millrace.log.OpenTransactions;
-import io.millrace.log.tier.LogPrefix;
 import io.millrace.directories.LogDirectories;
+import io.millrace.log.OpenTransactions;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.DamagedBatchException;
 import io.millrace.log.history.Comparison;
@@ -14,7 +13,7 @@ import io.millrace.log.history.Receipt;
 import io.millrace.log.history.Role;
 import io.millrace.log.history.TruncationDriver;
 import io.millrace.log.history.TruncationDriver.Saved;
-import io.millrace.log.hosted.LogOwner;
+import io.millrace.log.tier.LogPrefix;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.policy.GuardedReplica;
 import io.millrace.replication.state.LeaderState;
@@ -34,9 +33,9 @@ public final class LogRewrites {
   private static final Logger LOG = LoggerFactory.getLogger(LogRewrites.class);
 
   /// Empties the log, so that it continues after records in remote storage.
-///
-/// @param onRestarted runs without the guard, before the replica leads
-public record Restart(LogPrefix prefix, boolean abortsTransactions, Runnable onRestarted) {}
+  ///
+  /// @param onRestarted runs without the guard, before the replica leads
+  public record Restart(LogPrefix prefix, boolean abortsTransactions, Runnable onRestarted) {}
 
   private final Guard guard;
   private final Replica replica;
@@ -102,12 +101,16 @@ public record Restart(LogPrefix prefix, boolean abortsTransactions, Runnable onR
           }
           return Optional.ofNullable(restart);
         });
-    planned.ifPresent(it -> rewrite(it.prefix().endOffset(), () -> restart(it, leaderEpoch))); }
+    planned.ifPresent(it -> rewrite(it.prefix().endOffset(), () -> restart(it, leaderEpoch)));
+  }
 
-private void restart(Restart restart, int leaderEpoch) throws IOException {
-replica.log().removal().restartAfter(restart.prefix());
-if (restart.abortsTransactions()) { OpenTransactions.abort(replica.log(), leaderEpoch); }
-restart.onRestarted().run(); }
+  private void restart(Restart restart, int leaderEpoch) throws IOException {
+    replica.log().removal().restartAfter(restart.prefix());
+    if (restart.abortsTransactions()) {
+      OpenTransactions.abort(replica.log(), leaderEpoch);
+    }
+    restart.onRestarted().run();
+  }
 
   /// Carries out the decision on one [CutPoint]. The guard is free while records are saved, so the
   /// decision is made again afterwards.
@@ -167,7 +170,9 @@ restart.onRestarted().run(); }
       long claimed = point.target(replica.log());
       target = receipt == null ? claimed : receipt.decision().offset();
       committedBelow =
-          Math.min(replica.highWatermark(), replica.history().discardedFrom(replica.view()));
+          Math.min(
+              replica.highWatermark(),
+              ReplicaFacts.of(replica, Facts.Corruption.NONE).discardedFrom());
       logCut(point, target);
       if (replica.role() instanceof MirrorLeader leader) {
         leader.resign(target, claimed);

@@ -138,11 +138,8 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).
   private Errors compareEpochs(ReadRequest request, ReadResult result) {
     EpochEnd end = replica.endOfEpoch(request.lastFetchedEpoch);
-    if (request.replicaId < 0) {
-      end = replica.history().endForConsumer(replica.view(), end, request.fetchOffset);
-    } else {
-      end = replica.history().endForFollower(replica.view(), end);
-    }
+    boolean follower = request.replicaId >= 0;
+    end = replica.history().endForFetch(replica.view(), end, follower, request.fetchOffset);
     if (!end.isDefined() || request.fetchOffset < replica.offsets().start()) {
       return request.fetchOffset < replica.offsets().start()
           ? Errors.OFFSET_OUT_OF_RANGE

@@ -374,9 +374,7 @@ final class Replica {
   }
 
   EpochEnd endOfEpoch(int epoch) {
-    return history().copiesUpstream()
-        ? log.epochs().mirroredEndOffsetFor(epoch, offsets.end())
-        : log.epochs().endOffsetFor(epoch, offsets.end());
+    return history().endOfEpoch(log.epochs(), epoch, offsets.end());
   }
 
   Errors leaderError() {

@@ -2,7 +2,6 @@ package io.millrace.replication.partition;
 
 import io.millrace.log.history.Facts;
 import io.millrace.log.history.Facts.Election;
-import io.millrace.replication.policy.HistoryRules;
 
 /// Collects the [Facts] about a replica's log. Under the partition's guard.
 final class ReplicaFacts {
@@ -10,22 +9,21 @@ final class ReplicaFacts {
   private ReplicaFacts() {}
 
   static Facts of(Replica replica, Facts.Corruption corruption) {
-    HistoryRules rules = replica.history();
-    return new Facts(
-        replica.log().localStartOffset(),
-        replica.log().logEndOffset(),
-        replica.highWatermark(),
-        election(replica),
-        rules.discardedFrom(replica.view()),
-        corruption,
-        rules.isShared(),
-        false);
+    var local =
+        new Facts(
+            replica.log().localStartOffset(),
+            replica.log().logEndOffset(),
+            replica.highWatermark(),
+            election(replica),
+            Long.MAX_VALUE,
+            corruption,
+            false,
+            false);
+    return replica.history().amend(replica.view(), local);
   }
 
   private static Election election(Replica replica) {
-    if (replica.history().followsUpstreamTruncations(replica.view())) {
-      return Election.POSSIBLY_UNCLEAN;
-    }
+
     if (Math.max(replica.roles().uncleanEpoch(), replica.host().uncleanEpoch(replica.id()))
         > replica.log().latestEpoch()) {
       return Election.UNCLEAN;

@@ -1,6 +1,8 @@
 package io.millrace.replication.policy;
 
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.epoch.EpochsView;
+import io.millrace.log.history.Facts;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import java.nio.ByteBuffer;
@@ -45,14 +47,20 @@ public interface HistoryRules {
     return Long.MAX_VALUE;
   }
 
-  /// The end of an epoch as it is reported to a consumer.
-  default EpochEnd endForConsumer(GuardedReplica replica, EpochEnd end, long fetchOffset) {
+  /// The end of a leader epoch in this log.
+  default EpochEnd endOfEpoch(EpochsView epochs, int epoch, long logEndOffset) {
+    return epochs.endOffsetFor(epoch, logEndOffset);
+  }
+
+  /// The end of an epoch as it is reported to a follower or a consumer.
+  default EpochEnd endForFetch(
+      GuardedReplica replica, EpochEnd end, boolean follower, long fetchOffset) {
     return end;
   }
 
-  /// The end of an epoch as it is reported to a follower.
-  default EpochEnd endForFollower(GuardedReplica replica, EpochEnd end) {
-    return end;
+  /// Adds the other cluster's failovers and truncations to the facts that decide a truncation.
+  default Facts amend(GuardedReplica replica, Facts local) {
+    return local;
   }
 
   /// Whether a follower must restart at its leader's log start, although their epochs agree.
@@ -64,16 +72,6 @@ public interface HistoryRules {
   /// May lower the offset to which the log is truncated.
   default long truncationTarget(GuardedReplica replica, CutPoint point, long target) {
     return target;
-  }
-
-  /// Whether a truncation in another cluster can explain that the leader lacks committed records.
-  default boolean followsUpstreamTruncations(GuardedReplica replica) {
-    return false;
-  }
-
-  /// The offset from which committed records are being removed on purpose; the maximum if none are.
-  default long discardedFrom(GuardedReplica replica) {
-    return Long.MAX_VALUE;
   }
 
   /// Whether the leader's own truncation to `target` invalidates all remote segments.

@@ -2,6 +2,8 @@ package io.millrace.linking.partition;
 
 import io.millrace.log.LogView;
 import io.millrace.log.epoch.EpochEnd;
+import io.millrace.log.epoch.EpochsView;
+import io.millrace.log.history.Facts;
 import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
@@ -46,15 +48,20 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
   }
 
   @Override
-  public EpochEnd endForConsumer(GuardedReplica replica, EpochEnd end, long fetchOffset) {
-    return limits.isPromoted(replica)
-        ? new SwitchOffset(replica, limits).limit(end, fetchOffset)
-        : end;
+  public EpochEnd endOfEpoch(EpochsView epochs, int epoch, long logEndOffset) {
+    return limits.isMirror()
+        ? epochs.mirroredEndOffsetFor(epoch, logEndOffset)
+        : epochs.endOffsetFor(epoch, logEndOffset);
   }
 
   @Override
-  public EpochEnd endForFollower(GuardedReplica replica, EpochEnd end) {
-    return limits.isPromoted(replica) ? new SwitchOffset(replica, limits).limitDeleted(end) : end;
+  public EpochEnd endForFetch(
+      GuardedReplica replica, EpochEnd end, boolean follower, long fetchOffset) {
+    if (!limits.isPromoted(replica)) {
+      return end;
+    }
+    var switchOffset = new SwitchOffset(replica, limits);
+    return follower ? switchOffset.limitDeleted(end) : switchOffset.limit(end, fetchOffset);
   }
 
   /// The leader of a mirror may have copied its source again without this replica. Leader epochs do
@@ -112,15 +119,19 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
     return losesValues || hasLateEpochs ? Math.min(target, log.logStartOffset()) : target;
   }
 
-  @Override
-  public boolean followsUpstreamTruncations(GuardedReplica replica) {
-    return limits.isMirror() || mayHaveMissedHealing(replica);
-  }
-
   /// A failover truncates the mirror at the cut that it has chosen.
   @Override
-  public long discardedFrom(GuardedReplica replica) {
-    return limits.cutIsFinal() ? stableLimit(replica) : Long.MAX_VALUE;
+  public Facts amend(GuardedReplica replica, Facts local) {
+    boolean followsUpstream = limits.isMirror() || mayHaveMissedHealing(replica);
+    return new Facts(
+        local.startOffset(),
+        local.endOffset(),
+        local.highWatermark(),
+        followsUpstream ? Facts.Election.POSSIBLY_UNCLEAN : local.election(),
+        limits.cutIsFinal() ? stableLimit(replica) : Long.MAX_VALUE,
+        local.corruption(),
+        isShared(),
+        local.acceptsUnreadable());
   }
 
   /// A compacted mirror that loses all its records is copied again.
