@@ -217,6 +217,7 @@ class RightsTableTest {
             """
                 .formatted(row[1], row[2], row[3], row[4]));
       }
+      awaitText(audit, "\"client\":\"console-1\",\"request\":\"DeleteRecords\"");
 
       request.put("topic", "open").put("name", "open");
       request.put("key", "change.consent.required").put("value", "true");

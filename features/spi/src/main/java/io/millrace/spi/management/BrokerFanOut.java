@@ -40,6 +40,7 @@ public final class BrokerFanOut implements AutoCloseable {
 
   private final int nodeId;
   private final Supplier<MetadataImage> image;
+  private final Peers peers;
   private final EventLoop loop;
   private final BrokerClient client;
   private final int timeoutMs;
@@ -47,11 +48,31 @@ public final class BrokerFanOut implements AutoCloseable {
   /// @param loop decodes responses and completes the results
   public BrokerFanOut(
       int nodeId, Supplier<MetadataImage> image, Peers peers, EventLoop loop, int timeoutMs) {
+    this(nodeId, "management-" + nodeId, image, peers, loop, timeoutMs);
+  }
+
+  private BrokerFanOut(
+      int nodeId,
+      String clientId,
+      Supplier<MetadataImage> image,
+      Peers peers,
+      EventLoop loop,
+      int timeoutMs) {
     this.nodeId = nodeId;
+    this.peers = peers;
     this.image = image;
     this.loop = loop;
-    this.client = new BrokerClient(peers, "management-" + nodeId, image, loop, timeoutMs);
+    this.client = new BrokerClient(peers, clientId, image, loop, timeoutMs);
     this.timeoutMs = timeoutMs;
+  }
+
+  /// An instance with its own connections, which the caller closes.
+  public BrokerFanOut withClientId(String clientId) {
+    return new BrokerFanOut(nodeId, clientId, image, peers, loop, timeoutMs);
+  }
+
+  public int nodeId() {
+    return nodeId;
   }
 
   public BrokerClient client() {

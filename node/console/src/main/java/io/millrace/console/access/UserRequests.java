@@ -30,28 +30,30 @@ public final class UserRequests {
   /// @throws CallFailure with the first error in the response
   public void send(Visitor visitor, ApiMessage request) throws CallFailure, InterruptedException {
     Caller caller = NodeRights.caller(visitor, ApiKeys.forId(request.apiKey()));
-    await(node.ask(caller, request).thenApply(KafkaResponses::requireSuccess));
+    await(node.ask(caller, request).thenApply(KafkaResponses::requireSuccess), false);
   }
 
   /// Waits for a change, and translates its error.
-  public static void await(Future<?> change) throws CallFailure, InterruptedException {
+  ///
+/// @param sentAsNode whether it goes to a broker, instead of the controller
+public static void await(Future<?> change, boolean sentAsNode) throws CallFailure, InterruptedException {
     try {
       change.get(TIMEOUT_S, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       ApiError error = ApiError.fromThrowable(e);
       String message = e.getCause() instanceof ApiException cause ? cause.getMessage() : null;
-      throw failure(error.error(), message == null ? error.messageWithFallback() : message);
+      throw failure(error.error(), message == null ? error.messageWithFallback() : message, sentAsNode);
     } catch (TimeoutException _) {
       throw new CallFailure(504, "The request timed out. The change may still take effect");
     }
   }
 
-  private static CallFailure failure(Errors error, String message) {
+  private static CallFailure failure(Errors error, String message, boolean sentAsNode) {
     return switch (error) {
       case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
           new CallFailure(403, message);
       case UNKNOWN_TOPIC_OR_PARTITION -> CallFailure.notFound("This topic");
-      case REQUEST_TIMED_OUT, NETWORK_EXCEPTION -> new CallFailure(504, message);
+      case REQUEST_TIMED_OUT, NETWORK_EXCEPTION -> new CallFailure(sentAsNode ? 504 : 409, message);
       default -> new CallFailure(409, message);
     };
   }

@@ -58,7 +58,7 @@ record ReviewedChanges(NodeView node) {
       throws CallFailure, InterruptedException {
     OperationContext context = context(visitor, api);
     CompletableFuture<?> result = node.changes().applyReviewed(context, change, accept);
-    if (node.changes().sender().sendsAsNode(change)) {
+    if (sendsAsNode(change)) {
       Caller user = ChangeSender.accepting(context.caller(), accept);
       ConfigResource resource = change.resource();
       result =
@@ -68,16 +68,20 @@ record ReviewedChanges(NodeView node) {
             node.audit().ifPresent(log -> log.changed(user, event));
           });
     }
-    UserRequests.await(result);
+    UserRequests.await(result, sendsAsNode(change));
   }
 
   void validate(Visitor visitor, Change.Configure change, List<String> accept)
       throws CallFailure, InterruptedException {
     OperationContext context = context(visitor, ApiKeys.INCREMENTAL_ALTER_CONFIGS);
-    UserRequests.await(node.changes().validate(context, change, accept));
+    UserRequests.await(node.changes().validate(context, change, accept), sendsAsNode(change));
   }
 
   private OperationContext context(Visitor visitor, ApiKeys api) {
     return new OperationContext(NodeRights.caller(visitor, api), node.rights(), Set.of());
+  }
+
+  private boolean sendsAsNode(Change change) {
+    return node.changes().sender().sendsAsNode(change);
   }
 }

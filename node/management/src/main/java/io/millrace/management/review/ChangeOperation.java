@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -101,25 +101,35 @@ public record ChangeOperation(Reviewer reviewer, ChangeSender sender)
     return send(
         context,
         change,
-        () -> sender.send(context.caller(), accept, change, reviewer.images().get()));
+        accept,
+        via -> via.send(context.caller(), accept, change, reviewer.images().get()));
   }
 
   /// The dry run of [#applyReviewed].
   public CompletableFuture<?> validate(
       OperationContext context, Change.Configure change, List<String> accept) {
-    return send(context, change, () -> sender.validate(context.caller(), accept, change));
+    return send(context, change, accept, via -> via.validate(context.caller(), accept, change));
   }
 
   private CompletableFuture<?> send(
-      OperationContext context, Change change, Supplier<CompletableFuture<?>> request) {
+      OperationContext context,
+      Change change,
+      List<String> accept,
+      Function<ChangeSender, CompletableFuture<?>> request) {
     if (!sender.sendsAsNode(change)) {
-      return request.get();
+      return request.apply(sender);
     }
     new ChangeAccess(context).requireApply(change);
-    return sender
-        .brokers()
+    // The receiving broker's audit log names the console and the consent.
+    var brokers =
+        sender
+            .brokers()
+            .withClientId(ClientConsent.accepting("console-" + sender.brokers().nodeId(), accept));
+    var console = new ChangeSender(sender.local(), brokers);
+    return brokers
         .client()
-        .retry(CONSOLE_RETRY_MS, () -> request.get().thenApply(_ -> change));
+        .retry(CONSOLE_RETRY_MS, () -> request.apply(console).thenApply(_ -> change))
+        .whenComplete((_, _) -> brokers.close());
   }
 
   /// Omits the values of broker settings, which may be secrets.
