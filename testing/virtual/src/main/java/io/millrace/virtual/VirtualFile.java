@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A handle to a file of a [VirtualDisk]. Dies with the incarnation that opened it.
 final class VirtualFile implements DiskFile {
 
-  private final VirtualDisk disk;
+  private final DiskIo disk;
   private final FileContent content;
   private final boolean writable;
   private final int mount;
@@ -24,7 +24,7 @@ final class VirtualFile implements DiskFile {
   /// Null until the first reader at the file's end, as in a real file.
   private @Nullable TailCache tail;
 
-  VirtualFile(VirtualDisk disk, FileContent content, Path path, boolean writable, int mount) {
+  VirtualFile(DiskIo disk, FileContent content, Path path, boolean writable, int mount) {
     this.disk = disk;
     this.content = content;
     this.path = path;
