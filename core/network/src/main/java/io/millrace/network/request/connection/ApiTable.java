@@ -93,7 +93,7 @@ public final class ApiTable {
 
     /// Serves `api` in all its stable versions.
     @SuppressWarnings("unchecked")
-    public Builder serve(ApiKeys api, ApiHandler<? extends ApiMessage> handler) {
+    public <Q extends ApiMessage> Builder serve(ApiKeys api, ApiHandler<Q> handler) {
       return put(
           new Row(
               api,

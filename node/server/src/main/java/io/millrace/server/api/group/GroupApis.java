@@ -1,6 +1,5 @@
 package io.millrace.server.api.group;
 
-import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
@@ -10,11 +9,6 @@ import io.millrace.server.api.TopicCreation;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -43,42 +37,34 @@ public final class GroupApis {
         new StreamsTopics(forwarder, clock, config.getInt(ServerConfigs.REQUEST_TIMEOUT_MS_CONFIG));
     int streamsHeartbeatMs =
         config.getInt(GroupCoordinatorConfig.STREAMS_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG);
+    var classic = new ClassicGroupHandlers(groups);
+    var consumers = new ConsumerGroupHandlers(groups);
+    var streams = new StreamsDescriptionHandlers(groups);
+    var admin = new GroupAdminHandlers(groups);
     apis.serve(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(groups, creation, transactions))
-        .serve(ApiKeys.JOIN_GROUP, new JoinGroupHandler(groups))
-        .serve(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups))
-        .serve(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups))
-        .serve(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups))
+        .serve(ApiKeys.JOIN_GROUP, classic::join)
+        .serve(ApiKeys.SYNC_GROUP, classic::sync)
+        .serve(ApiKeys.HEARTBEAT, classic::heartbeat)
+        .serve(ApiKeys.LEAVE_GROUP, classic::leave)
         .serve(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups))
         .serve(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups))
         .serve(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups))
-        .serve(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
-        .serve(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
-        .serve(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups))
-        .serve(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatHandler(groups))
-        .serve(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(groups))
+        .serve(ApiKeys.LIST_GROUPS, admin::list)
+        .serve(ApiKeys.DESCRIBE_GROUPS, classic::describe)
+        .serve(ApiKeys.DELETE_GROUPS, admin::delete)
+        .serve(ApiKeys.CONSUMER_GROUP_HEARTBEAT, consumers::heartbeat)
+        .serve(ApiKeys.CONSUMER_GROUP_DESCRIBE, consumers::describe)
         .serve(
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             new StreamsGroupHeartbeatHandler(groups, streamsTopics, streamsHeartbeatMs))
-        .serve(ApiKeys.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeHandler(groups))
-        .serve(
-            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
-            new StreamsTopologyDescriptionHandler(groups));
+        .serve(ApiKeys.STREAMS_GROUP_DESCRIBE, streams::describe)
+        .serve(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, streams::update);
     ShareGroupHandlers shares = new ShareGroupHandlers(groups, creation);
     ShareOffsetHandlers offsets = new ShareOffsetHandlers(groups, shares);
-    apis.serve(
-            ApiKeys.SHARE_GROUP_HEARTBEAT,
-            (ApiHandler<ShareGroupHeartbeatRequestData>) shares::heartbeat)
-        .serve(
-            ApiKeys.SHARE_GROUP_DESCRIBE,
-            (ApiHandler<ShareGroupDescribeRequestData>) shares::describe)
-        .serve(
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-            (ApiHandler<DescribeShareGroupOffsetsRequestData>) offsets::describe)
-        .serve(
-            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-            (ApiHandler<AlterShareGroupOffsetsRequestData>) offsets::alter)
-        .serve(
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-            (ApiHandler<DeleteShareGroupOffsetsRequestData>) offsets::delete);
+    apis.serve(ApiKeys.SHARE_GROUP_HEARTBEAT, shares::heartbeat)
+        .serve(ApiKeys.SHARE_GROUP_DESCRIBE, shares::describe)
+        .serve(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, offsets::describe)
+        .serve(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, offsets::alter)
+        .serve(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, offsets::delete);
   }
 }

@@ -6,13 +6,18 @@ import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
 import io.millrace.server.api.ClusterView;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -46,20 +51,24 @@ record Groups(
     return new Groups(coordinator, cluster, authorization, protocols);
   }
 
-  /// Whether consumer groups (KIP-848) are on: by the configuration and by the cluster's
+  /// Fails unless consumer groups (KIP-848) are on: by the configuration and by the cluster's
   /// `group.version`.
-  boolean servesConsumerGroups() {
-    return protocols.contains(GroupType.CONSUMER)
-        && GroupVersion.fromFeatureLevel(featureLevel(GroupVersion.FEATURE_NAME))
-            .isConsumerRebalanceProtocolSupported();
+  void requireConsumerGroups() {
+    if (!protocols.contains(GroupType.CONSUMER)
+        || !GroupVersion.fromFeatureLevel(featureLevel(GroupVersion.FEATURE_NAME))
+            .isConsumerRebalanceProtocolSupported()) {
+      throw Errors.UNSUPPORTED_VERSION.exception();
+    }
   }
 
-  /// Whether streams groups (KIP-1071) are on: by the configuration and by the cluster's
+  /// Fails unless streams groups (KIP-1071) are on: by the configuration and by the cluster's
   /// `streams.version`.
-  boolean servesStreamsGroups() {
-    return protocols.contains(GroupType.STREAMS)
-        && StreamsVersion.fromFeatureLevel(featureLevel(StreamsVersion.FEATURE_NAME))
-            .streamsGroupSupported();
+  void requireStreamsGroups() {
+    if (!protocols.contains(GroupType.STREAMS)
+        || !StreamsVersion.fromFeatureLevel(featureLevel(StreamsVersion.FEATURE_NAME))
+            .streamsGroupSupported()) {
+      throw Errors.UNSUPPORTED_VERSION.exception();
+    }
   }
 
   private short featureLevel(String feature) {
@@ -72,6 +81,40 @@ record Groups(
 
   boolean allows(Request request, AclOperation operation, String group, Refusal refusal) {
     return authorization.allows(request.caller(), operation, ResourceType.GROUP, group, refusal);
+  }
+
+  void require(Request request, AclOperation operation, String group) {
+    if (!allows(request, operation, group)) {
+      throw GroupAuthorizationException.forGroupId(group);
+    }
+  }
+
+  /// The distinct groups on which the operation is allowed. The others go to `onDenied`.
+  List<String> allowed(
+      Request request, AclOperation operation, List<String> ids, Consumer<String> onDenied) {
+    List<String> allowed = new ArrayList<>();
+    for (String group : new LinkedHashSet<>(ids)) {
+      if (allows(request, operation, group)) {
+        allowed.add(group);
+      } else {
+        onDenied.accept(group);
+      }
+    }
+    return allowed;
+  }
+
+  int operations(Request request, String group) {
+    return authorization.operations(request.caller(), ResourceType.GROUP, group);
+  }
+
+  boolean allowsTopic(Request request, AclOperation operation, String topic) {
+    return authorization.allows(request.caller(), operation, ResourceType.TOPIC, topic);
+  }
+
+  boolean mayDescribe(Request request, Set<String> topics) {
+    return authorization
+        .filter(request.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, topics)
+        .containsAll(topics);
   }
 
   /// The error for a heartbeat of the consumer or streams protocol.

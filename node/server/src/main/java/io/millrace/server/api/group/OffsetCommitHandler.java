@@ -30,9 +30,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
 
   @Override
   public void handle(Request request, OffsetCommitRequestData body, Responder out) {
-    if (!groups.allows(request, AclOperation.READ, body.groupId())) {
-      throw GroupAuthorizationException.forGroupId(body.groupId());
-    }
+    groups.require(request, AclOperation.READ, body.groupId());
     boolean byId = OffsetCommitResponse.useTopicIds(request.version());
     OffsetCommitResponse.Builder answers = OffsetCommitResponse.newBuilder(byId);
     MetadataImage image = groups.cluster().image();
@@ -79,9 +77,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     }
     String name = known == null ? topic.name() : known.name();
     topic.setName(name).setTopicId(known == null ? Uuid.ZERO_UUID : known.id());
-    if (!groups
-        .authorization()
-        .allows(request.caller(), AclOperation.READ, ResourceType.TOPIC, name)) {
+    if (!groups.allowsTopic(request, AclOperation.READ, name)) {
       refuse(answers, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
       return null;
     }

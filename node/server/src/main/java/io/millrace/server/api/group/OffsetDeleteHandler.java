@@ -27,17 +27,13 @@ public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequest
 
   @Override
   public void handle(Request request, OffsetDeleteRequestData body, Responder out) {
-    if (!groups.allows(request, AclOperation.DELETE, body.groupId())) {
-      throw GroupAuthorizationException.forGroupId(body.groupId());
-    }
+    groups.require(request, AclOperation.DELETE, body.groupId());
     OffsetDeleteResponse.Builder answers = new OffsetDeleteResponse.Builder();
     OffsetDeleteRequestTopicCollection accepted = new OffsetDeleteRequestTopicCollection();
     MetadataImage image = groups.cluster().image();
     for (OffsetDeleteRequestTopic topic : body.topics()) {
       @Nullable TopicImage known = image.topics().getTopic(topic.name());
-      if (!groups
-          .authorization()
-          .allows(request.caller(), AclOperation.READ, ResourceType.TOPIC, topic.name())) {
+      if (!groups.allowsTopic(request, AclOperation.READ, topic.name())) {
         refuse(answers, topic, Errors.TOPIC_AUTHORIZATION_FAILED);
       } else if (known == null) {
         refuse(answers, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -185,9 +185,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
   }
 
   private boolean mayDescribe(Request request, String topic) {
-    return groups
-        .authorization()
-        .allows(request.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    return groups.allowsTopic(request, AclOperation.DESCRIBE, topic);
   }
 
   private static OffsetFetchResponseTopics refusal(OffsetFetchRequestTopics topic, Errors error) {

@@ -3,12 +3,9 @@ package io.millrace.server.api.group;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.server.api.TopicCreation;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
@@ -16,7 +13,6 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// ShareGroupHeartbeat and ShareGroupDescribe (KIP-932).
 record ShareGroupHandlers(Groups groups, TopicCreation creation) {
@@ -41,14 +37,12 @@ record ShareGroupHandlers(Groups groups, TopicCreation creation) {
   void describe(Request request, ShareGroupDescribeRequestData body, Responder out) {
     groups.cluster().requireShareGroups();
     var response = new ShareGroupDescribeResponseData();
-    List<String> allowed = new ArrayList<>();
-    for (String group : new LinkedHashSet<>(body.groupIds())) {
-      if (groups.allows(request, AclOperation.DESCRIBE, group)) {
-        allowed.add(group);
-      } else {
-        response.groups().add(refused(group, Errors.GROUP_AUTHORIZATION_FAILED));
-      }
-    }
+    List<String> allowed =
+        groups.allowed(
+            request,
+            AclOperation.DESCRIBE,
+            body.groupIds(),
+            group -> response.groups().add(refused(group, Errors.GROUP_AUTHORIZATION_FAILED)));
     Groups.answer(
         groups.coordinator().shareGroupDescribe(request.context(), allowed),
         out,
@@ -68,8 +62,7 @@ record ShareGroupHandlers(Groups groups, TopicCreation creation) {
       return refused(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
     }
     if (operations && group.errorCode() == Errors.NONE.code()) {
-      group.setAuthorizedOperations(
-          groups.authorization().operations(request.caller(), ResourceType.GROUP, group.groupId()));
+      group.setAuthorizedOperations(groups.operations(request, group.groupId()));
     }
     return group;
   }
@@ -82,18 +75,14 @@ record ShareGroupHandlers(Groups groups, TopicCreation creation) {
   }
 
   private boolean mayDescribe(Request request, Stream<String> topics) {
-    return topics.distinct().allMatch(topic -> allowsTopic(request, AclOperation.DESCRIBE, topic));
-  }
-
-  boolean allowsTopic(Request request, AclOperation operation, String topic) {
-    return groups.authorization().allows(request.caller(), operation, ResourceType.TOPIC, topic);
+    return topics
+        .distinct()
+        .allMatch(topic -> groups.allowsTopic(request, AclOperation.DESCRIBE, topic));
   }
 
   void admit(Request request, AclOperation operation, String group) {
     groups.cluster().requireShareGroups();
-    if (!groups.allows(request, operation, group)) {
-      throw GroupAuthorizationException.forGroupId(group);
-    }
+    groups.require(request, operation, group);
   }
 
   /// The group coordinator retries its state requests until the topic exists.

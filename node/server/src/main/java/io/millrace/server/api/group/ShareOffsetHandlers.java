@@ -41,7 +41,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
     for (var group : body.groups()) {
       if (seen.add(group.groupId())) {
         var one =
-            describe(request, group)
+            describeGroup(request, group)
                 .thenApply(ShareLag::clamp)
                 .exceptionally(failure -> failed(group.groupId(), Errors.forException(failure)));
         all = all.thenCombine(one, (_, described) -> response.groups().add(described));
@@ -50,7 +50,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
     Groups.answer(all, out, _ -> response);
   }
 
-  private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
+  private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describeGroup(
       Request request, DescribeShareGroupOffsetsRequestGroup group) {
     if (!groups.allows(request, AclOperation.DESCRIBE, group.groupId())) {
       return CompletableFuture.completedFuture(
@@ -81,7 +81,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
             .setTopics(new ArrayList<>());
     List<DescribeShareGroupOffsetsResponseTopic> refused = new ArrayList<>();
     for (var topic : group.topics()) {
-      if (access.allowsTopic(request, AclOperation.DESCRIBE, topic.topicName())) {
+      if (groups.allowsTopic(request, AclOperation.DESCRIBE, topic.topicName())) {
         allowed.topics().add(topic.setPartitions(topic.partitions().stream().distinct().toList()));
         continue;
       }
@@ -138,7 +138,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
     var allowed = new AlterShareGroupOffsetsRequestData().setGroupId(body.groupId());
     List<AlterShareGroupOffsetsResponseTopic> refused = new ArrayList<>();
     for (var topic : body.topics()) {
-      if (access.allowsTopic(request, AclOperation.READ, topic.topicName())) {
+      if (groups.allowsTopic(request, AclOperation.READ, topic.topicName())) {
         allowed.topics().add(topic.duplicate());
         continue;
       }
@@ -169,7 +169,7 @@ record ShareOffsetHandlers(Groups groups, ShareGroupHandlers access) {
     var allowed = new DeleteShareGroupOffsetsRequestData().setGroupId(body.groupId());
     List<DeleteShareGroupOffsetsResponseTopic> refused = new ArrayList<>();
     for (var topic : body.topics()) {
-      if (access.allowsTopic(request, AclOperation.READ, topic.topicName())) {
+      if (groups.allowsTopic(request, AclOperation.READ, topic.topicName())) {
         allowed.topics().add(topic);
       } else {
         refused.add(

@@ -46,12 +46,8 @@ public final class StreamsGroupHeartbeatHandler
 
   @Override
   public void handle(Request request, StreamsGroupHeartbeatRequestData body, Responder out) {
-    if (!groups.servesStreamsGroups()) {
-      throw Errors.UNSUPPORTED_VERSION.exception();
-    }
-    if (!groups.allows(request, AclOperation.READ, body.groupId())) {
-      throw GroupAuthorizationException.forGroupId(body.groupId());
-    }
+    groups.requireStreamsGroups();
+    groups.require(request, AclOperation.READ, body.groupId());
     StreamsGroupHeartbeatResponseData refusal = checkTopology(request, body);
     if (refusal != null) {
       out.respond(refusal);
@@ -101,11 +97,7 @@ public final class StreamsGroupHeartbeatHandler
     if (!invalid.isEmpty()) {
       return invalid("Topic names " + String.join(",", invalid) + " are not valid topic names.");
     }
-    if (groups
-            .authorization()
-            .filter(request.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, named)
-            .size()
-        < named.size()) {
+    if (!groups.mayDescribe(request, named)) {
       return new StreamsGroupHeartbeatResponseData()
           .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }

@@ -1,6 +1,5 @@
 package io.millrace.server.api.group;
 
-import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import java.util.ArrayList;
@@ -13,36 +12,27 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
-/// StreamsGroupDescribe (KIP-1071): streams groups with topology, members and tasks. A group whose
-/// topology names topics which the caller may not see is not shown.
-public final class StreamsGroupDescribeHandler
-    implements ApiHandler<StreamsGroupDescribeRequestData> {
-  private final Groups groups;
+/// Reads and updates the descriptions of streams groups.
+record StreamsDescriptionHandlers(Groups groups) {
 
-  StreamsGroupDescribeHandler(Groups groups) {
-    this.groups = groups;
-  }
-
-  @Override
-  public void handle(Request request, StreamsGroupDescribeRequestData body, Responder out) {
-    if (!groups.servesStreamsGroups()) {
-      throw Errors.UNSUPPORTED_VERSION.exception();
-    }
+  /// StreamsGroupDescribe (KIP-1071): streams groups with topology, members and tasks. A group
+  /// whose topology names topics which the caller may not see is not shown.
+  void describe(Request request, StreamsGroupDescribeRequestData body, Responder out) {
+    groups.requireStreamsGroups();
     List<DescribedGroup> answers = new ArrayList<>();
-    List<String> allowed = new ArrayList<>();
-    for (String group : new LinkedHashSet<>(body.groupIds())) {
-      if (groups.allows(request, AclOperation.DESCRIBE, group)) {
-        allowed.add(group);
-      } else {
-        answers.add(
-            new DescribedGroup()
-                .setGroupId(group)
-                .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
-      }
-    }
+    List<String> allowed =
+        groups.allowed(
+            request,
+            AclOperation.DESCRIBE,
+            body.groupIds(),
+            group ->
+                answers.add(
+                    new DescribedGroup()
+                        .setGroupId(group)
+                        .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
     Groups.answer(
         groups
             .coordinator()
@@ -66,11 +56,7 @@ public final class StreamsGroupDescribeHandler
         subtopology.stateChangelogTopics().stream().map(TopicInfo::name).forEach(topics::add);
       }
     }
-    if (groups
-            .authorization()
-            .filter(request.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, topics)
-            .size()
-        < topics.size()) {
+    if (!groups.mayDescribe(request, topics)) {
       return new DescribedGroup()
           .setGroupId(group.groupId())
           .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
@@ -79,9 +65,21 @@ public final class StreamsGroupDescribeHandler
           .setTopology(null);
     }
     if (operations && group.errorCode() == Errors.NONE.code()) {
-      group.setAuthorizedOperations(
-          groups.authorization().operations(request.caller(), ResourceType.GROUP, group.groupId()));
+      group.setAuthorizedOperations(groups.operations(request, group.groupId()));
     }
     return group;
+  }
+
+  /// StreamsGroupTopologyDescriptionUpdate: a member of a streams group describes its topology. The
+  /// plugin `group.streams.topology.description.plugin.class` keeps the description; without one
+  /// the coordinator answers UNSUPPORTED_VERSION.
+  void update(
+      Request request, StreamsGroupTopologyDescriptionUpdateRequestData body, Responder out) {
+    groups.requireStreamsGroups();
+    groups.require(request, AclOperation.READ, body.groupId());
+    Groups.answer(
+        groups.coordinator().streamsGroupTopologyDescriptionUpdate(request.context(), body),
+        out,
+        response -> response);
   }
 }
