@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the listener properties, with Kafka's rules (`KafkaConfig.validateValues`), and says what
 /// is wrong with them.
-final class ListenerParser {
+record ListenerParser(KafkaValues values, Roles roles, Problems problems) {
 
   private static final String LISTENERS = SocketServerConfigs.LISTENERS_CONFIG;
   private static final String ADVERTISED = SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG;
@@ -31,16 +31,6 @@ final class ListenerParser {
   private static final String PROTOCOL_MAP =
       SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG;
   private static final String WILDCARD = "0.0.0.0";
-
-  private final KafkaValues values;
-  private final Roles roles;
-  private final Problems problems;
-
-  ListenerParser(KafkaValues values, Roles roles, Problems problems) {
-    this.values = values;
-    this.roles = roles;
-    this.problems = problems;
-  }
 
   /// Null where problems were added.
   @Nullable Listeners parse() {

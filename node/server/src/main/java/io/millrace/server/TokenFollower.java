@@ -16,15 +16,8 @@ import org.apache.kafka.security.DelegationTokenManager;
 /// which they sign in, and the controller, which renews them and removes them when they expire.
 /// Kafka's own follower computes a SCRAM credential for each token, which would hold up the
 /// metadata for seconds where there are thousands.
-final class TokenFollower implements ImageListener {
-
-  private final DelegationTokenManager secrets;
-  private final List<DelegationTokenCache> told;
-
-  TokenFollower(DelegationTokenManager secrets, List<DelegationTokenCache> told) {
-    this.secrets = secrets;
-    this.told = told;
-  }
+record TokenFollower(DelegationTokenManager secrets, List<DelegationTokenCache> told)
+    implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {

@@ -24,16 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests that a part of this process makes for a user. The node's own handlers answer them, so
 /// that the user's rights hold and the audit log names the user, as over a connection.
-final class UserRequests {
-
-  private final World world;
-  private final Supplier<@Nullable ApiTable> apis;
-
-  /// @param apis of clients; null before the node was assembled
-  UserRequests(World world, Supplier<@Nullable ApiTable> apis) {
-    this.world = world;
-    this.apis = apis;
-  }
+///
+/// @param apis of clients; null before the node was assembled
+record UserRequests(World world, Supplier<@Nullable ApiTable> apis) {
 
   /// @param caller the user, and which API it asks for
   CompletableFuture<ApiMessage> ask(Caller caller, ApiMessage body) {

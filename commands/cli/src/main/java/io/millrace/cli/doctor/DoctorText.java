@@ -15,14 +15,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /// An examination for people.
-final class DoctorText {
-  private final Console console;
-  private final boolean everyPartition;
-
-  DoctorText(Console console, boolean everyPartition) {
-    this.console = console;
-    this.everyPartition = everyPartition;
-  }
+record DoctorText(Console console, boolean everyPartition) {
 
   void print(Examination examination) {
     StoredQuorum quorum = examination.quorum();

@@ -19,7 +19,9 @@ import org.apache.kafka.image.MetadataImage;
 /// ends with the answer.
 ///
 /// Its connections belong to one connection loop; [#ask] may be called on any thread.
-final class DirectorySurvey {
+///
+/// @param loop a connection loop
+record DirectorySurvey(Peers peers, EventLoop loop) {
 
   /// A broker with many partitions adds up the sizes of many logs.
   private static final int TIMEOUT_MS = 10_000;
@@ -34,15 +36,6 @@ final class DirectorySurvey {
 
     /// One has not.
     record Silent(int broker, String why) implements Outcome {}
-  }
-
-  private final Peers peers;
-  private final EventLoop loop;
-
-  /// @param loop a connection loop
-  DirectorySurvey(Peers peers, EventLoop loop) {
-    this.peers = peers;
-    this.loop = loop;
   }
 
   /// Asks all brokers of `image`.

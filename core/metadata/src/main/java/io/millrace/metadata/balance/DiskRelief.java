@@ -10,16 +10,10 @@ import java.util.Set;
 /// Empties brokers whose disks are fuller than the high-water mark, the fullest first, until they
 /// are [Assignment#MARGIN_PERCENT] below it. Nobody takes more than up to there: so what was moved
 /// is not moved back, and no disk is filled by relieving another.
-final class DiskRelief {
+record DiskRelief(Assignment assignment) {
 
   /// A replica that could move.
   private record Move(Piece piece, Seat to) {}
-
-  private final Assignment assignment;
-
-  DiskRelief(Assignment assignment) {
-    this.assignment = assignment;
-  }
 
   /// @param notes told what could not be relieved
   /// @return whether anything was moved

@@ -14,16 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// Broker `a` can give a leader to `b` where `b` holds a replica of a partition that `a` is the
 /// preferred leader of. While a chain of such gifts leads from a broker to one that has two leaders
 /// less, it is carried out. When none is left, no order of the replicas is more even.
-final class LeaderSpread {
+record LeaderSpread(Assignment assignment) {
 
   /// A partition that `from` may give to the broker that the gift was found for.
   private record Gift(Seat from, Piece piece) {}
-
-  private final Assignment assignment;
-
-  LeaderSpread(Assignment assignment) {
-    this.assignment = assignment;
-  }
 
   void evenOut() {
     boolean moved = true;

@@ -9,16 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// partition that one broker leads and another follows is traded for a quiet one, or for nothing
 /// where the one leads more partitions than the other. The number of leaders of each broker stays
 /// as even as it is.
-final class TrafficSpread implements Leveling.Load {
+record TrafficSpread(Assignment assignment) implements Leveling.Load {
 
   /// Less than this a second is no burden to anybody, and a change of leader is one to clients.
   private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
-
-  private final Assignment assignment;
-
-  TrafficSpread(Assignment assignment) {
-    this.assignment = assignment;
-  }
 
   void evenOut() {
     List<Seat> seats = assignment.seats().stream().filter(Seat::mayLead).toList();

@@ -24,21 +24,11 @@ import org.apache.kafka.server.common.TopicIdPartition;
 ///    `min.insync.racks`. So the eligible leader replicas never change.
 /// 3. The rest must also survive one more failure, unless the replica's disk rejects its appends:
 ///    Kafka would remove that replica too.
-public final class ImpairedReplicas {
+public record ImpairedReplicas(
+    QuorumController controller, ClusterConditions conditions, IsrRequirements requirements) {
   private static final int MAX_RECORDS = 5_000;
   private static final Comparator<TopicIdPartition> ORDER =
       Comparator.comparing(TopicIdPartition::topicId).thenComparing(TopicIdPartition::partitionId);
-
-  private final QuorumController controller;
-  private final ClusterConditions conditions;
-  private final IsrRequirements requirements;
-
-  public ImpairedReplicas(
-      QuorumController controller, ClusterConditions conditions, IsrRequirements requirements) {
-    this.controller = controller;
-    this.conditions = conditions;
-    this.requirements = requirements;
-  }
 
   /// The next heartbeat repeats a change that fails. Any thread.
   ///

@@ -16,14 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Evaluates what a partition's ISR would provide without some of its members. Used in controller
 /// events.
-public final class IsrRequirements {
-  private final QuorumController controller;
-  private final Map<String, ?> staticProperties;
-
-  public IsrRequirements(QuorumController controller, Map<String, ?> staticProperties) {
-    this.controller = controller;
-    this.staticProperties = staticProperties;
-  }
+public record IsrRequirements(QuorumController controller, Map<String, ?> staticProperties) {
 
   /// Finds the silent brokers whose fencing would let a partition commit records without
   /// [Redundancy], or elect a replica that lacks acknowledged records, or only take partitions

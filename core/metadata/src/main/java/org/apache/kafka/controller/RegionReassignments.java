@@ -22,15 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// AlterPartitionReassignments that refuses to take a partition below `min.insync.racks`. The check
 /// needs the controller's package-private state, in the same event as the change.
-public final class RegionReassignments {
-
-  private final QuorumController controller;
-  private final Map<String, ?> staticProperties;
-
-  public RegionReassignments(QuorumController controller, Map<String, ?> staticProperties) {
-    this.controller = controller;
-    this.staticProperties = staticProperties;
-  }
+public record RegionReassignments(QuorumController controller, Map<String, ?> staticProperties) {
 
   /// Any thread.
   public CompletableFuture<AlterPartitionReassignmentsResponseData> alter(

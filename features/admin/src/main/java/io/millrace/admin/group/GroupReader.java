@@ -34,12 +34,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 
 /// Reads [GroupSnapshot]s through Kafka's admin API. Blocks.
-public final class GroupReader {
-  private final Admin admin;
-
-  public GroupReader(Admin admin) {
-    this.admin = admin;
-  }
+public record GroupReader(Admin admin) {
 
   /// The sorted ids of the listed groups that commit offsets.
   public static List<String> consumers(Collection<GroupListing> groups) {

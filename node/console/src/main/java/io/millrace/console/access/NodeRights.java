@@ -15,18 +15,12 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// The rights that the node's own authorizer gives to a visitor.
-public final class NodeRights implements Rights {
+public record NodeRights(NodeView node) implements Rights {
 
   /// How the audit log names the way by which visitors come.
   static final ListenerName LISTENER = new ListenerName("CONSOLE");
 
   static final String CLIENT = "console";
-
-  private final NodeView node;
-
-  public NodeRights(NodeView node) {
-    this.node = node;
-  }
 
   public static Caller caller(Visitor visitor, ApiKeys api) {
     return caller(visitor.principal(), visitor.address(), api);

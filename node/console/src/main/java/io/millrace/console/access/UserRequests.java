@@ -17,15 +17,9 @@ import org.apache.kafka.common.requests.ApiError;
 
 /// Changes by the node's own APIs, asked for in the name of a visitor: the visitor's rights decide,
 /// and the audit log names who it was.
-public final class UserRequests {
+public record UserRequests(NodeView node) {
 
   private static final int TIMEOUT_S = 25;
-
-  private final NodeView node;
-
-  public UserRequests(NodeView node) {
-    this.node = node;
-  }
 
   /// @throws CallFailure with the first error in the response
   public void send(Visitor visitor, ApiMessage request) throws CallFailure, InterruptedException {
@@ -35,14 +29,16 @@ public final class UserRequests {
 
   /// Waits for a change, and translates its error.
   ///
-/// @param sentAsNode whether it goes to a broker, instead of the controller
-public static void await(Future<?> change, boolean sentAsNode) throws CallFailure, InterruptedException {
+  /// @param sentAsNode whether it goes to a broker, instead of the controller
+  public static void await(Future<?> change, boolean sentAsNode)
+      throws CallFailure, InterruptedException {
     try {
       change.get(TIMEOUT_S, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       ApiError error = ApiError.fromThrowable(e);
       String message = e.getCause() instanceof ApiException cause ? cause.getMessage() : null;
-      throw failure(error.error(), message == null ? error.messageWithFallback() : message, sentAsNode);
+      throw failure(
+          error.error(), message == null ? error.messageWithFallback() : message, sentAsNode);
     } catch (TimeoutException _) {
       throw new CallFailure(504, "The request timed out. The change may still take effect");
     }

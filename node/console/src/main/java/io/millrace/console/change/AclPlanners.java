@@ -25,12 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
 /// Plans `add-acl` and `delete-acl`. A request has the fields of a rule in `GET access`.
-final class AclPlanners {
-  private final NodeView node;
-
-  AclPlanners(NodeView node) {
-    this.node = node;
-  }
+record AclPlanners(NodeView node) {
 
   /// Validates and normalizes the input as `millrace acl allow` does.
   PlannedChange add(Visitor visitor, JsonNode request) throws CallFailure {

@@ -17,20 +17,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /// The call `find`, for the search field: topics, groups, settings, and keys of the busiest topic.
-final class FindCall implements CallHandler {
+record FindCall(NodeView node, Cluster cluster, GroupCalls groups) implements CallHandler {
 
   private static final int OF_EACH = 5;
   private static final int MOST_CHARACTERS = 200;
-
-  private final NodeView node;
-  private final Cluster cluster;
-  private final GroupCalls groups;
-
-  FindCall(NodeView node, Cluster cluster, GroupCalls groups) {
-    this.node = node;
-    this.cluster = cluster;
-    this.groups = groups;
-  }
 
   record Hit(String kind, String name, String where) {}
 

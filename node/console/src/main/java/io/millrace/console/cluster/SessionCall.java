@@ -8,18 +8,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /// Who looks at which cluster, through which node.
-public final class SessionCall implements CallHandler {
-
-  private final NodeView node;
-  private final String version;
-  private final String signIn;
-
-  /// @param signIn how one signs in here
-  public SessionCall(NodeView node, String version, String signIn) {
-    this.node = node;
-    this.version = version;
-    this.signIn = signIn;
-  }
+///
+/// @param signIn how one signs in here
+public record SessionCall(NodeView node, String version, String signIn) implements CallHandler {
 
   record Cluster(String id, String name) {}
 

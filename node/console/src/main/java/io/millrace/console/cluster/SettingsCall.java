@@ -21,17 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The calls `topic/settings` and `broker/settings`: each setting, where its value comes from, and
 /// what it would be otherwise.
-final class SettingsCall {
+record SettingsCall(NodeView node, ClusterClients clients) {
 
   private static final Pattern TAG = Pattern.compile("</?[a-zA-Z][^>]*>");
-
-  private final NodeView node;
-  private final ClusterClients clients;
-
-  SettingsCall(NodeView node, ClusterClients clients) {
-    this.node = node;
-    this.clients = clients;
-  }
 
   record Setting(
       String key,

@@ -35,21 +35,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// The calls `topics` and `topic`. With 10,000 topics the node filters and sorts, and gives 200.
-final class TopicCalls {
+record TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCalls groups) {
 
   private static final int PAGE = 200;
-
-  private final NodeView node;
-  private final Cluster cluster;
-  private final PartitionWatch watch;
-  private final GroupCalls groups;
-
-  TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCalls groups) {
-    this.node = node;
-    this.cluster = cluster;
-    this.watch = watch;
-    this.groups = groups;
-  }
 
   void addTo(Routes routes) {
     routes.get("topics", this::list).get("topic", this::one);

@@ -18,16 +18,10 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// The calls `groups` and `group`: what a visitor may see of them.
-public final class GroupCalls {
+public record GroupCalls(GroupWatch watch) {
 
   private static final long NOTABLE_MS = 10_000;
   private static final int MOST_ROWS = 1_000;
-
-  private final GroupWatch watch;
-
-  public GroupCalls(GroupWatch watch) {
-    this.watch = watch;
-  }
 
   public void addTo(Routes routes) {
     routes.get("groups", this::list).get("group", this::one);

@@ -23,19 +23,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys are data: only who may read the topic sees them, and none is told where the console masks
 /// them.
-public final class HotKeysCall implements CallHandler {
+public record HotKeysCall(ClusterClients clients, Masks masks) implements CallHandler {
 
   private static final int BUSIEST = 12;
   private static final int OF_A_PARTITION = 3;
   private static final int PATIENCE_SECONDS = 10;
-
-  private final ClusterClients clients;
-  private final Masks masks;
-
-  public HotKeysCall(ClusterClients clients, Masks masks) {
-    this.clients = clients;
-    this.masks = masks;
-  }
 
   record Hot(
       @Nullable String sentence,

@@ -28,16 +28,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /// Plans `send`: a new record, or one again. What the plan does not name goes out byte for byte.
-final class SendPlanner implements Planner {
+record SendPlanner(Reading reading) implements Planner {
 
   /// A longer command fits into no terminal.
   private static final int MOST_IN_COMMAND = 8_000;
-
-  private final Reading reading;
-
-  SendPlanner(Reading reading) {
-    this.reading = reading;
-  }
 
   @Override
   public PlannedChange plan(Visitor visitor, JsonNode wish)

@@ -30,15 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The node's own authorizer answers, so super users and defaults count. Rules that name addresses
 /// are asked for that of the visitor.
-public final class AccessCall implements CallHandler {
+public record AccessCall(NodeView node) implements CallHandler {
 
   private static final int MOST = 500;
-
-  private final NodeView node;
-
-  public AccessCall(NodeView node) {
-    this.node = node;
-  }
 
   /// @param allowed null where no whole question was asked
   /// @param rule null where none decides

@@ -10,22 +10,15 @@ import java.util.Locale;
 
 /// Writes events as JSON in the Elastic Common Schema, one line each, in the order that Elastic's
 /// own logging libraries keep: time, level and message first. Immutable.
-public final class EcsForm {
+///
+/// @param node the node's id
+/// @param mostChars of a message and of a stack trace; what is longer is cut
+public record EcsForm(String node, int mostChars) {
 
   private static final String VERSION = "8.11.0";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-
-  private final String node;
-  private final int mostChars;
-
-  /// @param node the node's id
-  /// @param mostChars of a message and of a stack trace; what is longer is cut
-  public EcsForm(String node, int mostChars) {
-    this.node = node;
-    this.mostChars = mostChars;
-  }
 
   /// Without a line feed.
   public String format(LogEvent event) {

@@ -22,25 +22,16 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 /// Maps a node's metrics to the names and attributes of OpenTelemetry's JMX rules for Kafka brokers
 /// and of the collector's `kafkametrics` receiver. Cluster-wide values come from one node: a
 /// partition's leader, a group's coordinator, or the leader of a topic's partition 0.
-public final class SemanticMetrics {
+///
+/// @param resource whose figures they are
+/// @param startMs when the node started
+public record SemanticMetrics(int nodeId, Resource resource, long startMs) {
 
   private static final String TOPIC = "kafka_server_brokertopicmetrics_";
   private static final String REQUEST = "kafka_network_requestmetrics_";
   private static final String REPLICAS = "kafka_server_replicamanager_";
   private static final String CONTROLLER = "kafka_controller_";
   private static final Predicate<Sample> TOTAL = sample -> sample.labels().isEmpty();
-
-  private final int nodeId;
-  private final Resource resource;
-  private final long startMs;
-
-  /// @param resource whose figures they are
-  /// @param startMs when the node started
-  public SemanticMetrics(int nodeId, Resource resource, long startMs) {
-    this.nodeId = nodeId;
-    this.resource = resource;
-    this.startMs = startMs;
-  }
 
   public void write(Interval interval, MetadataImage image, Consumer<ResourceMetrics> out) {
     Points points = new Points(resource, startMs, interval.now().timeMs(), out);

@@ -26,23 +26,14 @@ import org.slf4j.LoggerFactory;
 /// answer. Who does not answer is left out.
 ///
 /// Its connections belong to one connection loop; [#ask] may be called on any thread.
-final class LeaderSurvey {
+///
+/// @param loop a connection loop
+/// @param lane parses and merges the responses, which would stall the loop's clients
+record LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.millrace.server.hot.LeaderSurvey");
 
   private static final int TIMEOUT_MS = 5_000;
-
-  private final Peers peers;
-  private final EventLoop loop;
-  private final Executor lane;
-
-  /// @param loop a connection loop
-  /// @param lane parses and merges the responses, which would stall the loop's clients
-  LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
-    this.peers = peers;
-    this.loop = loop;
-    this.lane = lane;
-  }
 
   /// Asks each broker for its resources.
   ///

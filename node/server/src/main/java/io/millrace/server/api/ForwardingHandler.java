@@ -6,13 +6,7 @@ import io.millrace.network.request.Responder;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Answers an API with what the active controller says: the broker adds nothing to it.
-public final class ForwardingHandler implements ApiHandler<ApiMessage> {
-
-  private final Forwarder forwarder;
-
-  public ForwardingHandler(Forwarder forwarder) {
-    this.forwarder = forwarder;
-  }
+public record ForwardingHandler(Forwarder forwarder) implements ApiHandler<ApiMessage> {
 
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {

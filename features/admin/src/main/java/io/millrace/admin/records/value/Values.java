@@ -4,13 +4,7 @@ import io.millrace.admin.records.read.StoredBytes;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out what a value is. Thread-safe.
-public final class Values {
-
-  private final Decoder decoder;
-
-  public Values(Decoder decoder) {
-    this.decoder = decoder;
-  }
+public record Values(Decoder decoder) {
 
   /// Decodes and masks a key, value or header.
   ///

@@ -15,26 +15,13 @@ import org.apache.kafka.metadata.PartitionRegistration;
 
 /// This broker as a member of its cluster, and what it tells of topics as a whole. The menus of
 /// most boards are made of these.
-public final class BrokerFigures implements MetricSource {
-
-  private final int nodeId;
-  private final Supplier<MetadataImage> metadata;
-  private final Supplier<BrokerState> state;
-  private final FetchSessions sessions;
-  private final Fetchers fetchers;
-
-  public BrokerFigures(
-      int nodeId,
-      Supplier<MetadataImage> metadata,
-      Supplier<BrokerState> state,
-      FetchSessions sessions,
-      Fetchers fetchers) {
-    this.nodeId = nodeId;
-    this.metadata = metadata;
-    this.state = state;
-    this.sessions = sessions;
-    this.fetchers = fetchers;
-  }
+public record BrokerFigures(
+    int nodeId,
+    Supplier<MetadataImage> metadata,
+    Supplier<BrokerState> state,
+    FetchSessions sessions,
+    Fetchers fetchers)
+    implements MetricSource {
 
   @Override
   public void write(MetricSink out) {

@@ -9,15 +9,8 @@ import org.apache.kafka.image.MetadataImage;
 
 /// How far this node has followed the metadata, and who leads the quorum as far as it knows:
 /// Kafka's `broker-metadata-metrics`, and `KafkaServer`'s state.
-public final class ClusterFigures implements MetricSource {
-
-  private final Supplier<MetadataImage> metadata;
-  private final IntSupplier quorumLeader;
-
-  public ClusterFigures(Supplier<MetadataImage> metadata, IntSupplier quorumLeader) {
-    this.metadata = metadata;
-    this.quorumLeader = quorumLeader;
-  }
+public record ClusterFigures(Supplier<MetadataImage> metadata, IntSupplier quorumLeader)
+    implements MetricSource {
 
   @Override
   public void write(MetricSink out) {

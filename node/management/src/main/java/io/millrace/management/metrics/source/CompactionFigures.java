@@ -11,16 +11,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /// What compaction has done.
-public final class CompactionFigures implements MetricSource {
+public record CompactionFigures(Compactor compactor) implements MetricSource {
 
   private static final String CLEANER = "kafka_log_logcleaner_";
   private static final String MANAGER = "kafka_log_logcleanermanager_";
-
-  private final Compactor compactor;
-
-  public CompactionFigures(Compactor compactor) {
-    this.compactor = compactor;
-  }
 
   @Override
   public void write(MetricSink out) {

@@ -11,13 +11,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /// How much room the log directories have. Reads cached measurements.
-public final class DiskFigures implements MetricSource {
-
-  private final LogDirectories directories;
-
-  public DiskFigures(LogDirectories directories) {
-    this.directories = directories;
-  }
+public record DiskFigures(LogDirectories directories) implements MetricSource {
 
   /// @param freeBytes for this process, of the directory's volume
   private record Room(String path, long freeBytes, long totalBytes, boolean full) {}

@@ -6,13 +6,7 @@ import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 
 /// The skew of partitions that get more than their share.
-public final class HotPartitionFigures implements MetricSource {
-
-  private final HotPartitions partitions;
-
-  public HotPartitionFigures(HotPartitions partitions) {
-    this.partitions = partitions;
-  }
+public record HotPartitionFigures(HotPartitions partitions) implements MetricSource {
 
   @Override
   public void write(MetricSink out) {

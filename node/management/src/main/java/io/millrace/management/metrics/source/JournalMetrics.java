@@ -9,13 +9,7 @@ import io.millrace.runtime.metrics.MetricSource;
 import java.util.function.ToDoubleFunction;
 
 /// The journals of the log directories. Kafka has nothing of the kind.
-public final class JournalMetrics implements MetricSource {
-
-  private final LogDirectories directories;
-
-  public JournalMetrics(LogDirectories directories) {
-    this.directories = directories;
-  }
+public record JournalMetrics(LogDirectories directories) implements MetricSource {
 
   @Override
   public void write(MetricSink out) {

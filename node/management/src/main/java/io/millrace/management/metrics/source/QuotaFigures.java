@@ -17,13 +17,7 @@ import org.apache.kafka.server.quota.ClientQuotaType;
 
 /// What clients with a quota use of it: Kafka's `kafka.server:type=Produce,user=…,client-id=…` and
 /// its like, as dashboards know them from the JMX exporter.
-public final class QuotaFigures implements MetricSource {
-
-  private final ClientQuotas quotas;
-
-  public QuotaFigures(ClientQuotas quotas) {
-    this.quotas = quotas;
-  }
+public record QuotaFigures(ClientQuotas quotas) implements MetricSource {
 
   @Override
   public void write(MetricSink out) {

@@ -14,21 +14,14 @@ import org.apache.kafka.common.metrics.Metrics;
 /// Kafka's `raft-metrics` and `raft-channel-metrics` by the names of Strimzi's exporter, which
 /// leaves the dash out where [BorrowedMetrics] has an underscore. The state is a word, which
 /// becomes a label.
-public final class RaftFigures implements MetricSource {
+///
+/// @param traffic with controllers
+public record RaftFigures(Metrics metrics, PeerTraffic traffic) implements MetricSource {
 
   private static final String GROUP = "raft-metrics";
   private static final String PREFIX = "kafka_server_raftmetrics_";
 
   private static final String CHANNEL = "kafka_server_raftchannelmetrics_";
-
-  private final Metrics metrics;
-  private final PeerTraffic traffic;
-
-  /// @param traffic with controllers
-  public RaftFigures(Metrics metrics, PeerTraffic traffic) {
-    this.metrics = metrics;
-    this.traffic = traffic;
-  }
 
   @Override
   public void write(MetricSink out) {

@@ -28,15 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// What a broker checks of a configuration change before the controller sees it: the request's
 /// form, and for broker settings the values, since only a broker knows what they are laid over
 /// (`kafka.server.ConfigAdminManager`).
-final class ConfigChanges {
-
-  private final ConfigView configs;
-  private final Authorization authorization;
-
-  ConfigChanges(ConfigView configs, Authorization authorization) {
-    this.configs = configs;
-    this.authorization = authorization;
-  }
+record ConfigChanges(ConfigView configs, Authorization authorization) {
 
   /// Asked before a broker's settings are looked at: what is wrong with them tells what they are.
   ///

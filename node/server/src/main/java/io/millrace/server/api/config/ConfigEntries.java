@@ -26,21 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// Describes single settings as Kafka's `ConfigHelper` does: value, where it comes from, what else
 /// is set under the same or a synonymous name (the one in force first), type, and whether it is
 /// secret or fixed.
-final class ConfigEntries {
+record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withDocumentation) {
 
   private static final Map<String, String> DEFAULTS =
       ConfigDef.convertToStringMapWithPasswordValues(
           AbstractKafkaConfig.CONFIG_DEF.defaultValues());
-
-  private final EffectiveConfig config;
-  private final boolean withSynonyms;
-  private final boolean withDocumentation;
-
-  ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withDocumentation) {
-    this.config = config;
-    this.withSynonyms = withSynonyms;
-    this.withDocumentation = withDocumentation;
-  }
 
   DescribeConfigsResourceResult topic(
       LogConfig effective, Properties stored, String name, @Nullable Object value) {

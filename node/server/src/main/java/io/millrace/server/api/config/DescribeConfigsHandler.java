@@ -44,22 +44,11 @@ import org.slf4j.LoggerFactory;
 
 /// DescribeConfigs: topics, this broker, the cluster's default, groups, client-metrics
 /// subscriptions and this node's loggers. Settings come in the order of their names.
-public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestData> {
+public record DescribeConfigsHandler(
+    ClusterView cluster, Authorization authorization, ConfigView configs, Loggers loggers)
+    implements ApiHandler<DescribeConfigsRequestData> {
 
   private static final Logger LOG = LoggerFactory.getLogger(DescribeConfigsHandler.class);
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-  private final ConfigView configs;
-  private final Loggers loggers;
-
-  public DescribeConfigsHandler(
-      ClusterView cluster, Authorization authorization, ConfigView configs, Loggers loggers) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-    this.configs = configs;
-    this.loggers = loggers;
-  }
 
   @Override
   public void handle(Request request, DescribeConfigsRequestData body, Responder out) {

@@ -10,15 +10,8 @@ import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 
 /// DescribeClientQuotas: the quotas that the cluster's metadata has. `kafka-configs` asks for them
 /// whenever it describes a user.
-public final class DescribeQuotasHandler implements ApiHandler<DescribeClientQuotasRequestData> {
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-
-  public DescribeQuotasHandler(ClusterView cluster, Authorization authorization) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-  }
+public record DescribeQuotasHandler(ClusterView cluster, Authorization authorization)
+    implements ApiHandler<DescribeClientQuotasRequestData> {
 
   @Override
   public void handle(Request request, DescribeClientQuotasRequestData body, Responder out) {

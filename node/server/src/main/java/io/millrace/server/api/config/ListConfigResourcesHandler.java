@@ -20,19 +20,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// ListConfigResources (KIP-1142): what has a configuration of its own. Version 0 was for
 /// client-metrics subscriptions alone.
-public final class ListConfigResourcesHandler
+public record ListConfigResourcesHandler(ClusterView cluster, Authorization authorization)
     implements ApiHandler<ListConfigResourcesRequestData> {
 
   private static final List<Type> ALL =
       List.of(Type.GROUP, Type.CLIENT_METRICS, Type.BROKER_LOGGER, Type.BROKER, Type.TOPIC);
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-
-  public ListConfigResourcesHandler(ClusterView cluster, Authorization authorization) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-  }
 
   @Override
   public void handle(Request request, ListConfigResourcesRequestData body, Responder out) {

@@ -31,13 +31,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
 
 /// CreateAcls and DeleteAcls, through the authorizer that keeps the ACLs.
-final class AclCalls {
-
-  private final Authorization authorization;
-
-  AclCalls(Authorization authorization) {
-    this.authorization = authorization;
-  }
+record AclCalls(Authorization authorization) {
 
   CompletionStage<? extends ApiMessage> create(
       Request request, CreateAclsRequestData body, boolean forwarded) {

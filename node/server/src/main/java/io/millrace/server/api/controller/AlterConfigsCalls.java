@@ -41,26 +41,12 @@ import org.jspecify.annotations.Nullable;
 
 /// AlterConfigs and IncrementalAlterConfigs at the controller: each resource once, and only for
 /// those who may. The controller's own validator has the last word on the values.
-final class AlterConfigsCalls {
-
-  private final Controller controller;
-  private final ControllerContexts contexts;
-  private final Authorization authorization;
-  private final Supplier<MetadataFacts> facts;
-  private final BrokerLoggers loggers;
-
-  AlterConfigsCalls(
-      Controller controller,
-      ControllerContexts contexts,
-      Authorization authorization,
-      Supplier<MetadataFacts> facts,
-      BrokerLoggers loggers) {
-    this.controller = controller;
-    this.contexts = contexts;
-    this.authorization = authorization;
-    this.facts = facts;
-    this.loggers = loggers;
-  }
+record AlterConfigsCalls(
+    Controller controller,
+    ControllerContexts contexts,
+    Authorization authorization,
+    Supplier<MetadataFacts> facts,
+    BrokerLoggers loggers) {
 
   /// What a request's resources come to: some refused at once, the rest for the controller.
   private final class Changes<C> {

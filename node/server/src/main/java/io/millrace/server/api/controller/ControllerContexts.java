@@ -7,15 +7,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.controller.ControllerRequestContext;
 
 /// Makes the context that Kafka's controller takes with each call.
-final class ControllerContexts {
-
-  private final Clock clock;
-  private final ClientQuotas quotas;
-
-  ControllerContexts(Clock clock, ClientQuotas quotas) {
-    this.clock = clock;
-    this.quotas = quotas;
-  }
+record ControllerContexts(Clock clock, ClientQuotas quotas) {
 
   /// What a request that makes or deletes partitions may use.
   PartitionQuota quota(Request request) {

@@ -6,13 +6,7 @@ import io.millrace.network.request.Responder;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Answers an API on the controller's listener.
-public final class ControllerHandler implements ApiHandler<ApiMessage> {
-
-  private final ControllerCalls calls;
-
-  public ControllerHandler(ControllerCalls calls) {
-    this.calls = calls;
-  }
+public record ControllerHandler(ControllerCalls calls) implements ApiHandler<ApiMessage> {
 
   @Override
   public void handle(Request request, ApiMessage body, Responder out) {

@@ -27,7 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /// CreatePartitions: every topic that was asked for gets a result, also where there is nothing to
 /// do for it.
-final class CreatePartitionsCall implements ControllerCall<CreatePartitionsRequestData> {
+record CreatePartitionsCall(
+    Reassignments reassignments,
+    ControllerContexts contexts,
+    Authorization authorization,
+    Supplier<MetadataFacts> facts)
+    implements ControllerCall<CreatePartitionsRequestData> {
 
   /// That the topics of one request may have in the end. The controller would place all of them
   /// before it refuses to create more than 10,000.
@@ -35,22 +40,6 @@ final class CreatePartitionsCall implements ControllerCall<CreatePartitionsReque
 
   private static final String TOO_MANY =
       "The topics of one request may have " + MOST_PARTITIONS + " partitions together.";
-
-  private final Reassignments reassignments;
-  private final ControllerContexts contexts;
-  private final Authorization authorization;
-  private final Supplier<MetadataFacts> facts;
-
-  CreatePartitionsCall(
-      Reassignments reassignments,
-      ControllerContexts contexts,
-      Authorization authorization,
-      Supplier<MetadataFacts> facts) {
-    this.reassignments = reassignments;
-    this.contexts = contexts;
-    this.authorization = authorization;
-    this.facts = facts;
-  }
 
   @Override
   public CompletionStage<? extends ApiMessage> apply(

@@ -25,21 +25,12 @@ import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.RestoredTopics;
 
 /// CreateTopics: drops names that come twice, that may not be created, and the metadata log's own.
-final class CreateTopicsCall implements ControllerCall<CreateTopicsRequestData> {
+record CreateTopicsCall(
+    Controller controller, ControllerContexts contexts, Authorization authorization)
+    implements ControllerCall<CreateTopicsRequestData> {
 
   /// Of all topics together.
   private static final int MOST_PARTITIONS = 10_000;
-
-  private final Controller controller;
-  private final ControllerContexts contexts;
-  private final Authorization authorization;
-
-  CreateTopicsCall(
-      Controller controller, ControllerContexts contexts, Authorization authorization) {
-    this.controller = controller;
-    this.contexts = contexts;
-    this.authorization = authorization;
-  }
 
   @Override
   public CompletionStage<? extends ApiMessage> apply(

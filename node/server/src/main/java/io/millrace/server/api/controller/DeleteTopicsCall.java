@@ -37,30 +37,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Results are sorted by name and id, so that their places tell nothing of topics that the caller
 /// may not see (Kafka shuffles them for that).
-final class DeleteTopicsCall implements ControllerCall<DeleteTopicsRequestData> {
+///
+/// @param enabled `delete.topic.enable`
+/// @param config decides which internal topics are in use
+record DeleteTopicsCall(
+    Controller controller,
+    ControllerContexts contexts,
+    Authorization authorization,
+    boolean enabled,
+    AbstractConfig config)
+    implements ControllerCall<DeleteTopicsRequestData> {
 
   private static final int FIRST_WITH_DISABLED_ERROR = 3;
-
-  private final Controller controller;
-  private final ControllerContexts contexts;
-  private final Authorization authorization;
-  private final boolean enabled;
-  private final AbstractConfig config;
-
-  /// @param enabled `delete.topic.enable`
-  /// @param config decides which internal topics are in use
-  DeleteTopicsCall(
-      Controller controller,
-      ControllerContexts contexts,
-      Authorization authorization,
-      boolean enabled,
-      AbstractConfig config) {
-    this.config = config;
-    this.controller = controller;
-    this.contexts = contexts;
-    this.authorization = authorization;
-    this.enabled = enabled;
-  }
 
   @Override
   public CompletionStage<? extends ApiMessage> apply(

@@ -15,19 +15,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Answers Envelope on the controller's listener: does what a broker passes on for a client, on
 /// behalf of that client.
-public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
-
-  private final ControllerCalls calls;
-  private final Authorization authorization;
-  private final LongSupplier committedOffset;
-
-  /// @param committedOffset the last offset of the metadata log that is known to be committed
-  public EnvelopeHandler(
-      ControllerCalls calls, Authorization authorization, LongSupplier committedOffset) {
-    this.calls = calls;
-    this.authorization = authorization;
-    this.committedOffset = committedOffset;
-  }
+///
+/// @param committedOffset the last offset of the metadata log that is known to be committed
+public record EnvelopeHandler(
+    ControllerCalls calls, Authorization authorization, LongSupplier committedOffset)
+    implements ApiHandler<EnvelopeRequestData> {
 
   @Override
   public void handle(Request envelope, EnvelopeRequestData body, Responder out) {

@@ -30,21 +30,11 @@ import org.apache.kafka.image.loader.LoaderManifest;
 /// goes as it is: the controller knows who sends it.
 ///
 /// The connection belongs to one loop; [#ask] may be called from any thread.
-public final class EnvelopeRoute implements ControllerRoute, ImageListener {
-
-  private final EventLoop loop;
-  private final LeaderConnection leader;
-  private final Function<ListenerName, KafkaPrincipalSerde> principals;
-
-  /// @param loop the connection's
-  public EnvelopeRoute(
-      EventLoop loop,
-      LeaderConnection leader,
-      Function<ListenerName, KafkaPrincipalSerde> principals) {
-    this.principals = principals;
-    this.loop = loop;
-    this.leader = leader;
-  }
+///
+/// @param loop the connection's
+public record EnvelopeRoute(
+    EventLoop loop, LeaderConnection leader, Function<ListenerName, KafkaPrincipalSerde> principals)
+    implements ControllerRoute, ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {}

@@ -20,16 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// AlterReplicaLogDirs, versions 1 to 2: begins moves of this broker's replicas between its log
 /// directories. How far they are, DescribeLogDirs tells.
-public final class AlterReplicaLogDirsHandler
+public record AlterReplicaLogDirsHandler(Partitions partitions, Authorization authorization)
     implements ApiHandler<AlterReplicaLogDirsRequestData> {
-
-  private final Partitions partitions;
-  private final Authorization authorization;
-
-  public AlterReplicaLogDirsHandler(Partitions partitions, Authorization authorization) {
-    this.partitions = partitions;
-    this.authorization = authorization;
-  }
 
   @Override
   public void handle(Request request, AlterReplicaLogDirsRequestData body, Responder out) {

@@ -10,15 +10,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// DeleteRecords, versions 0 to 2: raises the start of partitions that are led here, and answers
 /// when no replica that counts can bring back what lies below ([RecordDeletion]).
-public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequestData> {
-
-  private final ClusterTopics topics;
-  private final Authorization authorization;
-
-  public DeleteRecordsHandler(ClusterTopics topics, Authorization authorization) {
-    this.topics = topics;
-    this.authorization = authorization;
-  }
+public record DeleteRecordsHandler(ClusterTopics topics, Authorization authorization)
+    implements ApiHandler<DeleteRecordsRequestData> {
 
   @Override
   public void handle(Request request, DeleteRecordsRequestData body, Responder out) {

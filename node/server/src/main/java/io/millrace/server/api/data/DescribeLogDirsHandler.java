@@ -30,24 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /// DescribeLogDirs, versions 1 to 5: the log directories of this broker, their volumes and what
 /// lies in them. Asks the file system, so it works on a worker.
-public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
-
-  private final Partitions partitions;
-  private final Authorization authorization;
-  private final Supplier<List<String>> cordoned;
-  private final Disk disk;
-
-  /// @param cordoned `cordoned.log.dirs` as the controller knows it
-  public DescribeLogDirsHandler(
-      Partitions partitions,
-      Authorization authorization,
-      Supplier<List<String>> cordoned,
-      Disk disk) {
-    this.partitions = partitions;
-    this.authorization = authorization;
-    this.cordoned = cordoned;
-    this.disk = disk;
-  }
+///
+/// @param cordoned `cordoned.log.dirs` as the controller knows it
+public record DescribeLogDirsHandler(
+    Partitions partitions, Authorization authorization, Supplier<List<String>> cordoned, Disk disk)
+    implements ApiHandler<DescribeLogDirsRequestData> {
 
   @Override
   public void handle(Request request, DescribeLogDirsRequestData body, Responder out) {

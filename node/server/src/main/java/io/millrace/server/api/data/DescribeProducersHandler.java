@@ -29,15 +29,8 @@ import org.apache.kafka.common.resource.ResourceType;
 ///
 /// `kafka-transactions find-hanging --broker-id` asks one broker about all partitions that it
 /// hosts.
-public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequestData> {
-
-  private final ClusterTopics topics;
-  private final Authorization authorization;
-
-  public DescribeProducersHandler(ClusterTopics topics, Authorization authorization) {
-    this.topics = topics;
-    this.authorization = authorization;
-  }
+public record DescribeProducersHandler(ClusterTopics topics, Authorization authorization)
+    implements ApiHandler<DescribeProducersRequestData> {
 
   @Override
   public void handle(Request request, DescribeProducersRequestData body, Responder out) {

@@ -26,18 +26,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// ListOffsets, versions 1 to 11. The first and the last offset are in memory. A search by time may
 /// read the log, and belongs on a worker ([#searchesByTime]).
-public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
-
-  private final ClusterTopics topics;
-  private final Authorization authorization;
-  private final Executor workers;
-
-  /// @param workers go on with searches that have waited for remote storage
-  public ListOffsetsHandler(ClusterTopics topics, Authorization authorization, Executor workers) {
-    this.workers = workers;
-    this.topics = topics;
-    this.authorization = authorization;
-  }
+///
+/// @param workers go on with searches that have waited for remote storage
+public record ListOffsetsHandler(
+    ClusterTopics topics, Authorization authorization, Executor workers)
+    implements ApiHandler<ListOffsetsRequestData> {
 
   public static boolean searchesByTime(ListOffsetsRequestData body) {
     for (ListOffsetsTopic topic : body.topics()) {

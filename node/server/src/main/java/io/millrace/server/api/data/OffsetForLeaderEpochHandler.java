@@ -21,16 +21,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// OffsetForLeaderEpoch, versions 2 to 4: where a leader epoch ends, so that replicas and consumers
 /// find out where their copy leaves the leader's (KIP-101, KIP-320).
-public final class OffsetForLeaderEpochHandler
+public record OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization authorization)
     implements ApiHandler<OffsetForLeaderEpochRequestData> {
-
-  private final ClusterTopics topics;
-  private final Authorization authorization;
-
-  public OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization authorization) {
-    this.topics = topics;
-    this.authorization = authorization;
-  }
 
   @Override
   public void handle(Request request, OffsetForLeaderEpochRequestData body, Responder out) {

@@ -30,22 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// client asks again.
 ///
 /// One key a request up to version 3, a list of them from 4 on; share coordinators from 6 on.
-public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
+///
+/// @param transactions the partition that a transactional id belongs to
+record FindCoordinatorHandler(
+    Groups groups, TopicCreation creation, Function<String, TopicPartition> transactions)
+    implements ApiHandler<FindCoordinatorRequestData> {
 
   private static final int FIRST_WITH_KEY_LIST = 4;
   private static final int FIRST_WITH_SHARE = 6;
-
-  private final Groups groups;
-  private final TopicCreation creation;
-  private final Function<String, TopicPartition> transactions;
-
-  /// @param transactions the partition that a transactional id belongs to
-  FindCoordinatorHandler(
-      Groups groups, TopicCreation creation, Function<String, TopicPartition> transactions) {
-    this.groups = groups;
-    this.creation = creation;
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, FindCoordinatorRequestData body, Responder out) {

@@ -7,13 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -21,12 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// OffsetCommit: the coordinator gets what is left when topics and partitions that do not exist, or
 /// that the caller may not read, are answered here. Topics go by id from version 10 on.
-public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
-  private final Groups groups;
-
-  OffsetCommitHandler(Groups groups) {
-    this.groups = groups;
-  }
+record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequestData> {
 
   @Override
   public void handle(Request request, OffsetCommitRequestData body, Responder out) {

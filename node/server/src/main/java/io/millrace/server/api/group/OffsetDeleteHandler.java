@@ -4,26 +4,19 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// OffsetDelete: committed offsets of topics that the group does not read any more.
-public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequestData> {
-  private final Groups groups;
-
-  OffsetDeleteHandler(Groups groups) {
-    this.groups = groups;
-  }
+record OffsetDeleteHandler(Groups groups) implements ApiHandler<OffsetDeleteRequestData> {
 
   @Override
   public void handle(Request request, OffsetDeleteRequestData body, Responder out) {

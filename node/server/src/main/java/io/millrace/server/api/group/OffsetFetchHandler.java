@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One group up to version 7, a list of them from 8 on; topics go by id from 10 on. Groups may be
 /// of different shards, so the answer leaves when the last of them has spoken.
-public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
-  private final Groups groups;
-
-  OffsetFetchHandler(Groups groups) {
-    this.groups = groups;
-  }
+record OffsetFetchHandler(Groups groups) implements ApiHandler<OffsetFetchRequestData> {
 
   @Override
   public void handle(Request request, OffsetFetchRequestData body, Responder out) {

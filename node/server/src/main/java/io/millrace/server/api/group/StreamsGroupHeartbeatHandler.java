@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -29,20 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// StreamsGroupHeartbeat (KIP-1071): membership in a streams group, its topology and its tasks. The
 /// coordinator says which internal topics the topology lacks; they are made from here, on behalf of
 /// the member.
-public final class StreamsGroupHeartbeatHandler
+///
+/// @param heartbeatIntervalMs of groups that set none
+record StreamsGroupHeartbeatHandler(Groups groups, StreamsTopics topics, int heartbeatIntervalMs)
     implements ApiHandler<StreamsGroupHeartbeatRequestData> {
   private static final int MAX_FAILURES_TOLD = 3;
-
-  private final Groups groups;
-  private final StreamsTopics topics;
-  private final int heartbeatIntervalMs;
-
-  /// @param heartbeatIntervalMs of groups that set none
-  StreamsGroupHeartbeatHandler(Groups groups, StreamsTopics topics, int heartbeatIntervalMs) {
-    this.groups = groups;
-    this.topics = topics;
-    this.heartbeatIntervalMs = heartbeatIntervalMs;
-  }
 
   @Override
   public void handle(Request request, StreamsGroupHeartbeatRequestData body, Responder out) {

@@ -21,15 +21,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// DescribeCluster: the brokers, by a broker's listener; the controllers, by a controller's
 /// (KIP-919).
-public final class DescribeClusterHandler implements ApiHandler<DescribeClusterRequestData> {
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-
-  public DescribeClusterHandler(ClusterView cluster, Authorization authorization) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-  }
+public record DescribeClusterHandler(ClusterView cluster, Authorization authorization)
+    implements ApiHandler<DescribeClusterRequestData> {
 
   @Override
   public void handle(Request request, DescribeClusterRequestData body, Responder out) {

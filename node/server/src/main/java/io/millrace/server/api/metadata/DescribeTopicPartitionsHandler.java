@@ -25,20 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// DescribeTopicPartitions (KIP-966): topics in the order of their names, a bounded number of
 /// partitions at a time, with a cursor to go on from.
-public final class DescribeTopicPartitionsHandler
+///
+/// @param maxPartitions `max.request.partition.size.limit`
+public record DescribeTopicPartitionsHandler(
+    ClusterView cluster, Authorization authorization, int maxPartitions)
     implements ApiHandler<DescribeTopicPartitionsRequestData> {
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-  private final int maxPartitions;
-
-  /// @param maxPartitions `max.request.partition.size.limit`
-  public DescribeTopicPartitionsHandler(
-      ClusterView cluster, Authorization authorization, int maxPartitions) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-    this.maxPartitions = maxPartitions;
-  }
 
   @Override
   public void handle(Request request, DescribeTopicPartitionsRequestData body, Responder out) {

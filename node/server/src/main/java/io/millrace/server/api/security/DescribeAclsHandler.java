@@ -22,13 +22,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /// DescribeAcls: the ACLs that match a filter, grouped by resource.
-public final class DescribeAclsHandler implements ApiHandler<DescribeAclsRequestData> {
-
-  private final Authorization authorization;
-
-  public DescribeAclsHandler(Authorization authorization) {
-    this.authorization = authorization;
-  }
+public record DescribeAclsHandler(Authorization authorization)
+    implements ApiHandler<DescribeAclsRequestData> {
 
   @Override
   public void handle(Request request, DescribeAclsRequestData body, Responder out) {

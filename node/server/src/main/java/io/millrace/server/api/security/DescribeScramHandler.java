@@ -12,16 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
 
 /// DescribeUserScramCredentials: which users may sign in by SCRAM. Nobody is told their secrets.
-public final class DescribeScramHandler
+public record DescribeScramHandler(ClusterView cluster, Authorization authorization)
     implements ApiHandler<DescribeUserScramCredentialsRequestData> {
-
-  private final ClusterView cluster;
-  private final Authorization authorization;
-
-  public DescribeScramHandler(ClusterView cluster, Authorization authorization) {
-    this.cluster = cluster;
-    this.authorization = authorization;
-  }
 
   @Override
   public void handle(Request request, DescribeUserScramCredentialsRequestData body, Responder out) {

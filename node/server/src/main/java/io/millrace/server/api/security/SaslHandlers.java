@@ -14,13 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// SaslHandshake and SaslAuthenticate: how clients sign in. Where there is nothing to sign in to,
 /// or where that is over, they are told ILLEGAL_SASL_STATE.
-public final class SaslHandlers {
-
-  private final Clock clock;
-
-  public SaslHandlers(Clock clock) {
-    this.clock = clock;
-  }
+public record SaslHandlers(Clock clock) {
 
   public ApiHandler<SaslHandshakeRequestData> handshake() {
     return (request, body, out) -> {

@@ -15,15 +15,10 @@ import org.apache.kafka.server.common.TransactionVersion;
 
 /// AddOffsetsToTxn: a client is about to commit a group's offsets in its transaction, so that the
 /// group's partition takes part. Newer clients leave that to the brokers.
-public final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnRequestData> {
+record AddOffsetsToTxnHandler(Transactions transactions)
+    implements ApiHandler<AddOffsetsToTxnRequestData> {
 
   private static final int FIRST_WITH_FENCED = 2;
-
-  private final Transactions transactions;
-
-  AddOffsetsToTxnHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, AddOffsetsToTxnRequestData body, Responder out) {

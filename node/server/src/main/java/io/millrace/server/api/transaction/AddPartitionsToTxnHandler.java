@@ -26,16 +26,11 @@ import org.apache.kafka.server.common.TransactionVersion;
 
 /// AddPartitionsToTxn: up to version 3 a client adds partitions to its transaction; from 4 on
 /// brokers do, for several transactions at a time, or ask whether partitions take part (KIP-890).
-public final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRequestData> {
+record AddPartitionsToTxnHandler(Transactions transactions)
+    implements ApiHandler<AddPartitionsToTxnRequestData> {
 
   private static final int FIRST_OF_BROKERS = 4;
   private static final int FIRST_WITH_FENCED = 2;
-
-  private final Transactions transactions;
-
-  AddPartitionsToTxnHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, AddPartitionsToTxnRequestData body, Responder out) {

@@ -18,14 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// DescribeTransactions (KIP-664).
-public final class DescribeTransactionsHandler
+record DescribeTransactionsHandler(Transactions transactions)
     implements ApiHandler<DescribeTransactionsRequestData> {
-
-  private final Transactions transactions;
-
-  DescribeTransactionsHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, DescribeTransactionsRequestData body, Responder out) {

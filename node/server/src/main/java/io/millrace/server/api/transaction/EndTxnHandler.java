@@ -14,16 +14,10 @@ import org.apache.kafka.server.common.TransactionVersion;
 
 /// EndTxn: commits or aborts. Answered when that is decided for good; the partitions are told
 /// behind it. From version 5 on the producer gets its next epoch with the answer (KIP-890).
-public final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
+record EndTxnHandler(Transactions transactions) implements ApiHandler<EndTxnRequestData> {
 
   private static final int FIRST_WITH_FENCED = 2;
   private static final int FIRST_WITH_EPOCH = 5;
-
-  private final Transactions transactions;
-
-  EndTxnHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, EndTxnRequestData body, Responder out) {

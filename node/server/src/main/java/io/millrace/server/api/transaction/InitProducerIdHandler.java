@@ -16,15 +16,10 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// InitProducerId, versions 0 to 5: any broker gives an id to an idempotent producer; one with a
 /// transactional id gets its own from that id's coordinator, and fences whoever had it before.
-public final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequestData> {
+record InitProducerIdHandler(Transactions transactions)
+    implements ApiHandler<InitProducerIdRequestData> {
 
   private static final int FIRST_WITH_FENCED = 4;
-
-  private final Transactions transactions;
-
-  InitProducerIdHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, InitProducerIdRequestData body, Responder out) {

@@ -19,16 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// ListTransactions (KIP-664): those of this coordinator, by state, producer, duration and a
 /// regular expression over their ids (KIP-994, KIP-1152).
-public final class ListTransactionsHandler implements ApiHandler<ListTransactionsRequestData> {
-
-  private final Transactions transactions;
-  private final Workers workers;
-
-  /// @param workers match ids with a client's pattern, which may take seconds
-  ListTransactionsHandler(Transactions transactions, Workers workers) {
-    this.transactions = transactions;
-    this.workers = workers;
-  }
+///
+/// @param workers match ids with a client's pattern, which may take seconds
+record ListTransactionsHandler(Transactions transactions, Workers workers)
+    implements ApiHandler<ListTransactionsRequestData> {
 
   @Override
   public void handle(Request request, ListTransactionsRequestData body, Responder out) {

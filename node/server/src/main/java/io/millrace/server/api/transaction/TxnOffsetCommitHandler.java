@@ -22,16 +22,11 @@ import org.apache.kafka.image.TopicsImage;
 
 /// TxnOffsetCommit: offsets of a group that count once the producer's transaction is committed.
 /// Topics go by id from version 6 on.
-public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestData> {
+record TxnOffsetCommitHandler(Transactions transactions)
+    implements ApiHandler<TxnOffsetCommitRequestData> {
 
   /// Clients before KAFKA-7296 fail on a coordinator that is being loaded.
   private static final int FIRST_WITH_LOADING = 2;
-
-  private final Transactions transactions;
-
-  TxnOffsetCommitHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
 
   @Override
   public void handle(Request request, TxnOffsetCommitRequestData body, Responder out) {

@@ -22,13 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// WriteTxnMarkers: a transaction's coordinator, or an administrator who ends one that hangs
 /// (KIP-664), tells partitions how it ended.
-public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestData> {
-
-  private final Transactions transactions;
-
-  WriteTxnMarkersHandler(Transactions transactions) {
-    this.transactions = transactions;
-  }
+record WriteTxnMarkersHandler(Transactions transactions)
+    implements ApiHandler<WriteTxnMarkersRequestData> {
 
   @Override
   public void handle(Request request, WriteTxnMarkersRequestData body, Responder out) {
