@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.command.CommandGroup.described;
+
 import io.millrace.cli.broker.BrokerCordon;
 import io.millrace.cli.broker.BrokerDrain;
 import io.millrace.cli.broker.BrokerList;
@@ -7,7 +9,6 @@ import io.millrace.cli.broker.BrokerRemove;
 import io.millrace.cli.broker.ScrubShow;
 import io.millrace.cli.broker.ScrubStart;
 import io.millrace.cli.command.CommandGroup;
-import io.millrace.cli.health.HealthCommand;
 import io.millrace.cli.partition.PartitionBalance;
 import io.millrace.cli.partition.PartitionCancel;
 import io.millrace.cli.partition.PartitionElect;
@@ -19,23 +20,12 @@ import io.millrace.cli.quorum.QuorumDescribe;
 import io.millrace.cli.quorum.QuorumRecover;
 import io.millrace.cli.quorum.QuorumRemove;
 import io.millrace.cli.top.ClientList;
-import io.millrace.cli.top.TopCommand;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
 /// The groups of commands.
 public final class OperateCommands {
   private OperateCommands() {}
-
-  /// `millrace health`.
-  public static CommandLine health(Console console) {
-    return new CommandLine(new HealthCommand(console));
-  }
-
-  /// `millrace top`.
-  public static CommandLine top(Console console) {
-    return new CommandLine(new TopCommand(console));
-  }
 
   /// `millrace client`.
   public static CommandLine client(Console console) {
@@ -60,8 +50,12 @@ public final class OperateCommands {
     return CommandGroup.of("broker", "List, cordon, drain and remove brokers.")
         .addSubcommand(new BrokerList(console))
         .addSubcommand(new BrokerDrain(console))
-        .addSubcommand("cordon", cordon(console, true, "Stop placing new replicas on a broker."))
-        .addSubcommand("uncordon", cordon(console, false, "Let a broker take replicas again."))
+        .addSubcommand(
+            "cordon",
+            described(new BrokerCordon(console, true), "Stop placing new replicas on a broker."))
+        .addSubcommand(
+            "uncordon",
+            described(new BrokerCordon(console, false), "Let a broker take replicas again."))
         .addSubcommand(new BrokerRemove(console));
   }
 
@@ -80,11 +74,5 @@ public final class OperateCommands {
         .addSubcommand(new QuorumAdd(console))
         .addSubcommand(new QuorumRemove(console))
         .addSubcommand(new QuorumRecover(console));
-  }
-
-  private static CommandLine cordon(Console console, boolean cordoned, String description) {
-    var line = new CommandLine(new BrokerCordon(console, cordoned));
-    line.getCommandSpec().usageMessage().description(description);
-    return line;
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.cli.acl;
 
+import static io.millrace.cli.command.CommandGroup.described;
+
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.toolkit.Console;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -15,24 +17,15 @@ public final class AclCommands {
         .addSubcommand(new AclList(console))
         .addSubcommand(
             "allow",
-            add(
-                console,
-                AclPermissionType.ALLOW,
+            described(
+                new AclAdd(console, AclPermissionType.ALLOW),
                 "Allow operations, or everything that a producer or consumer needs."))
         .addSubcommand(
             "deny",
-            add(
-                console,
-                AclPermissionType.DENY,
+            described(
+                new AclAdd(console, AclPermissionType.DENY),
                 "Deny operations. A deny ACL overrides allow ACLs."))
         .addSubcommand(new AclRemove(console))
         .addSubcommand(new AclCheck(console));
-  }
-
-  private static CommandLine add(
-      Console console, AclPermissionType permission, String description) {
-    var line = new CommandLine(new AclAdd(console, permission));
-    line.getCommandSpec().usageMessage().description(description);
-    return line;
   }
 }

@@ -1,26 +1,19 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.CommandGroup.described;
+
+import io.millrace.cli.command.CommandGroup;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `millrace cluster`: the group of commands.
-@Command(
-    name = "cluster",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
-    description = "Run a local cluster of real processes, and inject faults.")
-public final class ClusterCommands implements Runnable {
-  @Spec CommandSpec spec = CommandSpec.create();
+public final class ClusterCommands {
 
   private ClusterCommands() {}
 
   /// The group with its commands.
   public static CommandLine commandLine(Console console) {
-    return new CommandLine(new ClusterCommands())
+    return CommandGroup.of("cluster", "Run a local cluster of real processes, and inject faults.")
         .addSubcommand(new ClusterStart(console))
         .addSubcommand(new ClusterStatus(console))
         .addSubcommand(
@@ -49,16 +42,5 @@ public final class ClusterCommands implements Runnable {
   private static CommandLine signal(
       Console console, ClusterSignal.Fault fault, String description) {
     return described(new ClusterSignal(console, fault), description);
-  }
-
-  private static CommandLine described(Object handler, String description) {
-    var command = new CommandLine(handler);
-    command.getCommandSpec().usageMessage().description(description);
-    return command;
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "which command?");
   }
 }

@@ -16,8 +16,12 @@ public final class CommandGroup implements Runnable {
 
   /// An empty group.
   public static CommandLine of(String name, String description) {
-    var line = new CommandLine(new CommandGroup());
-    line.setCommandName(name);
+    return described(new CommandGroup(), description).setCommandName(name);
+  }
+
+  /// For a class that serves several commands.
+  public static CommandLine described(Object command, String description) {
+    var line = new CommandLine(command);
     line.getCommandSpec().usageMessage().description(description);
     return line;
   }

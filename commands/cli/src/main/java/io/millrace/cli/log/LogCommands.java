@@ -1,30 +1,17 @@
 package io.millrace.cli.log;
 
+import io.millrace.cli.command.CommandGroup;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// `millrace log`: the group of commands.
-@Command(
-    name = "log",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
-    description = "Read log files offline.")
-public final class LogCommands implements Runnable {
-  @Spec CommandSpec spec = CommandSpec.create();
+public final class LogCommands {
 
   private LogCommands() {}
 
   /// The group with its commands.
   public static CommandLine commandLine(Console console) {
-    return new CommandLine(new LogCommands()).addSubcommand(new DumpCommand(console));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "which command?");
+    return CommandGroup.of("log", "Read log files offline.")
+        .addSubcommand(new DumpCommand(console));
   }
 }

@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.generated.CoordinatorRecordJsonConverters;
@@ -33,8 +34,8 @@ enum RecordText {
   USER {
     @Override
     void describeData(Map<String, Object> row, Record record) {
-      row.put("key", utf8(bytes(record.hasKey() ? record.key() : null)));
-      row.put("value", utf8(bytes(record.hasValue() ? record.value() : null)));
+      row.put("key", utf8(Utils.toNullableArray(record.key())));
+      row.put("value", utf8(Utils.toNullableArray(record.value())));
     }
   },
 
@@ -132,15 +133,6 @@ enum RecordText {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {
-    if (buffer == null) {
-      return null;
-    }
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(bytes);
-    return bytes;
   }
 
   /// Text where the bytes are text, else `0x` and hexadecimal digits.

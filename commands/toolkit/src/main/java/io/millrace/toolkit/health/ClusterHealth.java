@@ -84,7 +84,22 @@ public record ClusterHealth(
       int replicas,
       int inSync,
       long bytes,
-      long behindBytes) {}
+      long behindBytes) {
+
+    public String line() {
+      return String.format(
+          Locale.ROOT,
+          "broker %d  %-8s  %s%s  leads %d  replicas %d (%d in sync)  %s",
+          id,
+          state,
+          address,
+          rack.isEmpty() ? "" : "  rack " + rack,
+          leaders,
+          replicas,
+          inSync,
+          ByteCount.text(bytes));
+    }
+  }
 
   /// A partition that is not whole.
   ///
@@ -230,32 +245,40 @@ public record ClusterHealth(
     return new Look(cluster, of(cluster, snapshot), true);
   }
 
-  private static ClusterHealth of(ObservedCluster cluster, HealthSnapshot snapshot) {
-    QuorumView quorum = snapshot.quorum().active().orElse(null);
-    List<Trouble> troubled = new ArrayList<>();
+  /// The registered brokers, with their replicas.
+  public static List<Broker> brokersOf(ObservedCluster cluster, boolean hasQuorum) {
     Map<Integer, Tally> tallies = new LinkedHashMap<>();
     cluster.brokers().keySet().forEach(id -> tallies.put(id, new Tally()));
-    int partitions = 0;
     for (TopicDescription topic : cluster.topics().values()) {
       for (TopicPartitionInfo info : topic.partitions()) {
-        partitions++;
-        TopicPartition partition = new TopicPartition(topic.name(), info.partition());
-        count(cluster, partition, info, tallies);
-        if (info.leader() == null || info.isr().size() < info.replicas().size()) {
-          troubled.add(trouble(partition, info));
-        }
+        count(cluster, new TopicPartition(topic.name(), info.partition()), info, tallies);
       }
     }
     List<Broker> brokers = new ArrayList<>();
     for (Node node : cluster.brokers().values()) {
       Tally tally = Objects.requireNonNull(tallies.get(node.id()));
-      brokers.add(broker(cluster, node, state(cluster, node, quorum != null), tally));
+      brokers.add(broker(cluster, node, state(cluster, node, hasQuorum), tally));
+    }
+    return brokers;
+  }
+
+  private static ClusterHealth of(ObservedCluster cluster, HealthSnapshot snapshot) {
+    QuorumView quorum = snapshot.quorum().active().orElse(null);
+    List<Trouble> troubled = new ArrayList<>();
+    int partitions = 0;
+    for (TopicDescription topic : cluster.topics().values()) {
+      for (TopicPartitionInfo info : topic.partitions()) {
+        partitions++;
+        if (info.leader() == null || info.isr().size() < info.replicas().size()) {
+          troubled.add(trouble(new TopicPartition(topic.name(), info.partition()), info));
+        }
+      }
     }
     return new ClusterHealth(
         quorum == null ? -1 : quorum.leader(),
         quorum == null ? -1 : quorum.epoch(),
         quorum == null ? List.of() : voters(quorum),
-        brokers,
+        brokersOf(cluster, quorum != null),
         partitions,
         cluster.moving().size(),
         troubled,
@@ -407,19 +430,8 @@ public record ClusterHealth(
             ? quorumLine()
             : "controller unknown: the request timed out. The brokers' metadata may be stale");
     for (Broker broker : brokers) {
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "broker %d  %-8s  %s%s  leads %d  replicas %d (%d in sync)  %s%s",
-              broker.id,
-              broker.state,
-              broker.address,
-              broker.rack.isEmpty() ? "" : "  rack " + broker.rack,
-              broker.leaders,
-              broker.replicas,
-              broker.inSync,
-              ByteCount.text(broker.bytes),
-              broker.behindBytes == 0 ? "" : "  behind by " + ByteCount.text(broker.behindBytes)));
+      long behind = broker.behindBytes;
+      lines.add(broker.line() + (behind == 0 ? "" : "  behind by " + ByteCount.text(behind)));
     }
     lines.add(
         "partitions "

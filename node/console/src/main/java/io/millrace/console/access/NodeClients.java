@@ -20,11 +20,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Clients that come to the brokers as this node does: by the nodes' own listener, with the node's
@@ -81,13 +81,8 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
         .sorted(Comparator.comparing((BrokerRegistration it) -> it.id() != self))
         .map(broker -> broker.listeners().get(listener.value()))
         .filter(Objects::nonNull)
-        .map(NodeClients::address)
+        .map(it -> Utils.formatAddress(it.host(), it.port()))
         .collect(Collectors.toList());
-  }
-
-  private static String address(Endpoint endpoint) {
-    String host = endpoint.host();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + endpoint.port();
   }
 
   private Map<String, Object> with(Map<String, Object> more) {
