@@ -11,22 +11,20 @@ import io.millrace.admin.change.Change.ResetOffsets;
 import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.config.ConfigChange;
+import io.millrace.metadata.peer.GroupOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -37,9 +35,6 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -136,7 +131,10 @@ final class ChangeMessages {
     return switch (change) {
       case DeleteGroup(String group) ->
           new DeleteGroupsRequestData().setGroupsNames(List.of(group));
-      case ResetOffsets reset -> share ? resetShareGroup(reset) : commit(reset, topics);
+      case ResetOffsets reset ->
+          share
+              ? GroupOffsets.resetShareGroup(reset.group(), reset.offsets())
+              : commit(reset, topics);
       case DeleteOffsets deletion ->
           share
               ? new DeleteShareGroupOffsetsRequestData()
@@ -150,45 +148,12 @@ final class ChangeMessages {
   }
 
   private static ApiMessage commit(ResetOffsets change, Function<String, TopicImage> topics) {
-    Map<String, OffsetCommitRequestTopic> byName = new TreeMap<>();
-    change
-        .offsets()
-        .forEach((id, offset) ->
-            byName
-                .computeIfAbsent(
-                    id.topic(),
-                    name ->
-                        new OffsetCommitRequestTopic()
-                            .setName(name)
-                            .setTopicId(topics.apply(name).id()))
-                .partitions()
-                .add(
-                    new OffsetCommitRequestPartition()
-                        .setPartitionIndex(id.partition())
-                        .setCommittedOffset(offset)));
-    return new OffsetCommitRequestData()
-        .setGroupId(change.group())
-        .setTopics(List.copyOf(byName.values()));
-  }
-
-  private static ApiMessage resetShareGroup(ResetOffsets change) {
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(change.group());
-    change
-        .topics()
-        .forEach(name ->
-            request.topics().add(new AlterShareGroupOffsetsRequestTopic().setTopicName(name)));
-    change
-        .offsets()
-        .forEach((id, offset) ->
-            request
-                .topics()
-                .find(id.topic())
-                .partitions()
-                .add(
-                    new AlterShareGroupOffsetsRequestPartition()
-                        .setPartitionIndex(id.partition())
-                        .setStartOffset(offset)));
-    return request;
+    List<GroupOffsets.Entry> entries = new ArrayList<>();
+    for (var offset : change.offsets().entrySet()) {
+      var id = new TopicIdPartition(topics.apply(offset.getKey().topic()).id(), offset.getKey());
+      entries.add(GroupOffsets.Entry.of(id, offset.getValue(), ""));
+    }
+    return GroupOffsets.reset(change.group(), false, entries);
   }
 
   private static ApiMessage deleteOffsets(
