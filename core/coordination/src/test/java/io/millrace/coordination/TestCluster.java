@@ -159,9 +159,6 @@ final class TestCluster implements CoordinatorLogs {
     return host;
   }
 
-  MetadataImage image() {
-    return image;
-  }
 
   MemoryLog log(int partition) {
     MemoryLog log = logs.get(new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition));

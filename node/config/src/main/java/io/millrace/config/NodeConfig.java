@@ -179,10 +179,6 @@ public final class NodeConfig {
     return ConsoleSettings.of(properties);
   }
 
-  public QuorumConfig quorum() {
-    return new QuorumConfig(values);
-  }
-
   /// What the user should know, though it does not stop the start; each a sentence.
   public List<String> warnings() {
     return new ArrayList<>(warnings);

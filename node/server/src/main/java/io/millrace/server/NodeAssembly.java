@@ -476,10 +476,6 @@ public final class NodeAssembly {
     return brokerSide == null ? TopicTable.EMPTY : brokerSide.hosted();
   }
 
-  @Nullable BrokerAssembly brokerSide() {
-    return broker;
-  }
-
   String clusterId() {
     return clusterId;
   }

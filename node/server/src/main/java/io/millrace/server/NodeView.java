@@ -1,12 +1,10 @@
 package io.millrace.server;
 
-import io.millrace.config.EffectiveConfig;
 import io.millrace.config.NodeConfig;
 import io.millrace.management.HealthService;
 import io.millrace.management.audit.AuditLog;
 import io.millrace.management.review.ChangeOperation;
 import io.millrace.network.http.HttpRoutes;
-import io.millrace.replication.hosted.TopicTable;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
@@ -37,11 +35,6 @@ public final class NodeView {
     return config;
   }
 
-  /// The same with what was set in the running cluster.
-  public EffectiveConfig settings() {
-    return assembly.settings();
-  }
-
   /// The management API.
   public OperationDispatcher operations() {
     return assembly.operations();
@@ -63,11 +56,6 @@ public final class NodeView {
   public MetadataImage image() {
     MetadataImage image = assembly.image();
     return image == null ? MetadataImage.EMPTY : image;
-  }
-
-  /// What this broker hosts.
-  public TopicTable hosted() {
-    return assembly.hosted();
   }
 
   public Authorization rights() {

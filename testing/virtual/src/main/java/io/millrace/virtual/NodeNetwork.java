@@ -26,7 +26,6 @@ final class NodeNetwork implements Network {
   private static final int LAST_PORT = 65_535;
 
   private final VirtualNode node;
-  private final Scheduler scheduler;
   private final VirtualNetwork cables;
   private final RandomGenerator random;
   private final TreeMap<Integer, Listener> listeners = new TreeMap<>();
@@ -36,7 +35,6 @@ final class NodeNetwork implements Network {
 
   NodeNetwork(VirtualNode node, VirtualNetwork cables) {
     this.node = node;
-    this.scheduler = node.scheduler();
     this.cables = cables;
     this.random = node.entropy().stream("sockets");
   }
@@ -175,10 +173,6 @@ final class NodeNetwork implements Network {
 
   VirtualNode node() {
     return node;
-  }
-
-  Scheduler scheduler() {
-    return scheduler;
   }
 
   /// The kernel closes what the process has left.

@@ -94,15 +94,6 @@ public final class ConnectClient {
         "choose a short name of letters, digits, '.', '_' and '-'");
   }
 
-  /// Whether the worker has joined its group and read its topics.
-  public boolean isReady() throws InterruptedException {
-    try {
-      return exchange("GET", "/health", null).status() == 200;
-    } catch (CommandFailure _) {
-      return false;
-    }
-  }
-
   public String kafkaClusterId() throws InterruptedException {
     return get("/").path("kafka_cluster_id").asText();
   }

@@ -267,10 +267,6 @@ public final class Examination {
     return vote;
   }
 
-  @Nullable MetadataImage image() {
-    return image;
-  }
-
   /// Whether the next start looks at headers only, in whatever it walks.
   public boolean walksHeadersOnly() {
     return walked().stream().allMatch(PartitionReport::headersOnly);

@@ -100,9 +100,6 @@ final class AnsweringPeer implements ConnectionHandler {
     return Objects.requireNonNull(connection).tls();
   }
 
-  void close() {
-    Objects.requireNonNull(connection).close();
-  }
 
   @Override
   public void onReceiveComplete() {}

@@ -36,11 +36,6 @@ public record PartitionPolicy(
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
-  public boolean isDefault() {
-    return this == DEFAULT;
-  }
-
   public PartitionPolicy withAppends(AppendRules more) {
     return new PartitionPolicy(
         Stream.concat(appends.stream(), Stream.of(more)).toList(), history, remote, cleanup);

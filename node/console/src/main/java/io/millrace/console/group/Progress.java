@@ -31,7 +31,6 @@ final class Progress {
   private boolean grew;
   private boolean falling;
   private boolean catchingUp;
-  private long quietSinceMs = -1;
 
   void look(long nowMs, GroupSnapshot group, long behind) {
     group
@@ -63,11 +62,6 @@ final class Progress {
       behindBefore = behind;
       behindBeforeMs = nowMs;
     }
-    if (group.members().isEmpty()) {
-      quietSinceMs = quietSinceMs < 0 ? nowMs : quietSinceMs;
-    } else {
-      quietSinceMs = -1;
-    }
   }
 
   /// The sum of all offsets; -1 before the first look.
@@ -86,11 +80,6 @@ final class Progress {
   /// How often members came or went in the last minutes.
   int memberChanges() {
     return memberChanges;
-  }
-
-  /// Since when it was seen without members; -1 where it has some.
-  long quietSinceMs() {
-    return quietSinceMs;
   }
 
   /// Whether its lag has grown much in the last minute, or in each of the last two.

@@ -84,10 +84,6 @@ final class JsonWalk implements AutoCloseable {
     return path.toString();
   }
 
-  boolean isAt(String wanted) {
-    return wanted.contentEquals(path);
-  }
-
   /// The name of the current value within its object; null in a list.
   @Nullable String name() {
     JsonStreamContext context = parser.getParsingContext();

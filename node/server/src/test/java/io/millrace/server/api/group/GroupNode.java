@@ -137,10 +137,6 @@ final class GroupNode {
     return caller.ask(table, api, version, body, answer);
   }
 
-  /// Time passes.
-  void pass(long ms) {
-    world.runFor(ms * 1_000_000);
-  }
 
   void setFeature(String name, int level) {
     publish(new FeatureLevelRecord().setName(name).setFeatureLevel((short) level));
