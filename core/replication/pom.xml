@@ -19,5 +19,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-directories</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-metadata</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-metadata</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

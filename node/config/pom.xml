@@ -21,5 +21,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-tiering</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-linking</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-metadata</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -23,5 +23,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-fuzz</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-network</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-metadata</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

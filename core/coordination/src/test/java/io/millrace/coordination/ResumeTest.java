@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.transaction.MarkerWriter;
 import io.millrace.coordination.transaction.TransactionCoordinator;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.NoRoutes;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -108,14 +108,7 @@ class ResumeTest {
     var id = new Uuid(7, 7);
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     delta.replay(new TopicRecord().setName(Topic.TRANSACTION_STATE_TOPIC_NAME).setTopicId(id));
-    delta.replay(
-        new PartitionRecord()
-            .setTopicId(id)
-            .setPartitionId(0)
-            .setReplicas(List.of(1))
-            .setIsr(List.of(1))
-            .setLeader(1)
-            .setLeaderEpoch(0));
+    delta.replay(TestImages.partition(id, 0, 1));
     coordinator.onImage(delta, delta.apply(MetadataProvenance.EMPTY));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.coordination;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.log.CoordinatorLog;
 import io.millrace.coordination.log.CoordinatorLogs;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.HashMap;
@@ -18,9 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -35,7 +34,6 @@ import org.apache.kafka.image.writer.ImageWriter;
 import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +59,7 @@ final class TestCluster implements CoordinatorLogs {
   TestCluster() {
     apply(
         false,
-        new FeatureLevelRecord()
-            .setName(MetadataVersion.FEATURE_NAME)
-            .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()),
+        TestImages.latestVersion(),
         new RegisterBrokerRecord()
             .setBrokerId(NODE)
             .setIncarnationId(new Uuid(9, 9))
@@ -159,7 +155,6 @@ final class TestCluster implements CoordinatorLogs {
     return host;
   }
 
-
   MemoryLog log(int partition) {
     MemoryLog log = logs.get(new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition));
     if (log == null) {
@@ -177,15 +172,7 @@ final class TestCluster implements CoordinatorLogs {
     records[0] = new TopicRecord().setName(name).setTopicId(id);
     for (int i = 0; i < partitions; i++) {
       records[i + 1] =
-          new PartitionRecord()
-              .setTopicId(id)
-              .setPartitionId(i)
-              .setReplicas(List.of(NODE))
-              .setIsr(List.of(NODE))
-              .setLeader(NODE)
-              .setLeaderEpoch(0)
-              .setPartitionEpoch(0)
-              .setDirectories(List.of(DirectoryId.MIGRATING));
+          TestImages.partition(id, i, NODE).setDirectories(List.of(DirectoryId.MIGRATING));
     }
     apply(host != null, records);
   }

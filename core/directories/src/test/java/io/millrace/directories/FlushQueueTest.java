@@ -2,7 +2,7 @@ package io.millrace.directories;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,21 +19,7 @@ class FlushQueueTest {
   private long syncNanos;
   private long now;
 
-  private final FlushQueue queue =
-      new FlushQueue(
-          jobs::add,
-          new Clock() {
-            @Override
-            public long wallMs() {
-              return now / 1_000_000;
-            }
-
-            @Override
-            public long nanos() {
-              return now;
-            }
-          },
-          this::sync);
+  private final FlushQueue queue = new FlushQueue(jobs::add, new FakeClock(() -> now), this::sync);
 
   /// Whoever hears of a sync appends again at once.
   private void sync(TopicPartition partition) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +17,7 @@ class LogRoundTest {
   private long stepNanos;
   private long now;
 
-  private final Clock clock =
-      new Clock() {
-        @Override
-        public long wallMs() {
-          return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-          return now;
-        }
-      };
+  private final Clock clock = new FakeClock(() -> now);
 
   private LogRound<String> round(String... logs) {
     return new LogRound<>(jobs::add, clock, List.of(logs), this::step, () -> told.add("over"));

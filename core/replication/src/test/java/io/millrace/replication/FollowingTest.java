@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.ReceiveBuffer;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +40,8 @@ class FollowingTest {
     broker.learn(
         leader(),
         new TopicRecord().setName("t").setTopicId(TOPIC),
-        new PartitionRecord()
-            .setTopicId(TOPIC)
-            .setPartitionId(0)
-            .setReplicas(List.of(LEADER, HERE))
-            .setDirectories(List.of(new Uuid(3, 5), InformedBroker.DIRECTORY_ID))
-            .setIsr(List.of(LEADER, HERE))
-            .setLeader(LEADER));
+        TestImages.partition(TOPIC, 0, LEADER, HERE)
+            .setDirectories(List.of(new Uuid(3, 5), InformedBroker.DIRECTORY_ID)));
     assertThat(connections).isOne();
   }
 

@@ -6,6 +6,7 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.broker.Lease;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.report.ControllerReports;
@@ -22,11 +23,7 @@ import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 
 /// The partitions of one broker, which learns of the cluster what a test tells it.
 final class InformedBroker {
@@ -86,25 +83,12 @@ final class InformedBroker {
   }
 
   void learn(ApiMessage... records) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    for (ApiMessage record : records) {
-      delta.replay(record);
-    }
-    MetadataProvenance provenance =
-        new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);
-    MetadataImage next = delta.apply(provenance);
-    image = next;
-    loop.execute(() ->
-        partitions.onImage(
-            delta,
-            next,
-            new LogDeltaManifest.Builder()
-                .provenance(provenance)
-                .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-                .numBatches(1)
-                .elapsedNs(0)
-                .numBytes(0)
-                .build()));
+    image =
+        TestImages.publish(
+            image,
+            (delta, next, manifest) ->
+                loop.execute(() -> partitions.onImage(delta, next, manifest)),
+            records);
     world.runFor(100_000_000L);
   }
 }

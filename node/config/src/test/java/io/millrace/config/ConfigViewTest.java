@@ -3,17 +3,13 @@ package io.millrace.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource.Type;
-import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,24 +27,7 @@ class ConfigViewTest {
   }
 
   private void set(Type type, String resource, String name, @Nullable String value) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    delta.replay(
-        new ConfigRecord()
-            .setResourceType(type.id())
-            .setResourceName(resource)
-            .setName(name)
-            .setValue(value));
-    image = delta.apply(MetadataProvenance.EMPTY);
-    view.onImage(
-        delta,
-        image,
-        new LogDeltaManifest.Builder()
-            .provenance(MetadataProvenance.EMPTY)
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(1)
-            .numBytes(1)
-            .build());
+    image = TestImages.publish(image, view, TestImages.setting(type, resource, name, value));
   }
 
   @Test

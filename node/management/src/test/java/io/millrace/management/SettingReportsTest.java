@@ -7,13 +7,13 @@ import io.millrace.config.ConfigView;
 import io.millrace.config.DeclaredUser;
 import io.millrace.config.NodeConfig;
 import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.runtime.MemoryLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -73,12 +73,7 @@ class SettingReportsTest {
     ConfigView configs = configs("broker.example", "SSL", "node.id=1");
     var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     for (String key : List.of("listener.name.out.ssl.key.password", "log.retention.ms")) {
-      delta.replay(
-          new ConfigRecord()
-              .setResourceType(ConfigResource.Type.BROKER.id())
-              .setResourceName("1")
-              .setName(key)
-              .setValue("hunter2"));
+      delta.replay(TestImages.setting(ConfigResource.Type.BROKER, "1", key, "hunter2"));
     }
     configs.onImage(delta, delta.apply(MetadataProvenance.EMPTY), null);
 
@@ -113,12 +108,7 @@ class SettingReportsTest {
     Uuid id = new Uuid(1, 1);
     delta.replay(new TopicRecord().setName("__transaction_state").setTopicId(id));
     delta.replay(new PartitionRecord().setTopicId(id).setReplicas(List.of(1, 2)));
-    delta.replay(
-        new ConfigRecord()
-            .setResourceType(type.id())
-            .setResourceName(name)
-            .setName(key)
-            .setValue(value));
+    delta.replay(TestImages.setting(type, name, key, value));
     MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
     configs.onImage(delta, image, null);
 
@@ -187,11 +177,8 @@ class SettingReportsTest {
   void reportsDeadLettersWithoutAnAuthorIfThereIsAnAuthorizer() throws Exception {
     MetadataImage image =
         image(
-            new ConfigRecord()
-                .setResourceType(ConfigResource.Type.GROUP.id())
-                .setResourceName("jobs")
-                .setName(DeadLetterSettings.TOPIC)
-                .setValue("dlq.jobs"));
+            TestImages.setting(
+                ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "dlq.jobs"));
 
     assertThat(Exposures.of(configs("broker.example", "SSL", "node.id=1"), image)).isEmpty();
     assertThat(Exposures.of(configs("broker.example", "SSL", ACLS.strip()), image))
@@ -213,11 +200,7 @@ class SettingReportsTest {
                 "lower it, or raise -XX:MaxDirectMemorySize (MILLRACE_OPTS) to 126m"));
 
     var topic =
-        new ConfigRecord()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName("videos")
-            .setName("max.message.bytes")
-            .setValue("150000000");
+        TestImages.setting(ConfigResource.Type.TOPIC, "videos", "max.message.bytes", "150000000");
     assertThat(MessageSizeCheck.of(configs, image(topic), MemoryLimits.USUAL))
         .containsExactly(
             new SettingWarning(

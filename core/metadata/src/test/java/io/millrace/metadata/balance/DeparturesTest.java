@@ -2,15 +2,13 @@ package io.millrace.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
 import org.junit.jupiter.api.Test;
 
 class DeparturesTest {
@@ -50,18 +48,9 @@ class DeparturesTest {
   }
 
   private static MetadataImage heldBy(int broker) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
-    delta.replay(new TopicRecord().setName("orders").setTopicId(ORDERS));
-    delta.replay(
-        new PartitionRecord()
-            .setTopicId(ORDERS)
-            .setPartitionId(0)
-            .setReplicas(List.of(broker))
-            .setIsr(List.of(broker))
-            .setDirectories(List.of(new Uuid(3, broker)))
-            .setLeader(broker)
-            .setLeaderEpoch(1)
-            .setPartitionEpoch(1));
-    return delta.apply(MetadataProvenance.EMPTY);
+    return TestImages.apply(
+        MetadataImage.EMPTY,
+        new TopicRecord().setName("orders").setTopicId(ORDERS),
+        TestImages.partition(ORDERS, 0, broker));
   }
 }

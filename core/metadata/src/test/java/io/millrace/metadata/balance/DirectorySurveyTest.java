@@ -3,16 +3,13 @@ package io.millrace.metadata.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.balance.DirectorySurvey.Outcome;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpointCollection;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
@@ -57,19 +54,6 @@ class DirectorySurveyTest {
   }
 
   private void broker(int id) {
-    BrokerEndpointCollection endpoints = new BrokerEndpointCollection();
-    endpoints.add(
-        new BrokerEndpoint()
-            .setName("PLAINTEXT")
-            .setHost("n" + id)
-            .setPort(9092)
-            .setSecurityProtocol((short) 0));
-    delta.replay(
-        new RegisterBrokerRecord()
-            .setBrokerId(id)
-            .setBrokerEpoch(7)
-            .setIncarnationId(new Uuid(1, id))
-            .setEndPoints(endpoints)
-            .setFenced(false));
+    delta.replay(TestImages.broker(id, 7, "n" + id, 9092));
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -107,12 +108,7 @@ class RegionPlacementTest {
   }
 
   private static PartitionRecord ledInUs(int index, Integer... replicas) {
-    return new PartitionRecord()
-        .setTopicId(Uuid.ONE_UUID)
-        .setPartitionId(index)
-        .setReplicas(List.of(replicas))
-        .setIsr(List.of(replicas))
-        .setLeader(4);
+    return TestImages.partition(Uuid.ONE_UUID, index, replicas).setLeader(4);
   }
 
   private static Plan balance(List<List<Integer>> replicas) {

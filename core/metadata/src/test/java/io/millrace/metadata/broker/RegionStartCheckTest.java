@@ -3,15 +3,11 @@ package io.millrace.metadata.broker;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.Map;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerFeature;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.SnapshotManifest;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,13 +56,6 @@ class RegionStartCheckTest {
   private void register(RegionStartCheck check, int id, String feature) {
     var broker = new RegisterBrokerRecord().setBrokerId(id);
     broker.features().add(new BrokerFeature().setName(feature));
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    delta.replay(
-        new FeatureLevelRecord()
-            .setName(MetadataVersion.FEATURE_NAME)
-            .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()));
-    delta.replay(broker);
-    image = delta.apply(MetadataProvenance.EMPTY);
-    check.onImage(delta, image, new SnapshotManifest(MetadataProvenance.EMPTY, 0));
+    image = TestImages.publish(image, check, TestImages.latestVersion(), broker);
   }
 }

@@ -1,12 +1,12 @@
 package io.millrace.metadata.config;
 
+import static io.millrace.metadata.image.TestImages.setting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource.Type;
-import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -14,7 +14,6 @@ import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.image.writer.RecordListWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +32,7 @@ class RegionSettingsTest {
     MetadataImage image =
         load(
             List.of(
-                new FeatureLevelRecord()
-                    .setName(MetadataVersion.FEATURE_NAME)
-                    .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()),
+                TestImages.latestVersion(),
                 setting(Type.TOPIC, "t", "min.insync.racks", "3"),
                 setting(Type.TOPIC, "t", "preferred.leader.region", ""),
                 setting(Type.BROKER, "", "min.insync.racks", "2")));
@@ -49,14 +46,6 @@ class RegionSettingsTest {
     assertThat(RegionSettings.ofTopic(configs, "t", node)).isEqualTo(new RegionSettings(3, null));
     assertThat(RegionSettings.ofTopic(configs, "other", node))
         .isEqualTo(new RegionSettings(2, "eu"));
-  }
-
-  private static ConfigRecord setting(Type type, String resource, String name, String value) {
-    return new ConfigRecord()
-        .setResourceType(type.id())
-        .setResourceName(resource)
-        .setName(name)
-        .setValue(value);
   }
 
   private static MetadataImage load(List<ApiMessage> records) {

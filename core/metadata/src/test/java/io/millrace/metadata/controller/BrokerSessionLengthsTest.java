@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,18 +17,7 @@ final class BrokerSessionLengthsTest {
 
   private long now;
 
-  private final Clock clock =
-      new Clock() {
-        @Override
-        public long wallMs() {
-          return now / MS;
-        }
-
-        @Override
-        public long nanos() {
-          return now;
-        }
-      };
+  private final Clock clock = new FakeClock(() -> now);
 
   /// Milliseconds by which sessions were extended.
   private final List<Long> extended = new ArrayList<>();

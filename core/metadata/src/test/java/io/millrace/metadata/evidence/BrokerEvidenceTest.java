@@ -3,6 +3,7 @@ package io.millrace.metadata.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.controller.ControllerReply;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.ReceiveBuffer;
@@ -12,16 +13,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -59,29 +55,11 @@ class BrokerEvidenceTest {
   }
 
   private void show(long epoch, boolean fenced) {
-    RegisterBrokerRecord record =
-        new RegisterBrokerRecord()
-            .setBrokerId(2)
-            .setBrokerEpoch(epoch)
-            .setIncarnationId(new Uuid(2, epoch))
-            .setFenced(fenced)
-            .setLogDirs(List.of(new Uuid(8, 2)));
-    record
-        .endPoints()
-        .add(new BrokerEndpoint().setName("PLAINTEXT").setHost("broker").setPort(PORT));
+
     MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    delta.replay(record);
+    delta.replay(TestImages.broker(2, epoch, "broker", PORT).setFenced(fenced));
     image = delta.apply(new MetadataProvenance(100 + epoch, 1, 0, true));
-    evidence.onImage(
-        delta,
-        image,
-        new LogDeltaManifest.Builder()
-            .provenance(image.provenance())
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(1)
-            .numBytes(1)
-            .build());
+    evidence.onImage(delta, image, TestImages.manifest(image));
     world.runFor(SECOND / 10);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.metadata.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import io.millrace.metadata.raft.RaftStage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,6 @@ import org.apache.kafka.common.metadata.RegisterControllerRecord;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,16 +50,7 @@ class LeaderEvidenceTest {
           new RegisterControllerRecord().setControllerId(id).setIncarnationId(new Uuid(3, id)));
     }
     MetadataImage image = delta.apply(new MetadataProvenance(100, 1, 0, true));
-    watching.onImage(
-        delta,
-        image,
-        new LogDeltaManifest.Builder()
-            .provenance(image.provenance())
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(1)
-            .numBytes(1)
-            .build());
+    watching.onImage(delta, image, TestImages.manifest(image));
     return watching;
   }
 

@@ -14,9 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.AbortTransactionRecord;
 import org.apache.kafka.common.metadata.BeginTransactionRecord;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.EndTransactionRecord;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -29,7 +27,6 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.internals.MemoryBatchReader;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.KRaftVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 
 class ImageLoaderTest {
@@ -180,11 +177,7 @@ class ImageLoaderTest {
   }
 
   private static ApiMessage setting(String topic) {
-    return new ConfigRecord()
-        .setResourceType(ConfigResource.Type.TOPIC.id())
-        .setResourceName(topic)
-        .setName("retention.ms")
-        .setValue("1");
+    return TestImages.setting(ConfigResource.Type.TOPIC, topic, "retention.ms", "1");
   }
 
   private static ApiMessage removal(String topic) {
@@ -206,9 +199,7 @@ class ImageLoaderTest {
   }
 
   private static ApiMessage version() {
-    return new FeatureLevelRecord()
-        .setName(MetadataVersion.FEATURE_NAME)
-        .setFeatureLevel(MetadataVersion.latestProduction().featureLevel());
+    return TestImages.latestVersion();
   }
 
   private static ApiMessage topic(String name) {

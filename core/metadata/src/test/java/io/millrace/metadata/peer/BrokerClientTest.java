@@ -3,6 +3,7 @@ package io.millrace.metadata.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.image.TestImages;
 import io.millrace.runtime.EventLoop;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -33,9 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -256,18 +254,10 @@ class BrokerClientTest {
   }
 
   private void lead(Uuid topic, int partition, int leader) {
-    replay(
-        new PartitionRecord()
-            .setTopicId(topic)
-            .setPartitionId(partition)
-            .setReplicas(List.of(leader))
-            .setIsr(List.of(leader))
-            .setLeader(leader));
+    replay(TestImages.partition(topic, partition, leader));
   }
 
   private void replay(ApiMessage record) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    delta.replay(record);
-    image = delta.apply(MetadataProvenance.EMPTY);
+    image = TestImages.apply(image, record);
   }
 }

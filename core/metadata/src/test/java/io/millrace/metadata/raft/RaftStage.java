@@ -7,6 +7,7 @@ import io.millrace.metadata.format.ClusterFormatter;
 import io.millrace.metadata.format.FormatOutcome;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.format.InitialControllers;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
@@ -24,7 +25,6 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -32,7 +32,6 @@ import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.snapshot.SnapshotReader;
 
@@ -184,11 +183,7 @@ public final class RaftStage {
 
   /// What a start asks of every snapshot.
   static ApiMessageAndVersion metadataVersion() {
-    return new ApiMessageAndVersion(
-        new FeatureLevelRecord()
-            .setName(MetadataVersion.FEATURE_NAME)
-            .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()),
-        (short) 0);
+    return new ApiMessageAndVersion(TestImages.latestVersion(), (short) 0);
   }
 
   static ApiMessageAndVersion record(String name) {

@@ -3,6 +3,7 @@ package io.millrace.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import org.junit.jupiter.api.Test;
 
 /// Time passes while the loop runs, and a little beyond.
@@ -12,18 +13,7 @@ class RunningClockTest {
 
   private long now = 5_000 * MS;
 
-  private final Clock machine =
-      new Clock() {
-        @Override
-        public long wallMs() {
-          return now / MS;
-        }
-
-        @Override
-        public long nanos() {
-          return now;
-        }
-      };
+  private final Clock machine = new FakeClock(() -> now);
 
   private final RunningClock clock = new RunningClock(machine, "the loop");
 

@@ -1,14 +1,11 @@
 package io.millrace.network.quota;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.ClientQuotaRecord.EntityData;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 /// Tells [ClientQuotas] of quotas as the cluster's metadata does.
@@ -42,18 +39,6 @@ public final class QuotaImages {
         record
             .entity()
             .add(new EntityData().setEntityType(type).setEntityName(name.isEmpty() ? null : name)));
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    delta.replay(record);
-    image = delta.apply(MetadataProvenance.EMPTY);
-    quotas.onImage(
-        delta,
-        image,
-        new LogDeltaManifest.Builder()
-            .provenance(MetadataProvenance.EMPTY)
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(0)
-            .numBytes(0)
-            .build());
+    image = TestImages.publish(image, quotas, record);
   }
 }

@@ -3,13 +3,15 @@ package io.millrace.replication.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import org.junit.jupiter.api.Test;
 
 class ReplicationQuotaTest {
 
   private static final long SECOND = 1_000_000_000L;
 
-  private final SetClock clock = new SetClock();
+  private long nanos = 5;
+  private final Clock clock = new FakeClock(() -> nanos);
   private final ReplicationQuota quota = new ReplicationQuota(clock, 11);
 
   @Test
@@ -25,9 +27,9 @@ class ReplicationQuotaTest {
     quota.record(2_500);
 
     assertThat(quota.delayNanos()).isEqualTo(5 * SECOND / 2);
-    clock.nanos += 2 * SECOND;
+    nanos += 2 * SECOND;
     assertThat(quota.isExceeded()).isTrue();
-    clock.nanos += SECOND / 2;
+    nanos += SECOND / 2;
     assertThat(quota.isExceeded()).isFalse();
   }
 
@@ -36,7 +38,7 @@ class ReplicationQuotaTest {
     quota.limit(100_000);
     long copied = 0;
     for (int ms = 0; ms < 60_000; ms += 10) {
-      clock.nanos += 10_000_000L;
+      nanos += 10_000_000L;
       if (!quota.isExceeded()) {
         copied += 37_000;
         quota.record(37_000);
@@ -82,19 +84,5 @@ class ReplicationQuotaTest {
     assertThat(some.includes(0)).isTrue();
     assertThat(some.includes(1)).isFalse();
     assertThat(some.includes(2)).isTrue();
-  }
-
-  private static final class SetClock implements Clock {
-    private long nanos = 5;
-
-    @Override
-    public long wallMs() {
-      return 0;
-    }
-
-    @Override
-    public long nanos() {
-      return nanos;
-    }
   }
 }

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.config.ReassignmentThrottles;
-import io.millrace.runtime.Clock;
+import io.millrace.metadata.image.TestImages;
+import io.millrace.virtual.FakeClock;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.ConfigurationsDelta;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ class ReplicationQuotasTest {
   private static final String KAFKA_LIST = "leader.replication.throttled.replicas";
 
   private final ReplicationQuotas quotas =
-      new ReplicationQuotas(new StoppedClock(), ReplicationSettings.DEFAULTS);
+      new ReplicationQuotas(FakeClock.STOPPED, ReplicationSettings.DEFAULTS);
   private ConfigurationsImage image = ConfigurationsImage.EMPTY;
 
   @Test
@@ -78,25 +78,8 @@ class ReplicationQuotasTest {
 
   private void set(ConfigResource.Type type, String name, String key, @Nullable String value) {
     var delta = new ConfigurationsDelta(image, (_, _) -> true);
-    delta.replay(
-        new ConfigRecord()
-            .setResourceType(type.id())
-            .setResourceName(name)
-            .setName(key)
-            .setValue(value));
+    delta.replay(TestImages.setting(type, name, key, value));
     image = delta.apply();
     quotas.followReassignments(delta.changes().keySet(), image, 1);
-  }
-
-  private static final class StoppedClock implements Clock {
-    @Override
-    public long wallMs() {
-      return 0;
-    }
-
-    @Override
-    public long nanos() {
-      return 0;
-    }
   }
 }

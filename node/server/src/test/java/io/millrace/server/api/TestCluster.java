@@ -5,6 +5,7 @@ import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.runtime.Clock;
@@ -17,6 +18,7 @@ import io.millrace.server.api.controller.ControllerCalls;
 import io.millrace.server.api.controller.ControllerForwarder;
 import io.millrace.server.api.controller.FakeController;
 import io.millrace.server.api.controller.LocalRoute;
+import io.millrace.virtual.FakeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,23 +28,14 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiMessageType;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.common.metadata.RegisterControllerRecord;
 import org.apache.kafka.common.metadata.RegisterControllerRecord.ControllerEndpoint;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.server.common.KRaftVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of one node made of metadata records, and the tables of its two listeners. The
@@ -71,7 +64,7 @@ public final class TestCluster {
       throw new AssertionError(e);
     }
     view = new ClientClusterView(CLUSTER_ID, 1, () -> KRaftVersion.KRAFT_VERSION_1);
-    Clock clock = new StillClock();
+    Clock clock = FakeClock.STOPPED;
     BrokerLoggers brokerLoggers = new BrokerLoggers(1, loggers);
     ControllerCalls calls =
         new ControllerCalls(
@@ -106,9 +99,7 @@ public final class TestCluster {
     broker = tables[0];
     controllers = tables[1];
     replay(
-        new FeatureLevelRecord()
-            .setName(MetadataVersion.FEATURE_NAME)
-            .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()),
+        TestImages.latestVersion(),
         new FeatureLevelRecord().setName("group.version").setFeatureLevel((short) 1));
   }
 
@@ -118,42 +109,19 @@ public final class TestCluster {
 
   /// Takes records into the image and publishes it to the configuration and the view.
   public void replay(ApiMessage... records) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    for (ApiMessage record : records) {
-      delta.replay(record);
-    }
     image =
-        delta.apply(new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 0, true));
-    LogDeltaManifest manifest =
-        new LogDeltaManifest.Builder()
-            .provenance(image.provenance())
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(1)
-            .numBytes(1)
-            .build();
-    configs.onImage(delta, image, manifest);
-    view.onImage(delta, image, manifest);
+        TestImages.publish(
+            image,
+            (delta, next, manifest) -> {
+              configs.onImage(delta, next, manifest);
+              view.onImage(delta, next, manifest);
+            },
+            records);
   }
 
   public TestCluster withBroker(int id, boolean fenced) {
-    RegisterBrokerRecord record =
-        new RegisterBrokerRecord()
-            .setBrokerId(id)
-            .setBrokerEpoch(10 + id)
-            .setIncarnationId(new Uuid(9, id))
-            .setFenced(fenced)
-            .setRack("rack" + id)
-            .setLogDirs(List.of(new Uuid(8, id)));
-    record
-        .endPoints()
-        .add(
-            new BrokerEndpoint()
-                .setName("PLAINTEXT")
-                .setHost("broker" + id)
-                .setPort(9092)
-                .setSecurityProtocol(SecurityProtocol.PLAINTEXT.id));
-    replay(record);
+    replay(
+        TestImages.broker(id, 10 + id, "broker" + id, 9092).setFenced(fenced).setRack("rack" + id));
     return this;
   }
 
@@ -181,16 +149,7 @@ public final class TestCluster {
     List<ApiMessage> records = new ArrayList<>();
     records.add(new TopicRecord().setName(name).setTopicId(id));
     for (int i = 0; i < partitions; i++) {
-      records.add(
-          new PartitionRecord()
-              .setTopicId(id)
-              .setPartitionId(i)
-              .setReplicas(List.of(1))
-              .setIsr(List.of(1))
-              .setLeader(1)
-              .setLeaderEpoch(3)
-              .setPartitionEpoch(4)
-              .setDirectories(List.of(new Uuid(8, 1))));
+      records.add(TestImages.partition(id, i, 1).setLeaderEpoch(3).setPartitionEpoch(4));
     }
     replay(records.toArray(ApiMessage[]::new));
     return this;
@@ -198,26 +157,8 @@ public final class TestCluster {
 
   public TestCluster withConfig(
       ConfigResource.Type type, String resource, String name, @Nullable String value) {
-    replay(
-        new ConfigRecord()
-            .setResourceType(type.id())
-            .setResourceName(resource)
-            .setName(name)
-            .setValue(value));
+    replay(TestImages.setting(type, resource, name, value));
     return this;
-  }
-
-  /// Time stands still.
-  private static final class StillClock implements Clock {
-    @Override
-    public long wallMs() {
-      return 0;
-    }
-
-    @Override
-    public long nanos() {
-      return 0;
-    }
   }
 
   /// Two loggers.

@@ -1,14 +1,14 @@
 package io.millrace.server.changes;
 
+import static io.millrace.metadata.image.TestImages.setting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.TestImages;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -45,14 +45,8 @@ class ChangeLinesTest {
     commit(new TopicRecord().setName("orders").setTopicId(TOPIC));
     for (int i = 0; i < partitions; i++) {
       commit(
-          new PartitionRecord()
-              .setTopicId(TOPIC)
-              .setPartitionId(i)
-              .setReplicas(List.of(1, 2))
-              .setIsr(List.of(1, 2))
-              .setDirectories(List.of(new Uuid(3, 1), new Uuid(3, 2)))
-              .setPartitionEpoch(0)
-              .setLeader(1));
+          TestImages.partition(TOPIC, i, 1, 2)
+              .setDirectories(List.of(new Uuid(3, 1), new Uuid(3, 2))));
     }
   }
 
@@ -61,15 +55,6 @@ class ChangeLinesTest {
         .setTopicId(TOPIC)
         .setPartitionId(partition)
         .setIsr(List.of(brokers));
-  }
-
-  private static ConfigRecord setting(
-      ConfigResource.Type type, String name, String key, String to) {
-    return new ConfigRecord()
-        .setResourceType(type.id())
-        .setResourceName(name)
-        .setName(key)
-        .setValue(to);
   }
 
   @Test

@@ -8,12 +8,12 @@ import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiCaller;
-import io.millrace.runtime.Clock;
 import io.millrace.security.Authorization;
 import io.millrace.security.PrincipalBuilders;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.config.BrokerLoggers;
 import io.millrace.server.api.config.Loggers;
+import io.millrace.virtual.FakeClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -39,19 +39,6 @@ import org.junit.jupiter.api.Test;
 
 class ControllerForwarderTest {
 
-  private static final Clock STILL =
-      new Clock() {
-        @Override
-        public long wallMs() {
-          return 0;
-        }
-
-        @Override
-        public long nanos() {
-          return 0;
-        }
-      };
-
   private final ApiCaller client = ApiCaller.ofBroker();
   private final FakeController controller = new FakeController();
   private final List<Runnable> unseen = new ArrayList<>();
@@ -59,7 +46,8 @@ class ControllerForwarderTest {
   private final ControllerForwarder forwarder = forwarder(new LocalRoute(calls, () -> 1));
 
   private ControllerForwarder forwarder(ControllerRoute route) {
-    return new ControllerForwarder(() -> route, STILL, 1000, (_, then) -> unseen.add(then));
+    return new ControllerForwarder(
+        () -> route, FakeClock.STOPPED, 1000, (_, then) -> unseen.add(then));
   }
 
   private ControllerCalls calls() {
@@ -73,8 +61,8 @@ class ControllerForwarderTest {
                   .thenApply(ControllerHost::toResponse),
           new Reassignments(controller, (_, _) -> CompletableFuture.completedFuture(null)),
           (_, _, _, onResponse) -> onResponse.accept(new DescribeQuorumResponseData()),
-          STILL,
-          ClientQuotas.usual(STILL),
+          FakeClock.STOPPED,
+          ClientQuotas.usual(FakeClock.STOPPED),
           Authorization.ALLOW_ALL,
           () -> MetadataImage.EMPTY,
           new BrokerLoggers(1, Loggers.ofThisProcess()),
@@ -191,7 +179,7 @@ class ControllerForwarderTest {
         Arrays.<@Nullable ControllerRoute>asList(null, wrapping).iterator();
 
     CompletionStage<ApiMessage> answer =
-        new ControllerForwarder(routes::next, STILL, 1000, (_, then) -> then.run())
+        new ControllerForwarder(routes::next, FakeClock.STOPPED, 1000, (_, then) -> then.run())
             .forward(client.request(ApiKeys.CREATE_TOPICS, (short) 7), body);
     client.runSteps();
 

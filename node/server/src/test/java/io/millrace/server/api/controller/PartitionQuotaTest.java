@@ -8,7 +8,7 @@ import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.QuotaImages;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.ApiCaller;
-import io.millrace.runtime.Clock;
+import io.millrace.virtual.FakeClock;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
@@ -16,20 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Two partitions a second, 22 at once.
 class PartitionQuotaTest {
 
-  private static final Clock STILL =
-      new Clock() {
-        @Override
-        public long nanos() {
-          return 0;
-        }
-
-        @Override
-        public long wallMs() {
-          return 0;
-        }
-      };
-
-  private final ClientQuotas quotas = ClientQuotas.usual(STILL);
+  private final ClientQuotas quotas = ClientQuotas.usual(FakeClock.STOPPED);
   private final ApiCaller client = ApiCaller.ofBroker();
 
   PartitionQuotaTest() {

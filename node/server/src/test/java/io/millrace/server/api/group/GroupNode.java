@@ -4,6 +4,7 @@ import io.millrace.config.ConfigView;
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
 import io.millrace.coordination.group.GroupCoordinatorHost;
+import io.millrace.metadata.image.TestImages;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.network.request.connection.ApiTable;
@@ -31,21 +32,12 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.server.common.KRaftVersion;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 
@@ -137,34 +129,17 @@ final class GroupNode {
     return caller.ask(table, api, version, body, answer);
   }
 
-
   void setFeature(String name, int level) {
     publish(new FeatureLevelRecord().setName(name).setFeatureLevel((short) level));
   }
 
   private void publishCluster() {
-    RegisterBrokerRecord broker =
-        new RegisterBrokerRecord()
-            .setBrokerId(1)
-            .setBrokerEpoch(1)
-            .setIncarnationId(new Uuid(9, 1))
-            .setFenced(false)
-            .setLogDirs(List.of(new Uuid(8, 1)));
-    broker
-        .endPoints()
-        .add(
-            new BrokerEndpoint()
-                .setName("PLAINTEXT")
-                .setHost("broker1")
-                .setPort(9092)
-                .setSecurityProtocol(SecurityProtocol.PLAINTEXT.id));
+
     publish(
-        new FeatureLevelRecord()
-            .setName(MetadataVersion.FEATURE_NAME)
-            .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()),
+        TestImages.latestVersion(),
         new FeatureLevelRecord().setName("group.version").setFeatureLevel((short) 1),
         new FeatureLevelRecord().setName("streams.version").setFeatureLevel((short) 1),
-        broker);
+        TestImages.broker(1, 1, "broker1", 9092));
   }
 
   private void publishTopic(String name, Uuid id, int partitions) {
@@ -174,38 +149,20 @@ final class GroupNode {
       if (id.equals(OFFSETS)) {
         logs.put(new TopicPartition(name, i), new NodeLog());
       }
-      records.add(
-          new PartitionRecord()
-              .setTopicId(id)
-              .setPartitionId(i)
-              .setReplicas(List.of(1))
-              .setIsr(List.of(1))
-              .setLeader(1)
-              .setLeaderEpoch(0)
-              .setPartitionEpoch(0)
-              .setDirectories(List.of(new Uuid(8, 1))));
+      records.add(TestImages.partition(id, i, 1));
     }
     publish(records.toArray(ApiMessage[]::new));
   }
 
   private void publish(ApiMessage... records) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    for (ApiMessage record : records) {
-      delta.replay(record);
-    }
     image =
-        delta.apply(new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 0, true));
-    host.onImage(delta, image);
-    view.onImage(
-        delta,
-        image,
-        new LogDeltaManifest.Builder()
-            .provenance(image.provenance())
-            .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
-            .numBatches(1)
-            .elapsedNs(1)
-            .numBytes(1)
-            .build());
+        TestImages.publish(
+            image,
+            (delta, next, manifest) -> {
+              host.onImage(delta, next);
+              view.onImage(delta, next, manifest);
+            },
+            records);
   }
 
   private CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {
