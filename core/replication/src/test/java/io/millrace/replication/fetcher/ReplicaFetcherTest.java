@@ -2,17 +2,15 @@ package io.millrace.replication.fetcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
+import io.millrace.replication.partition.Assigned;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.Produced;
 import io.millrace.replication.partition.TwoDirectories;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.World;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
@@ -43,7 +41,7 @@ class ReplicaFetcherTest {
   private int asked;
 
   ReplicaFetcherTest() throws IOException {
-    broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    broker = TwoDirectories.start(world);
     fetcher = new ReplicaFetcher(new Host(), LEADER, broker.node.loops().getFirst(), metrics, true);
   }
 
@@ -141,8 +139,7 @@ class ReplicaFetcherTest {
   private Partition withAnUnfinishedDeletion() {
     broker.storesLogStarts = false;
     Partition partition = broker.partition();
-    ByteBuffer batch =
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer();
+    ByteBuffer batch = Produced.batch(1, 1);
     Produced.by(partition, batch);
     partition.deletions().deleteRecords(1);
     return partition;
@@ -150,11 +147,7 @@ class ReplicaFetcherTest {
 
   private static FollowedPartition followed(Partition partition) {
     int[] replicas = {1, LEADER};
-    partition
-        .transitions()
-        .apply(
-            new LeaderState(LEADER, EPOCH, 1, replicas, replicas, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(partition, LEADER, EPOCH, 1, replicas, replicas);
     return new FollowedPartition(partition, EPOCH);
   }
 

@@ -2,15 +2,11 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// A leader whose event loop has abandoned a disk call.
@@ -21,7 +17,7 @@ class BlockedDiskTest {
 
   @Test
   void aBatchDoesNotOvertakeOneThatWasRefusedDuringTheHang() throws IOException {
-    var broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    var broker = TwoDirectories.start(world);
     world.runFor(60 * SECOND);
     broker.node.disk().faults().hang(TwoDirectories.FIRST, world.nanos() + 2 * SECOND);
     assertThat(append(broker, 7, 0)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -35,10 +31,7 @@ class BlockedDiskTest {
   }
 
   private Errors append(TwoDirectories broker, long producerId, int sequence) {
-    ByteBuffer batch =
-        MemoryRecords.withIdempotentRecords(
-                Compression.NONE, producerId, (short) 0, sequence, new SimpleRecord(new byte[1]))
-            .buffer();
+    ByteBuffer batch = Produced.idempotent(producerId, sequence);
     var error =
         CompletableFuture.supplyAsync(
             () -> Produced.by(broker.partition(), batch, (short) -1).error(),

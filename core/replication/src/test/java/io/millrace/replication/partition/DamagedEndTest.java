@@ -12,11 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,9 +48,8 @@ class DamagedEndTest {
   }
 
   private static Errors append(TwoDirectories broker) {
-    SimpleRecord record = new SimpleRecord(1_000L, null, new byte[100]);
-    ByteBuffer bytes = MemoryRecords.withRecords(Compression.NONE, record, record, record).buffer();
-    return Produced.by(broker.partition(), bytes).error();
+
+    return Produced.by(broker.partition(), Produced.batch(RECORDS, 100)).error();
   }
 
   private TwoDirectories leader() throws IOException {

@@ -11,11 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,9 +45,7 @@ class DamagedLeaderTest {
   }
 
   private static Errors append(TwoDirectories broker) {
-    ByteBuffer bytes =
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000L, null, new byte[100]))
-            .buffer();
+    ByteBuffer bytes = Produced.batch(1, 100);
     return Produced.by(broker.partition(), bytes).error();
   }
 

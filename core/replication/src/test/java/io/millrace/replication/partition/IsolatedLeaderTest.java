@@ -2,17 +2,10 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// What a leader says to a client that has read or sent more than its log has: one that was
@@ -64,23 +57,14 @@ class IsolatedLeaderTest {
   }
 
   private TwoDirectories broker() throws IOException {
-    TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    TwoDirectories broker = TwoDirectories.start(world);
     int[] replicas = {1, 2};
-    broker
-        .partition()
-        .transitions()
-        .apply(
-            new LeaderState(1, EPOCH, 1, replicas, replicas, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(broker.partition(), 1, EPOCH, 1, replicas, replicas);
     return broker;
   }
 
   private static Errors append(TwoDirectories broker, int sequence) {
-    ByteBuffer batch =
-        MemoryRecords.withIdempotentRecords(
-                Compression.NONE, 5, (short) 0, sequence, new SimpleRecord(new byte[1]))
-            .buffer();
-    return Produced.by(broker.partition(), batch).error();
+    return Produced.by(broker.partition(), Produced.idempotent(5, sequence)).error();
   }
 
   private static Errors read(TwoDirectories broker, long offset, int lastFetchedEpoch) {

@@ -2,11 +2,8 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.state.IsrProposal;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.util.List;
@@ -24,17 +21,12 @@ class JoiningTogetherTest {
   private final TwoDirectories broker;
 
   JoiningTogetherTest() throws IOException {
-    broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    broker = TwoDirectories.start(world);
     state(1, 1);
   }
 
   private void state(int partitionEpoch, int... isr) {
-    broker
-        .partition()
-        .transitions()
-        .apply(
-            new LeaderState(1, EPOCH, partitionEpoch, REPLICAS, isr, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(broker.partition(), 1, EPOCH, partitionEpoch, REPLICAS, isr);
   }
 
   private ReadResult fetches(int follower) {
@@ -90,12 +82,7 @@ class JoiningTogetherTest {
   @Test
   void whoFollowsForgetsEpochsThatItLedWithoutARecord() {
     assertThat(broker.partition().hosted().log().latestEpoch()).isEqualTo(EPOCH);
-    broker
-        .partition()
-        .transitions()
-        .apply(
-            new LeaderState(2, EPOCH + 1, 2, REPLICAS, REPLICAS, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(broker.partition(), 2, EPOCH + 1, 2, REPLICAS, REPLICAS);
     FollowerPosition position = new FollowerPosition();
     assertThat(broker.partition().following().position(EPOCH + 1, position))
         .isEqualTo(FollowerPosition.Readiness.READY);

@@ -2,10 +2,7 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -19,16 +16,12 @@ class LaggingFollowerTest {
   private final Partition partition;
 
   LaggingFollowerTest() throws IOException {
-    partition = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST).partition();
+    partition = TwoDirectories.start(world).partition();
     state(1, 1, 2);
   }
 
   private void state(int partitionEpoch, int... isr) {
-    partition
-        .transitions()
-        .apply(
-            new LeaderState(1, 1, partitionEpoch, REPLICAS, isr, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(partition, 1, 1, partitionEpoch, REPLICAS, isr);
   }
 
   @Test

@@ -6,10 +6,6 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
-import io.millrace.log.segment.CorruptRange;
-import io.millrace.replication.limits.ReplicationQuotas;
-import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.state.RoleChange;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,69 +39,8 @@ public final class LocalPartitions {
             id.topicId(),
             directories.directories().getFirst(),
             LogConfig.DEFAULTS);
-    Partition made = new Partition(id, brokerId, hosted, 0, new QuietHost(world));
+    Partition made = new Partition(id, brokerId, hosted, 0, new QuietHost(world.clock()));
     directories.attach(id.topicPartition(), made);
     return made;
-  }
-
-  /// Hosts partitions that never lag, fail or flush.
-  private record QuietHost(RealWorld world) implements ReplicaHost {
-    @Override
-    public ReplicationQuotas quotas() {
-      return new ReplicationQuotas(world.clock(), settings());
-    }
-
-    @Override
-    public ReplicationSettings settings() {
-      return ReplicationSettings.DEFAULTS;
-    }
-
-    @Override
-    public long nanos() {
-      return world.clock().nanos();
-    }
-
-    @Override
-    public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
-      return false;
-    }
-
-    @Override
-    public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
-      return true;
-    }
-
-    @Override
-    public boolean hearsOfMetadata() {
-      return true;
-    }
-
-    @Override
-    public void onRoleChange(RoleChange change) {}
-
-    @Override
-    public void onProposal(Partition partition) {}
-
-    @Override
-    public void requestFlush(Partition partition) {}
-
-    @Override
-    public void storeLogStart(Partition partition) {}
-
-    @Override
-    public void onDiskFailure(Partition partition, IOException cause) {
-      throw new AssertionError(cause);
-    }
-
-    @Override
-    public void maintain(Partition partition, LogDirectories.DiskStep step) throws IOException {
-      step.run();
-    }
-
-    @Override
-    public void suspect(Partition partition, long offset) {}
-
-    @Override
-    public void repair(Partition partition, CorruptRange range) {}
   }
 }

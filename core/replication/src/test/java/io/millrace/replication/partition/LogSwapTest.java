@@ -10,14 +10,10 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// A crash may bring the old log back until its folder is gone.
@@ -27,7 +23,7 @@ class LogSwapTest {
 
   @Test
   void nothingIsAcknowledgedThatOnlyTheNewDirectoryHas() throws IOException {
-    TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    TwoDirectories broker = TwoDirectories.start(world);
     Partition partition = broker.partition();
     assertThat(append(partition).awaitOffset()).isEqualTo(AppendResult.ACKED);
     LogDirectory target =
@@ -69,10 +65,8 @@ class LogSwapTest {
   }
 
   private static AppendResult append(Partition partition) {
-    MemoryRecords one = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
-    ByteBuffer heap = one.buffer();
-    ByteBuffer batch = ByteBuffer.allocateDirect(heap.limit()).put(heap.duplicate()).flip();
-    AppendResult answer = Produced.by(partition, batch);
+
+    AppendResult answer = Produced.by(partition, Produced.batch(1, 1));
     assertThat(answer.error()).isEqualTo(Errors.NONE);
     return answer;
   }

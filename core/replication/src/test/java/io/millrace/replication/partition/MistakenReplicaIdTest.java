@@ -2,14 +2,8 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// A client fetches under the id of a follower.
@@ -24,16 +18,9 @@ class MistakenReplicaIdTest {
 
   MistakenReplicaIdTest() throws IOException {
     VirtualWorld world = VirtualWorld.builder(1).build();
-    leader = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST).partition();
-    leader
-        .transitions()
-        .apply(
-            new LeaderState(1, 1, 1, REPLICAS, REPLICAS, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
-    Produced.by(
-        leader,
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),
-        (short) -1);
+    leader = TwoDirectories.start(world).partition();
+    Assigned.to(leader, 1, 1, 1, REPLICAS, REPLICAS);
+    Produced.by(leader, Produced.batch(1, 1), (short) -1);
   }
 
   private void fetch(long offset, long brokerEpoch) {

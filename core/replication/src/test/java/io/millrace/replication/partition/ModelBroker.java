@@ -10,9 +10,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.hosted.LogStarts;
-import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
-import io.millrace.replication.state.RoleChange;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
@@ -28,7 +26,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// One broker of a [ReplicaSetRun]: a virtual machine with a log directory and one partition.
-final class ModelBroker implements ReplicaHost {
+final class ModelBroker extends QuietHost {
 
   static final TopicIdPartition ID = new TopicIdPartition(new Uuid(7, 7), 0, "orders");
   private static final Path DIRECTORY = Path.of("/data");
@@ -56,6 +54,7 @@ final class ModelBroker implements ReplicaHost {
       LogConfig config,
       int minIsr,
       ReplicationSettings settings) {
+    super(world.clock());
     this.id = id;
     this.world = world;
     this.controller = controller;
@@ -188,37 +187,14 @@ final class ModelBroker implements ReplicaHost {
   }
 
   @Override
-  public ReplicationQuotas quotas() {
-    return new ReplicationQuotas(world.clock(), settings);
-  }
-
-  @Override
   public ReplicationSettings settings() {
     return settings;
-  }
-
-  @Override
-  public long nanos() {
-    return world.nanos();
-  }
-
-  @Override
-  public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
-    return false;
   }
 
   @Override
   public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
     return controller.mayJoin(brokerId, brokerEpoch);
   }
-
-  @Override
-  public boolean hearsOfMetadata() {
-    return true;
-  }
-
-  @Override
-  public void onRoleChange(RoleChange change) {}
 
   @Override
   public void onProposal(Partition from) {
@@ -242,23 +218,12 @@ final class ModelBroker implements ReplicaHost {
   }
 
   @Override
-  public void onDiskFailure(Partition from, IOException cause) {
-    throw new UncheckedIOException(cause);
-  }
-
-  @Override
   public void maintain(Partition from, LogDirectories.DiskStep step) throws IOException {
     LogDirectories here = directories;
     if (here != null) {
       here.maintain(from.topicPartition(), step);
     }
   }
-
-  @Override
-  public void suspect(Partition partition, long offset) {}
-
-  @Override
-  public void repair(Partition partition, CorruptRange range) {}
 
   @Override
   public String toString() {

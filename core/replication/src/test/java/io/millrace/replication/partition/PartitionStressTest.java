@@ -2,7 +2,6 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
@@ -22,11 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,23 +114,12 @@ class PartitionStressTest {
   private Callable<Acks> producer(Partition partition) {
     return () -> {
       Acks acks = new Acks(partition);
-      AppendResult answer = new AppendResult();
+
       for (int i = 0; i < APPENDS; i++) {
-        ByteBuffer source =
-            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
+        ByteBuffer source = Produced.batch(1, 20);
         ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
         int ticket = i;
-        partition
-            .appends()
-            .append(
-                bytes,
-                0,
-                bytes.limit(),
-                (short) -1,
-                AppendOrigin.CLIENT,
-                ApiKeys.PRODUCE.latestVersion(),
-                -1,
-                answer);
+        AppendResult answer = Produced.by(partition, bytes, (short) -1);
         assertThat(answer.error()).isEqualTo(Errors.NONE);
         acks.ends[i] = answer.lastOffset() + 1;
         acks.asked++;

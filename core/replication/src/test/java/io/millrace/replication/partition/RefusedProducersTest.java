@@ -7,10 +7,7 @@ import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// A producer has several batches on the way. The first is refused, and the reason is gone before
@@ -116,7 +113,7 @@ class RefusedProducersTest {
   }
 
   private TwoDirectories broker() throws IOException {
-    return new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    return TwoDirectories.start(world);
   }
 
   private void inSync(TwoDirectories broker, int... isr) {
@@ -132,9 +129,6 @@ class RefusedProducersTest {
   }
 
   private static Errors append(TwoDirectories broker, int sequence) {
-    MemoryRecords batch =
-        MemoryRecords.withIdempotentRecords(
-            Compression.NONE, 5, (short) 0, sequence, new SimpleRecord(new byte[1]));
-    return Produced.by(broker.partition(), batch.buffer(), (short) -1).error();
+    return Produced.by(broker.partition(), Produced.idempotent(5, sequence), (short) -1).error();
   }
 }

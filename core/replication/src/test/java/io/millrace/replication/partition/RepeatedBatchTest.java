@@ -2,20 +2,12 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.append.AppendOrigin;
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.PendingAck;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -78,40 +70,15 @@ class RepeatedBatchTest {
   }
 
   private Partition leader() throws IOException {
-    TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    TwoDirectories broker = TwoDirectories.start(world);
     int[] replicas = {LEADER, FOLLOWER};
-    broker
-        .partition()
-        .transitions()
-        .apply(
-            new LeaderState(LEADER, 1, 1, replicas, replicas, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(broker.partition(), LEADER, 1, 1, replicas, replicas);
     return broker.partition();
   }
 
   /// One record, numbered by its sequence.
   private static AppendResult append(Partition partition, int sequence) {
-    ByteBuffer batch =
-        MemoryRecords.withIdempotentRecords(
-                Compression.NONE,
-                5,
-                (short) 0,
-                sequence,
-                new SimpleRecord(1_000L, null, new byte[] {(byte) sequence}))
-            .buffer();
-    AppendResult answer = new AppendResult();
-    partition
-        .appends()
-        .append(
-            batch,
-            0,
-            batch.limit(),
-            (short) -1,
-            AppendOrigin.CLIENT,
-            ApiKeys.PRODUCE.latestVersion(),
-            -1,
-            answer);
-    return answer;
+    return Produced.by(partition, Produced.idempotent(5, sequence), (short) -1);
   }
 
   /// The follower has all that lies below.

@@ -2,7 +2,6 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.replication.follower.CutPoint;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -190,19 +188,8 @@ final class ReplicaSetRun {
             .buffer();
     ByteBuffer bytes = ByteBuffer.allocateDirect(source.remaining()).put(source).flip();
     short acks = (short) (random.nextInt(4) == 0 ? 1 : -1);
-    AppendResult answer = new AppendResult();
     Partition partition = broker.partition();
-    partition
-        .appends()
-        .append(
-            bytes,
-            0,
-            bytes.limit(),
-            acks,
-            AppendOrigin.CLIENT,
-            ApiKeys.PRODUCE.latestVersion(),
-            -1,
-            answer);
+    AppendResult answer = Produced.by(partition, bytes, acks);
     if (answer.error() == Errors.NONE) {
       note(broker + " appends at " + answer.baseOffset() + " acks " + acks);
     }

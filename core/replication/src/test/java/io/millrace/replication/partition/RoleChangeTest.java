@@ -3,19 +3,11 @@ package io.millrace.replication.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.follower.CutPoint;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.Invariant;
 import io.millrace.virtual.VirtualWorld;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +18,13 @@ class RoleChangeTest {
   private static final int[] BOTH = {1, OTHER};
 
   private final VirtualWorld world = VirtualWorld.builder(1).build();
-  private final TwoDirectories broker = open();
+  private final TwoDirectories broker = TwoDirectories.start(world);
 
   @BeforeEach
   void leadWithARecord() {
-    MemoryRecords one = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
-    ByteBuffer heap = one.buffer();
-    ByteBuffer batch = ByteBuffer.allocateDirect(heap.limit()).put(heap.duplicate()).flip();
-    assertThat(Produced.by(broker.partition(), batch).error()).isEqualTo(Errors.NONE);
+
+    assertThat(Produced.by(broker.partition(), Produced.batch(1, 1)).error())
+        .isEqualTo(Errors.NONE);
   }
 
   @Test
@@ -84,19 +75,6 @@ class RoleChangeTest {
   }
 
   private void apply(int leader, int leaderEpoch, int partitionEpoch) {
-    broker
-        .partition()
-        .transitions()
-        .apply(
-            new LeaderState(leader, leaderEpoch, partitionEpoch, BOTH, BOTH, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
-  }
-
-  private TwoDirectories open() {
-    try {
-      return new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+    Assigned.to(broker.partition(), leader, leaderEpoch, partitionEpoch, BOTH, BOTH);
   }
 }

@@ -3,14 +3,11 @@ package io.millrace.replication.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.RepairOutcome;
-import io.millrace.log.config.LogConfig;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.FollowerPosition;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.DiskFaults.Operation;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
@@ -60,11 +57,7 @@ class StartCorruptionTest {
     Partition follower = start().partition();
     started = follower;
     int[] replicas = {LEADER, 1};
-    follower
-        .transitions()
-        .apply(
-            new LeaderState(LEADER, EPOCH, EPOCH, replicas, new int[] {LEADER}, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(follower, LEADER, EPOCH, EPOCH, replicas, new int[] {LEADER});
   }
 
   private Partition follower() {
@@ -72,7 +65,7 @@ class StartCorruptionTest {
   }
 
   private TwoDirectories start() throws IOException {
-    return new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    return TwoDirectories.start(world);
   }
 
   private static void append(Partition leader, int value) {

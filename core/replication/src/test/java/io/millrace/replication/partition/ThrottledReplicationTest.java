@@ -9,9 +9,6 @@ import io.millrace.replication.state.TopicSettings;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /// What a leader sends while its quota is used up.
@@ -47,7 +44,7 @@ class ThrottledReplicationTest {
   }
 
   private TwoDirectories leader(ThrottledReplicas throttled) throws IOException {
-    TwoDirectories broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    TwoDirectories broker = TwoDirectories.start(world);
     int[] replicas = {LEADER, IN_SYNC, CATCHING_UP};
     int[] isr = {LEADER, IN_SYNC};
     broker
@@ -56,9 +53,7 @@ class ThrottledReplicationTest {
         .apply(
             new LeaderState(LEADER, 1, 1, replicas, isr, false),
             new TopicSettings(LogConfig.DEFAULTS, 1, throttled, ThrottledReplicas.NONE, 1));
-    ByteBuffer batch =
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000L, null, new byte[100]))
-            .buffer();
+    ByteBuffer batch = Produced.batch(1, 100);
     Produced.by(broker.partition(), batch);
     return broker;
   }

@@ -10,7 +10,6 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.limits.ReplicationQuotas;
-import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.RoleChange;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A broker with two log directories that leads one partition, of which it has the only replica.
 /// The metadata has it in the first directory until it is told otherwise.
-public final class TwoDirectories implements ReplicaHost {
+public final class TwoDirectories extends QuietHost {
 
   public static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
   public static final Path FIRST = Path.of("/first");
@@ -66,6 +65,7 @@ public final class TwoDirectories implements ReplicaHost {
   ///
   /// @param placed where the metadata has the replica
   public TwoDirectories(VirtualWorld world, LogConfig config, Path placed) throws IOException {
+    super(world.clock());
     this.world = world;
     this.config = config;
     this.node = world.node("broker");
@@ -182,28 +182,13 @@ public final class TwoDirectories implements ReplicaHost {
   }
 
   @Override
-  public ReplicationSettings settings() {
-    return ReplicationSettings.DEFAULTS;
-  }
-
-  @Override
   public ReplicationQuotas quotas() {
     return quotas;
   }
 
   @Override
-  public long nanos() {
-    return world.nanos();
-  }
-
-  @Override
   public boolean isDirectoryOffline(TopicIdPartition partition, int brokerId) {
     return brokerId == brokerWithOfflineDirectory;
-  }
-
-  @Override
-  public boolean mayJoinIsr(int brokerId, long brokerEpoch) {
-    return true;
   }
 
   @Override
@@ -215,9 +200,6 @@ public final class TwoDirectories implements ReplicaHost {
   public void onRoleChange(RoleChange change) {
     roles.add(change.toString());
   }
-
-  @Override
-  public void onProposal(Partition from) {}
 
   @Override
   public void requestFlush(Partition from) {
@@ -245,10 +227,16 @@ public final class TwoDirectories implements ReplicaHost {
   }
 
   @Override
-  public void suspect(Partition partition, long offset) {}
-
-  @Override
   public void repair(Partition partition, CorruptRange range) {
     repairs.add(range);
+  }
+
+  /// A broker with default settings, whose partition is in [#FIRST].
+  public static TwoDirectories start(VirtualWorld world) {
+    try {
+      return new TwoDirectories(world, LogConfig.DEFAULTS, FIRST);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.replication.report;
 import static io.millrace.replication.partition.TwoDirectories.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.replication.partition.TwoDirectories;
 import io.millrace.virtual.VirtualWorld;
@@ -40,7 +39,7 @@ final class PlacementReportsTest {
 
   @BeforeEach
   void open() throws Exception {
-    broker = new TwoDirectories(world, LogConfig.DEFAULTS, TwoDirectories.FIRST);
+    broker = TwoDirectories.start(world);
     reports =
         new PlacementReports(
             1,

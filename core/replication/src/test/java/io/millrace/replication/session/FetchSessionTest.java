@@ -4,13 +4,11 @@ import static io.millrace.replication.session.TestFetch.newSession;
 import static io.millrace.replication.session.TestFetch.sessionless;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
+import io.millrace.replication.partition.Assigned;
 import io.millrace.replication.partition.LocalPartitions;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.Produced;
 import io.millrace.replication.partition.ReadRequest;
-import io.millrace.replication.state.LeaderState;
-import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.real.RealWorld;
@@ -25,10 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,17 +300,11 @@ class FetchSessionTest {
   }
 
   private void assign(int index, int partitionEpoch, int... replicas) {
-    partitions
-        .get(index)
-        .transitions()
-        .apply(
-            new LeaderState(1, 0, partitionEpoch, replicas, replicas, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+    Assigned.to(partitions.get(index), 1, 0, partitionEpoch, replicas, replicas);
   }
 
   private void append(int index) {
-    ByteBuffer batch =
-        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[20])).buffer();
+    ByteBuffer batch = Produced.batch(1, 20);
     assertThat(Produced.by(partitions.get(index), batch).error()).isEqualTo(Errors.NONE);
   }
 }
