@@ -3,6 +3,8 @@ package io.millrace.cli;
 import io.millrace.toolkit.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /// What a command line printed and how it ended.
@@ -26,5 +28,10 @@ public record CommandRun(int status, String out, String err) {
             args);
     return new CommandRun(
         status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  public static Console silentConsole() {
+    OutputStream nowhere = OutputStream.nullOutputStream();
+    return Console.to(InputStream.nullInputStream(), nowhere, nowhere);
   }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.command.Examples;
 import io.millrace.toolkit.Console;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,11 +11,7 @@ import picocli.CommandLine;
 
 /// Examples that are wrong would be worse than none: each is parsed by the command that shows it.
 class ExamplesTest {
-  private final Console console =
-      Console.to(
-          new ByteArrayInputStream(new byte[0]),
-          OutputStream.nullOutputStream(),
-          OutputStream.nullOutputStream());
+  private final Console console = CommandRun.silentConsole();
 
   @Test
   void everyCommandHasExamplesThatItTakes() {

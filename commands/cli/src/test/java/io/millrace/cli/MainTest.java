@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,11 +34,7 @@ class MainTest {
 
   @Test
   void onlyTheNamedCommandIsLoaded() {
-    Console console =
-        Console.to(
-            new ByteArrayInputStream(new byte[0]),
-            OutputStream.nullOutputStream(),
-            OutputStream.nullOutputStream());
+    Console console = CommandRun.silentConsole();
 
     assertThat(CommandLines.commandLine(console, "dev").getSubcommands()).containsOnlyKeys("dev");
     assertThat(CommandLines.commandLine(console, "--version").getSubcommands()).isEmpty();
@@ -48,11 +42,7 @@ class MainTest {
 
   @Test
   void everyCommandHasHelpWithADescription() {
-    Console console =
-        Console.to(
-            new ByteArrayInputStream(new byte[0]),
-            OutputStream.nullOutputStream(),
-            OutputStream.nullOutputStream());
+    Console console = CommandRun.silentConsole();
     List<String> without = new ArrayList<>();
     collect(CommandLines.commandLine(console, ""), without);
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.command.SimCommand;
 import io.millrace.toolkit.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,11 +27,7 @@ class ManualCommandsTest {
   private static final Pattern KAFKA_TOOL =
       Pattern.compile("(^|bin/)kafka-[a-z-]+(\\.sh| --|(?<=storage|features) \\w)");
 
-  private static final Console CONSOLE =
-      Console.to(
-          InputStream.nullInputStream(),
-          OutputStream.nullOutputStream(),
-          OutputStream.nullOutputStream());
+  private static final Console CONSOLE = CommandRun.silentConsole();
 
   private final CommandLine root = CommandLines.commandLine(CONSOLE, "");
 

@@ -3,8 +3,6 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.toolkit.Console;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,11 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 class QuantityOptionsTest {
-  private final Console console =
-      Console.to(
-          InputStream.nullInputStream(),
-          OutputStream.nullOutputStream(),
-          OutputStream.nullOutputStream());
+  private final Console console = CommandRun.silentConsole();
 
   @ParameterizedTest
   @CsvSource(

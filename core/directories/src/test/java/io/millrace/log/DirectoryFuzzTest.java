@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.hosted.HostedLog;
-import io.millrace.runtime.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -163,19 +161,22 @@ class DirectoryFuzzTest {
     byte[] content = node.disk().exists(file) ? node.disk().read(file) : new byte[0];
     switch (random.nextInt(8)) {
       case 0 -> node.disk().delete(file);
-      case 1 -> put(node, file, Arrays.copyOf(content, random.nextInt(content.length + 1)));
-      case 2 -> put(node, file, Arrays.copyOf(content, content.length + random.nextInt(5_000)));
+      case 1 ->
+          node.disk().overwrite(file, Arrays.copyOf(content, random.nextInt(content.length + 1)));
+      case 2 ->
+          node.disk()
+              .overwrite(file, Arrays.copyOf(content, content.length + random.nextInt(5_000)));
       case 3 -> {
         byte[] noise = new byte[random.nextInt(500)];
         random.nextBytes(noise);
-        put(node, file, noise);
+        node.disk().overwrite(file, noise);
       }
-      case 4, 5 -> put(node, file, otherWords(random, content));
+      case 4, 5 -> node.disk().overwrite(file, otherWords(random, content));
       default -> {
         for (int i = 1 + random.nextInt(4); i > 0 && content.length > 0; i--) {
           content[random.nextInt(content.length)] ^= (byte) (1 << random.nextInt(8));
         }
-        put(node, file, content);
+        node.disk().overwrite(file, content);
       }
     }
   }
@@ -191,12 +192,5 @@ class DirectoryFuzzTest {
       words.set(at, ODD_WORDS[random.nextInt(ODD_WORDS.length)] + end);
     }
     return String.join("", words).getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  private static void put(HostedWorld node, Path path, byte[] content) throws IOException {
-    DiskFile file = node.disk().open(path);
-    file.truncate(0);
-    file.write(ByteBuffer.wrap(content), 0);
-    file.release();
   }
 }

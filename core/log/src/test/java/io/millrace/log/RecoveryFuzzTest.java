@@ -7,8 +7,6 @@ import io.millrace.log.append.AppendOrigin;
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.shutdown.LastStop;
-import io.millrace.runtime.Disk;
-import io.millrace.runtime.DiskFile;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.io.BufferedReader;
@@ -169,7 +167,7 @@ class RecoveryFuzzTest {
     long bytes = 0;
     node.disk().createDirectories(DIR);
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      put(node.disk(), DIR.resolve(file.getKey()), file.getValue());
+      node.disk().overwrite(DIR.resolve(file.getKey()), file.getValue());
       bytes += file.getValue().length;
     }
     LogOpenState stored =
@@ -218,12 +216,6 @@ class RecoveryFuzzTest {
     append(log, Batches.batch().of(2), 9);
     log.retention(StagedWorld.START_MS + random.nextInt(2) * (1L << 40), end).apply();
     log.close();
-  }
-
-  private static void put(Disk disk, Path path, byte[] content) throws IOException {
-    DiskFile file = disk.open(path);
-    file.write(ByteBuffer.wrap(content), 0);
-    file.release();
   }
 
   private static void damage(Random random, Map<String, byte[]> files) {

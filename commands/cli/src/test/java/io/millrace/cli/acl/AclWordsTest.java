@@ -6,8 +6,6 @@ import io.millrace.admin.acl.AclWords;
 import io.millrace.cli.CommandRun;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,11 +27,7 @@ import picocli.CommandLine;
 class AclWordsTest {
 
   private static Set<AclBinding> allow(String... words) {
-    Console console =
-        Console.to(
-            new ByteArrayInputStream(new byte[0]),
-            OutputStream.nullOutputStream(),
-            OutputStream.nullOutputStream());
+    Console console = CommandRun.silentConsole();
     var command = new AclAdd(console, AclPermissionType.ALLOW);
     new CommandLine(command).parseArgs(words);
     return command.wanted();

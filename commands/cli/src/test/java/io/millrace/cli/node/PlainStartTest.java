@@ -2,9 +2,8 @@ package io.millrace.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.CommandRun;
 import io.millrace.toolkit.Console;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,11 +11,7 @@ import picocli.CommandLine;
 
 /// What is read without picocli means what picocli would read.
 class PlainStartTest {
-  private final Console console =
-      Console.to(
-          new ByteArrayInputStream(new byte[0]),
-          OutputStream.nullOutputStream(),
-          OutputStream.nullOutputStream());
+  private final Console console = CommandRun.silentConsole();
 
   @ParameterizedTest
   @ValueSource(

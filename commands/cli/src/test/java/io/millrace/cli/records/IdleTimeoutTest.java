@@ -2,11 +2,10 @@ package io.millrace.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.CommandRun;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.toolkit.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +24,7 @@ import org.junit.jupiter.api.Test;
 class IdleTimeoutTest {
   private static final TopicPartition PARTITION = new TopicPartition("jobs", 0);
 
-  private final Console console =
-      Console.to(
-          InputStream.nullInputStream(),
-          OutputStream.nullOutputStream(),
-          OutputStream.nullOutputStream());
+  private final Console console = CommandRun.silentConsole();
   private final ConsumeOutput out = new ConsumeOutput(console, false);
   private final Extent extent = new Extent();
   private final List<Long> printed = new ArrayList<>();

@@ -8,10 +8,25 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
@@ -85,5 +100,27 @@ public final class FuzzClient implements AutoCloseable {
   @Override
   public void close() throws IOException {
     socket.close();
+  }
+
+  /// Creates a topic with one replica.
+  CreatableTopicResult createTopic(
+      String name, int partitions, Map<String, String> configs, int timeoutMs) throws IOException {
+    var topic = new CreatableTopic().setName(name).setNumPartitions(partitions);
+    configs.forEach((key, value) ->
+        topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+    var request = new CreateTopicsRequestData().setTimeoutMs(timeoutMs);
+    request.topics().add(topic.setReplicationFactor((short) 1));
+    return ((CreateTopicsResponseData) ask(ApiKeys.CREATE_TOPICS, request)).topics().find(name);
+  }
+
+  List<PartitionProduceResponse> produce(Uuid topic, MemoryRecords... batches) throws IOException {
+    List<PartitionProduceData> partitions = new ArrayList<>();
+    for (MemoryRecords batch : batches) {
+      partitions.add(new PartitionProduceData().setIndex(partitions.size()).setRecords(batch));
+    }
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(20_000);
+    request.topicData().add(new TopicProduceData().setTopicId(topic).setPartitionData(partitions));
+    var answer = (ProduceResponseData) ask(ApiKeys.PRODUCE, request);
+    return answer.responses().iterator().next().partitionResponses();
   }
 }

@@ -2,26 +2,18 @@ package io.millrace.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.peer.PartitionRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -52,7 +44,7 @@ class LongBatchTest {
 
       for (int round = 0; round < 3; round++) {
         List<PartitionProduceResponse> answers =
-            produce(client, topic, small, large, keyless, large, lying(), small);
+            client.produce(topic, small, large, keyless, large, lying(), small);
 
         assertThat(answers)
             .extracting(PartitionProduceResponse::index)
@@ -98,31 +90,10 @@ class LongBatchTest {
     return MemoryRecords.readableRecords(lie.clear());
   }
 
-  private static List<PartitionProduceResponse> produce(
-      FuzzClient client, Uuid topic, MemoryRecords... batches) throws IOException {
-    List<PartitionProduceData> partitions = new ArrayList<>();
-    for (MemoryRecords batch : batches) {
-      partitions.add(new PartitionProduceData().setIndex(partitions.size()).setRecords(batch));
-    }
-    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(20_000);
-    request.topicData().add(new TopicProduceData().setTopicId(topic).setPartitionData(partitions));
-    var answer = (ProduceResponseData) client.ask(ApiKeys.PRODUCE, request);
-    return answer.responses().iterator().next().partitionResponses();
-  }
-
   private static long offsetAt(FuzzClient client, int partition, long timestampMs)
       throws IOException {
-    ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
-    request
-        .topics()
-        .add(
-            new ListOffsetsTopic()
-                .setName("compacted")
-                .setPartitions(
-                    List.of(
-                        new ListOffsetsPartition()
-                            .setPartitionIndex(partition)
-                            .setTimestamp(timestampMs))));
+    var times = Map.of(new TopicPartition("compacted", partition), timestampMs);
+    var request = PartitionRequests.listOffsets(times, IsolationLevel.READ_UNCOMMITTED);
     var answer = (ListOffsetsResponseData) client.ask(ApiKeys.LIST_OFFSETS, request);
     var found = answer.topics().getFirst().partitions().getFirst();
     assertThat(Errors.forCode(found.errorCode())).isEqualTo(Errors.NONE);
@@ -130,15 +101,7 @@ class LongBatchTest {
   }
 
   private static Uuid createCompacted(FuzzClient client) throws IOException {
-    CreatableTopic topic =
-        new CreatableTopic()
-            .setName("compacted")
-            .setNumPartitions(PARTITIONS)
-            .setReplicationFactor((short) 1);
-    topic.configs().add(new CreatableTopicConfig().setName("cleanup.policy").setValue("compact"));
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(20_000);
-    request.topics().add(topic);
-    var answer = (CreateTopicsResponseData) client.ask(ApiKeys.CREATE_TOPICS, request);
-    return answer.topics().iterator().next().topicId();
+    var configs = Map.of("cleanup.policy", "compact");
+    return client.createTopic("compacted", PARTITIONS, configs, 20_000).topicId();
   }
 }

@@ -7,7 +7,6 @@ import io.millrace.fuzz.RequestShapes;
 import io.millrace.server.fuzz.FuzzClient.Outcome;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,19 +17,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfigCollection;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -184,21 +174,9 @@ class NodeFuzzTest {
 
   static Uuid createTopic(FuzzedNode node, String name, Map<String, String> configs)
       throws IOException {
-    CreatableTopicConfigCollection values = new CreatableTopicConfigCollection();
-    configs.forEach(
-        (key, value) -> values.add(new CreatableTopicConfig().setName(key).setValue(value)));
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(20_000);
-    request
-        .topics()
-        .add(
-            new CreatableTopic()
-                .setName(name)
-                .setNumPartitions(3)
-                .setReplicationFactor((short) 1)
-                .setConfigs(values));
+
     try (FuzzClient client = new FuzzClient(node.port())) {
-      var answer = (CreateTopicsResponseData) client.ask(ApiKeys.CREATE_TOPICS, request);
-      var topic = answer.topics().find(name);
+      var topic = client.createTopic(name, 3, configs, 20_000);
       assertThat(Errors.forCode(topic.errorCode())).isEqualTo(Errors.NONE);
       return topic.topicId();
     }
@@ -206,23 +184,10 @@ class NodeFuzzTest {
 
   /// Somebody else produces as if nothing had happened.
   private static void assertServes(FuzzedNode node) throws IOException {
-    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(20_000);
-    request
-        .topicData()
-        .add(
-            new TopicProduceData()
-                .setTopicId(survivor(node))
-                .setPartitionData(
-                    List.of(
-                        new PartitionProduceData()
-                            .setIndex(0)
-                            .setRecords(
-                                MemoryRecords.withRecords(
-                                    Compression.NONE,
-                                    new SimpleRecord("v".getBytes(StandardCharsets.UTF_8)))))));
+    Uuid topic = survivor(node);
+    var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
     try (FuzzClient client = new FuzzClient(node.port())) {
-      var answer = (ProduceResponseData) client.ask(ApiKeys.PRODUCE, request);
-      var partition = answer.responses().iterator().next().partitionResponses().getFirst();
+      var partition = client.produce(topic, batch).getFirst();
       assertThat(Errors.forCode(partition.errorCode())).isEqualTo(Errors.NONE);
     }
   }

@@ -11,9 +11,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -99,17 +96,8 @@ class QuorumFuzzTest {
   }
 
   private static Errors create(FuzzedNode node) throws IOException {
-    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(1_000);
-    request
-        .topics()
-        .add(
-            new CreatableTopic()
-                .setName("after")
-                .setNumPartitions(1)
-                .setReplicationFactor((short) 1));
     try (FuzzClient client = new FuzzClient(node.port())) {
-      var answer = (CreateTopicsResponseData) client.ask(ApiKeys.CREATE_TOPICS, request);
-      return Errors.forCode(answer.topics().find("after").errorCode());
+      return Errors.forCode(client.createTopic("after", 1, Map.of(), 1_000).errorCode());
     }
   }
 }
