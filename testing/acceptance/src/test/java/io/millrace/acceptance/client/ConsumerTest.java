@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
@@ -15,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -68,11 +65,9 @@ class ConsumerTest {
     String topic = broker.clients().topic("times", 1);
     TopicPartition partition = new TopicPartition(topic, 0);
     long start = System.currentTimeMillis() - 1_000_000;
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      for (int i = 0; i < 10; i++) {
-        get(producer.send(new ProducerRecord<>(topic, 0, start + i * 1_000L, "k", "v" + i)));
-      }
-    }
+    broker
+        .clients()
+        .produceSingly(10, i -> new ProducerRecord<>(topic, 0, start + i * 1_000L, "k", "v" + i));
     try (Consumer<String, String> consumer = assigned(partition)) {
       assertThat(offsetFor(consumer, partition, start + 3_500))
           .isEqualTo(new OffsetAndTimestamp(4, start + 4_000, Optional.of(0)));
@@ -88,13 +83,15 @@ class ConsumerTest {
     String topic = broker.clients().topic("times-in-batch", 1);
     TopicPartition partition = new TopicPartition(topic, 0);
     long start = System.currentTimeMillis() - 1_000_000;
-    try (Producer<String, String> producer =
-        broker.clients().producer("linger.ms", 200, "compression.type", "lz4")) {
-      for (int i = 0; i < 100; i++) {
-        producer.send(new ProducerRecord<>(topic, 0, start + i * 10L, "k", "v" + i));
-      }
-      producer.flush();
-    }
+    broker
+        .clients()
+        .produce(
+            100,
+            i -> new ProducerRecord<>(topic, 0, start + i * 10L, "k", "v" + i),
+            "linger.ms",
+            200,
+            "compression.type",
+            "lz4");
     try (Consumer<String, String> consumer = assigned(partition)) {
       assertThat(offsetFor(consumer, partition, start + 505).offset()).isEqualTo(51);
     }
@@ -239,12 +236,7 @@ class ConsumerTest {
   @Test
   void skipsToTheFirstRecordThatIsLeftAfterDeletion() {
     TopicPartition partition = filled("deleted", 10);
-    get(
-        broker
-            .clients()
-            .admin()
-            .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(4)))
-            .all());
+    broker.clients().trim(partition, 4);
     try (Consumer<String, String> consumer = assigned(partition)) {
       assertThat(next(consumer).offset()).isEqualTo(4);
       assertThat(consumer.beginningOffsets(List.of(partition))).containsEntry(partition, 4L);
@@ -296,14 +288,10 @@ class ConsumerTest {
   }
 
   private static void fill(String topic, int partition, int records) {
-    try (Producer<String, String> producer = broker.clients().producer("linger.ms", 20)) {
-      List<? extends Future<?>> sent =
-          IntStream.range(0, records)
-              .mapToObj(i -> producer.send(new ProducerRecord<>(topic, partition, "k", "v" + i)))
-              .toList();
-      producer.flush();
-      sent.forEach(Clients::get);
-    }
+    broker
+        .clients()
+        .produce(
+            records, i -> new ProducerRecord<>(topic, partition, "k", "v" + i), "linger.ms", 20);
   }
 
   private static Consumer<String, String> assigned(TopicPartition partition, Object... configs) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -33,7 +28,6 @@ import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -165,10 +159,7 @@ class GroupTest {
     String topic = filled(4, 40);
     String group = Suite.unique("vanished");
     var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
-    var shortSession =
-        new AlterConfigOp(
-            new ConfigEntry("consumer.session.timeout.ms", "2000"), AlterConfigOp.OpType.SET);
-    broker.clients().alter(resource, shortSession);
+    broker.clients().set(resource, "consumer.session.timeout.ms", "2000");
     Object[] configs =
         protocol == GroupProtocol.CLASSIC
             ? new Object[] {"session.timeout.ms", 2_000}
@@ -431,14 +422,9 @@ class GroupTest {
   }
 
   private static void produce(String topic, int partitions, int records) {
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      List<? extends Future<?>> sent =
-          IntStream.range(0, records)
-              .mapToObj(
-                  i -> producer.send(new ProducerRecord<>(topic, i % partitions, "k", "v" + i)))
-              .toList();
-      sent.forEach(Clients::get);
-    }
+    broker
+        .clients()
+        .produce(records, i -> new ProducerRecord<>(topic, i % partitions, "k", "v" + i));
   }
 
   private static ConsumerGroupDescription describe(String group) {
@@ -454,7 +440,6 @@ class GroupTest {
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> committed(String group) {
-    return get(
-        broker.clients().admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+    return broker.clients().committed(group);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
@@ -253,14 +252,9 @@ class ProducerTest {
   }
 
   private static void sendAll(String topic, List<String> values, Object... configs) {
-    try (Producer<String, String> producer = broker.clients().producer(configs)) {
-      List<Future<RecordMetadata>> sent =
-          values.stream()
-              .map(value -> producer.send(new ProducerRecord<>(topic, "k", value)))
-              .toList();
-      producer.flush();
-      sent.forEach(Clients::get);
-    }
+    broker
+        .clients()
+        .produce(values.size(), i -> new ProducerRecord<>(topic, "k", values.get(i)), configs);
   }
 
   private static List<String> values(String topic) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
 import java.util.HashMap;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -66,7 +63,7 @@ class TopicAdminTest {
     assertThat(get(created.config(topic)).get("retention.ms").value()).isEqualTo("1000000");
     Uuid id = get(created.topicId(topic));
 
-    TopicDescription described = describe(topic);
+    TopicDescription described = broker.clients().describe(topic);
     assertThat(described.topicId()).isEqualTo(id);
     assertThat(described.isInternal()).isFalse();
     assertThat(described.partitions()).hasSize(3);
@@ -82,7 +79,8 @@ class TopicAdminTest {
 
     get(admin().deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
     Await.untilTrue("the topic is gone", () -> !get(admin().listTopics().names()).contains(topic));
-    assertThatThrownBy(() -> describe(topic)).isInstanceOf(UnknownTopicOrPartitionException.class);
+    assertThatThrownBy(() -> broker.clients().describe(topic))
+        .isInstanceOf(UnknownTopicOrPartitionException.class);
     assertThatThrownBy(() ->
             get(admin().describeTopics(TopicCollection.ofTopicIds(List.of(id))).allTopicIds()))
         .isInstanceOf(UnknownTopicIdException.class);
@@ -104,7 +102,7 @@ class TopicAdminTest {
         admin()
             .createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(1), 1, List.of(1)))))
             .all());
-    assertThat(describe(topic).partitions()).hasSize(2);
+    assertThat(broker.clients().describe(topic).partitions()).hasSize(2);
   }
 
   @Test
@@ -148,9 +146,12 @@ class TopicAdminTest {
     String topic = broker.clients().topic("partitions", 2);
     CreatePartitionsOptions validateOnly = new CreatePartitionsOptions().validateOnly(true);
     get(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(4)), validateOnly).all());
-    assertThat(describe(topic).partitions()).hasSize(2);
+    assertThat(broker.clients().describe(topic).partitions()).hasSize(2);
     get(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(4))).all());
-    Await.until("four partitions", () -> describe(topic).partitions(), list -> list.size() == 4);
+    Await.until(
+        "four partitions",
+        () -> broker.clients().describe(topic).partitions(),
+        list -> list.size() == 4);
     assertThatThrownBy(
             () -> get(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(3))).all()))
         .isInstanceOf(InvalidPartitionsException.class);
@@ -267,23 +268,15 @@ class TopicAdminTest {
     get(admin().createTopics(List.of(topic)).all());
   }
 
-  private static TopicDescription describe(String topic) {
-    return get(admin().describeTopics(List.of(topic)).allTopicNames()).values().iterator().next();
-  }
-
   private static ListOffsetsResultInfo offset(TopicPartition partition, OffsetSpec spec) {
     return get(admin().listOffsets(Map.of(partition, spec)).partitionResult(partition));
   }
 
   private static void fill(TopicPartition partition, int records) {
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      List<? extends Future<?>> sent =
-          IntStream.range(0, records)
-              .mapToObj(i ->
-                  producer.send(
-                      new ProducerRecord<>(partition.topic(), partition.partition(), "k", "v" + i)))
-              .toList();
-      sent.forEach(Clients::get);
-    }
+    broker
+        .clients()
+        .produce(
+            records,
+            i -> new ProducerRecord<>(partition.topic(), partition.partition(), "k", "v" + i));
   }
 }

@@ -13,7 +13,6 @@ import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -106,22 +105,14 @@ class TransactionTest {
           copier.commitTransaction();
         } else {
           copier.abortTransaction();
-          assertThat(offsets(group)).doesNotContainKey(source);
+          assertThat(broker.clients().committed(group)).doesNotContainKey(source);
         }
       }
       Await.untilAsserted(
-          "the offset is committed", () -> assertThat(at(offsets(group), source).offset()).isOne());
+          "the offset is committed",
+          () -> assertThat(at(broker.clients().committed(group), source).offset()).isOne());
     }
     awaitCommitted(to, "copy");
-  }
-
-  private static Map<TopicPartition, OffsetAndMetadata> offsets(String group) {
-    return get(
-        broker
-            .clients()
-            .admin()
-            .listConsumerGroupOffsets(Map.of(group, new ListConsumerGroupOffsetsSpec()))
-            .partitionsToOffsetAndMetadata(group));
   }
 
   /// Its producer is gone: readers of committed records wait for it no longer than it said.

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -64,16 +63,7 @@ class ConsumeResumeTest {
                 "-b",
                 broker.bootstrap())
             .start()) {
-      Await.untilTrue(
-          "the member has joined",
-          () ->
-              !Clients.get(
-                      broker
-                          .clients()
-                          .admin()
-                          .listConsumerGroupOffsets(topic)
-                          .partitionsToOffsetAndMetadata())
-                  .isEmpty());
+      Await.untilTrue("the member has joined", () -> !broker.clients().committed(topic).isEmpty());
       assertThat(consume("--from-beginning -n 4 --group-protocol " + protocol)).hasSize(4);
       member.terminate().awaitEnd(Duration.ofSeconds(60));
     }
@@ -92,12 +82,7 @@ class ConsumeResumeTest {
   void afterRetentionHasPassedTheCommittedOffset() {
     consume("-e");
     produce();
-    Clients.get(
-        broker
-            .clients()
-            .admin()
-            .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(10)))
-            .all());
+    broker.clients().trim(new TopicPartition(topic, 0), 10);
     assertThat(consume("-e")).hasSize(290);
   }
 
@@ -157,11 +142,9 @@ class ConsumeResumeTest {
   }
 
   private void produce() {
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      for (int i = 0; i < VALUES.size(); i++) {
-        producer.send(new ProducerRecord<>(topic, i % 3, null, VALUES.get(i)));
-      }
-    }
+    broker
+        .clients()
+        .produce(VALUES.size(), i -> new ProducerRecord<>(topic, i % 3, null, VALUES.get(i)));
   }
 
   private String[] words(String options) {

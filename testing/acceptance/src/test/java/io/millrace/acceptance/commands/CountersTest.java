@@ -20,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -81,11 +80,11 @@ class CountersTest {
   }
 
   private static void write(Clients clients, String topic, int records) {
-    try (Producer<String, String> producer = clients.producer("acks", "all")) {
-      for (int i = 0; i < records; i++) {
-        producer.send(new ProducerRecord<>(topic, i % 3 == 0 ? null : "key-" + i, "value-" + i));
-      }
-    }
+    clients.produce(
+        records,
+        i -> new ProducerRecord<>(topic, i % 3 == 0 ? null : "key-" + i, "value-" + i),
+        "acks",
+        "all");
   }
 
   /// Compares every node's counters with the last look.

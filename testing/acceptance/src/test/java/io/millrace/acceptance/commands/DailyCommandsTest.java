@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -104,11 +103,9 @@ class DailyCommandsTest {
 
   private static String filledTopic() {
     String topic = BROKER.clients().topic("daily", 1);
-    try (Producer<String, String> producer = BROKER.clients().producer("acks", "all")) {
-      for (int i = 0; i < RECORDS; i++) {
-        producer.send(new ProducerRecord<>(topic, "value-" + i));
-      }
-    }
+    BROKER
+        .clients()
+        .produce(RECORDS, i -> new ProducerRecord<>(topic, "value-" + i), "acks", "all");
     return topic;
   }
 

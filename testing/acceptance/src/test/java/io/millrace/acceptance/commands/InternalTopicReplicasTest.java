@@ -45,13 +45,7 @@ class InternalTopicReplicasTest {
       assertThat(remedies()).isEmpty();
 
       CLUSTER.kill(first);
-      assertThat(
-              Clients.get(
-                  clients
-                      .admin()
-                      .listConsumerGroupOffsets("billing")
-                      .partitionsToOffsetAndMetadata()))
-          .isEqualTo(offsets);
+      assertThat(clients.committed("billing")).isEqualTo(offsets);
     }
   }
 

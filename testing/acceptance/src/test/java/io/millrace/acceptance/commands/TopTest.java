@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -100,11 +99,9 @@ class TopTest {
 
   private static String filledTopic() {
     String topic = BROKER.clients().topic("top", 1);
-    try (Producer<String, String> producer = BROKER.clients().producer("acks", "all")) {
-      for (int i = 0; i < RECORDS; i++) {
-        producer.send(new ProducerRecord<>(topic, "value-" + i));
-      }
-    }
+    BROKER
+        .clients()
+        .produce(RECORDS, i -> new ProducerRecord<>(topic, "value-" + i), "acks", "all");
     return topic;
   }
 }

@@ -13,8 +13,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.DynamicTest;
@@ -43,23 +41,13 @@ class ConsoleActionsTest {
             .alterUserScramCredentials(
                 List.of(new UserScramCredentialUpsertion("root", credential, "secret")))
             .all());
-    Clients.get(
-        admin
-            .createTopics(
-                List.of(
-                    new NewTopic("orders", 1, (short) 1)
-                        .configs(Map.of("change.consent.required", "true"))))
-            .all());
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      for (int i = 0; i < 1_234; i++) {
-        producer.send(new ProducerRecord<>("orders", "order " + i));
-      }
-    }
-    Clients.get(
-        admin
-            .alterConsumerGroupOffsets(
-                "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(100)))
-            .all());
+    broker
+        .clients()
+        .create(
+            new NewTopic("orders", 1, (short) 1)
+                .configs(Map.of("change.consent.required", "true")));
+    broker.clients().produce(1_234, i -> new ProducerRecord<>("orders", "order " + i));
+    broker.clients().commit("billing", new TopicPartition("orders", 0), 100);
 
     List<Browser.Check> checks =
         Browser.check(

@@ -50,15 +50,13 @@ class ConsoleTest {
   @BeforeAll
   static void fill() {
     Admin admin = broker.clients().admin();
-    Clients.get(
-        admin
-            .createTopics(
-                List.of(
-                    new NewTopic("flights", 6, (short) 1),
-                    new NewTopic("retries", 1, (short) 1),
-                    new NewTopic("orders", 1, (short) 1),
-                    new NewTopic("orders.dlq", 1, (short) 1)))
-            .all());
+    broker
+        .clients()
+        .create(
+            new NewTopic("flights", 6, (short) 1),
+            new NewTopic("retries", 1, (short) 1),
+            new NewTopic("orders", 1, (short) 1),
+            new NewTopic("orders.dlq", 1, (short) 1));
     try (Producer<String, String> producer = broker.clients().producer("client.id", HOSTILE)) {
       for (Flights.Event flight : Flights.ALL) {
         producer.send(new ProducerRecord<>("flights", flight.key(), flight.value()));
@@ -135,13 +133,7 @@ class ConsoleTest {
   }
 
   private static void isAtTheStart() {
-    Map<TopicPartition, OffsetAndMetadata> offsets =
-        Clients.get(
-            broker
-                .clients()
-                .admin()
-                .listConsumerGroupOffsets(GROUP)
-                .partitionsToOffsetAndMetadata());
+    Map<TopicPartition, OffsetAndMetadata> offsets = broker.clients().committed(GROUP);
     assertThat(offsets.values()).extracting(OffsetAndMetadata::offset).containsOnly(0L);
   }
 }

@@ -12,8 +12,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -59,8 +57,7 @@ class CorruptConsoleTest {
           .contains("can be written and read, except for corrupt records")
           .contains("warning  offsets 1 to 1 of " + partition + " are corrupt on broker");
 
-      Clients.get(
-          clients.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(2))).all());
+      clients.trim(partition, 2);
       console.answers("overview", "All is well.");
       assertThat(console.metrics()).contains(GAUGE + 0);
     }

@@ -93,12 +93,6 @@ class TieredConsoleTest {
   }
 
   private static long localStart(TopicPartition partition) {
-    return Clients.get(
-            broker
-                .clients()
-                .admin()
-                .listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
-                .partitionResult(partition))
-        .offset();
+    return broker.clients().offset(partition, OffsetSpec.earliestLocal());
   }
 }

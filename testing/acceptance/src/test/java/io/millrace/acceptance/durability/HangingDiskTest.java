@@ -189,9 +189,7 @@ class HangingDiskTest {
   }
 
   private static TopicPartitionInfo state(String topic, int partition) {
-    return Clients.at(get(clients.admin().describeTopics(List.of(topic)).allTopicNames()), topic)
-        .partitions()
-        .get(partition);
+    return clients.describe(topic).partitions().get(partition);
   }
 
   private static void write(Producer<String, String> producer, String value, String... topics) {

@@ -2,7 +2,6 @@ package io.millrace.acceptance.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -62,10 +60,6 @@ class MissingDiskTest {
   }
 
   private static void produceTenToEachPartition(NodeInPlace node, String topic) {
-    try (Producer<String, String> producer = node.clients().producer()) {
-      for (int i = 0; i < 20; i++) {
-        Clients.get(producer.send(new ProducerRecord<>(topic, i % 2, null, "record " + i)));
-      }
-    }
+    node.clients().produceSingly(20, i -> new ProducerRecord<>(topic, i % 2, null, "record " + i));
   }
 }

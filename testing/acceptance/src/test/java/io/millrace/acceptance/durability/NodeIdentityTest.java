@@ -16,10 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
@@ -166,12 +164,7 @@ class NodeIdentityTest {
   }
 
   private static void produce(NodeInPlace node, String topic) {
-    try (Producer<String, String> producer = node.clients().producer()) {
-      IntStream.range(0, 200)
-          .mapToObj(i -> producer.send(new ProducerRecord<>(topic, "record " + i)))
-          .toList()
-          .forEach(Clients::get);
-    }
+    node.clients().produce(200, i -> new ProducerRecord<>(topic, "record " + i));
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 
@@ -44,11 +43,7 @@ class OpenFilesTest {
   }
 
   private static void write(Clients clients, String topic) {
-    try (Producer<String, String> producer = clients.producer()) {
-      for (int i = 0; i < RECORDS; i++) {
-        producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, "value-" + i));
-      }
-    }
+    clients.produce(RECORDS, i -> new ProducerRecord<>(topic, i % PARTITIONS, null, "value-" + i));
   }
 
   /// Does something after more connections have come and gone than the process may have.

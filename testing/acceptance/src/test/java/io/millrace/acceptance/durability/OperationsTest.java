@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
@@ -188,11 +187,7 @@ class OperationsTest {
   void aThrottleLastsAsLongAsItsReassignment() throws IOException {
     String slow = topic("throttled", 1, 1);
     String quick = topic("quick", 1, 1);
-    try (Producer<String, String> producer = clients.producer()) {
-      for (int i = 0; i < 150; i++) {
-        producer.send(new ProducerRecord<>(slow, "x".repeat(100_000)));
-      }
-    }
+    clients.produce(150, _ -> new ProducerRecord<>(slow, "x".repeat(100_000)));
     int leader = CLUSTER.partition(slow).path("leader").asInt();
     String target = "" + (leader % 3 + 1);
     String operatorRate = "leader.replication.throttled.rate";

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -146,12 +145,7 @@ class RestartTest {
   }
 
   private static void send(Producer<String, String> producer, String topic, int from, int to) {
-    List<? extends Future<?>> sent =
-        IntStream.range(from, to)
-            .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, "k", "v" + i)))
-            .toList();
-    producer.flush();
-    sent.forEach(Clients::get);
+    Clients.send(producer, from, to, i -> new ProducerRecord<>(topic, 0, "k", "v" + i));
   }
 
   private static void commit(Clients clients, TopicPartition partition, long offset) {

@@ -16,13 +16,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -61,14 +58,8 @@ class RotTest {
     clients.create(
         new NewTopic(topic, 1, (short) 3)
             .configs(Map.of("flush.messages", "1", "segment.bytes", "1048576")));
-    try (Producer<String, String> producer = clients.producer("acks", "all")) {
-      String value = "v".repeat(1_000);
-      List<Future<RecordMetadata>> sent = new ArrayList<>();
-      for (int i = 0; i < RECORDS; i++) {
-        sent.add(producer.send(new ProducerRecord<>(topic, "" + i, value)));
-      }
-      sent.forEach(Clients::get);
-    }
+    clients.produce(
+        RECORDS, i -> new ProducerRecord<>(topic, "" + i, "v".repeat(1_000)), "acks", "all");
   }
 
   private static List<Path> replicas(String topic) throws IOException {

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -112,11 +111,7 @@ class StreamsTest {
   }
 
   private static void write(String topic, String... lines) {
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      for (String line : lines) {
-        get(producer.send(new ProducerRecord<>(topic, line)));
-      }
-    }
+    broker.clients().produceSingly(lines.length, i -> new ProducerRecord<>(topic, lines[i]));
   }
 
   private static void awaitCounts(String topic, Map<String, Long> expected) {

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.flights;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
@@ -80,13 +79,7 @@ class FlightsTest {
   }
 
   private static long committedTotal(String group) {
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        get(
-            broker
-                .clients()
-                .admin()
-                .listConsumerGroupOffsets(group)
-                .partitionsToOffsetAndMetadata());
+    Map<TopicPartition, OffsetAndMetadata> committed = broker.clients().committed(group);
     return committed.values().stream().mapToLong(OffsetAndMetadata::offset).sum();
   }
 }

@@ -10,16 +10,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -100,6 +108,57 @@ public final class Clients implements AutoCloseable {
 
   public void alter(ConfigResource resource, AlterConfigOp... changes) {
     get(admin().incrementalAlterConfigs(Map.of(resource, List.of(changes))).all());
+  }
+
+  public void set(ConfigResource resource, String key, String value) {
+    alter(resource, new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+  }
+
+  public TopicDescription describe(String topic) {
+    return at(get(admin().describeTopics(List.of(topic)).allTopicNames()), topic);
+  }
+
+  public long offset(TopicPartition partition, OffsetSpec spec) {
+    return get(admin().listOffsets(Map.of(partition, spec)).partitionResult(partition)).offset();
+  }
+
+  public void commit(String group, TopicPartition partition, long offset) {
+    var offsets = Map.of(partition, new OffsetAndMetadata(offset));
+    get(admin().alterConsumerGroupOffsets(group, offsets).all());
+  }
+
+  public Map<TopicPartition, OffsetAndMetadata> committed(String group) {
+    return get(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+  }
+
+  public void trim(TopicPartition partition, long offset) {
+    get(admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset))).all());
+  }
+
+  /// Sends the records with a new producer, and waits for all acknowledgements.
+  public void produce(
+      int count, IntFunction<ProducerRecord<String, String>> record, Object... configs) {
+    try (var producer = producer(configs)) {
+      send(producer, 0, count, record);
+    }
+  }
+
+  /// As [#produce], with one batch for each record.
+  public void produceSingly(
+      int count, IntFunction<ProducerRecord<String, String>> record, Object... configs) {
+    try (var producer = producer(configs)) {
+      IntStream.range(0, count).forEach(i -> get(producer.send(record.apply(i))));
+    }
+  }
+
+  public static void send(
+      Producer<String, String> producer,
+      int from,
+      int to,
+      IntFunction<ProducerRecord<String, String>> record) {
+    var sent = IntStream.range(from, to).mapToObj(record).map(producer::send).toList();
+    producer.flush();
+    sent.forEach(Clients::get);
   }
 
   /// Everything in a topic at this moment, in order of partition and offset; pairs of key and value

@@ -156,12 +156,7 @@ class BadInputTest {
 
   private static long end(String topic) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    return Clients.get(
-            NODE.clients()
-                .admin()
-                .listOffsets(Map.of(partition, OffsetSpec.latest()))
-                .partitionResult(partition))
-        .offset();
+    return NODE.clients().offset(partition, OffsetSpec.latest());
   }
 
   private static MemoryRecords batch(String name) {

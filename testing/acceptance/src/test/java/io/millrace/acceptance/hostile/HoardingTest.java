@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -59,13 +56,8 @@ class HoardingTest {
 
   private static String fill(Clients clients) {
     String topic = clients.topic("large", 1, Map.of("max.message.bytes", "" + 2 * MIB));
-    List<Future<RecordMetadata>> sent = new ArrayList<>();
-    try (Producer<String, String> producer = clients.producer("max.request.size", 2 * MIB)) {
-      for (int i = 0; i < STORED; i++) {
-        sent.add(producer.send(new ProducerRecord<>(topic, "x".repeat(MIB))));
-      }
-    }
-    sent.forEach(Clients::get);
+    clients.produce(
+        STORED, _ -> new ProducerRecord<>(topic, "x".repeat(MIB)), "max.request.size", 2 * MIB);
     return topic;
   }
 

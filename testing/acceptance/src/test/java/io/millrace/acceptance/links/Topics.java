@@ -1,6 +1,5 @@
 package io.millrace.acceptance.links;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -51,18 +49,11 @@ final class Topics {
   }
 
   static void commit(Clients clients, String group, String topic, long offset) {
-    get(
-        clients
-            .admin()
-            .alterConsumerGroupOffsets(
-                group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
-            .all());
+    clients.commit(group, new TopicPartition(topic, 0), offset);
   }
 
   static Map<TopicPartition, Long> committed(Clients clients, String group) {
-    return get(clients.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-        .entrySet()
-        .stream()
+    return clients.committed(group).entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
   }
 }

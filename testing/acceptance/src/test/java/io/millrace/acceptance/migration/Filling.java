@@ -14,11 +14,8 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -62,8 +59,8 @@ final class Filling {
     records("keyed", 1, 10, "none", 20);
     records("gone", 1, 10, "none", 20);
     get(admin.deleteTopics(List.of("gone")).all());
-    set(new ConfigResource(ConfigResource.Type.BROKER, ""), "log.retention.ms", "7777777");
-    set(
+    clients.set(new ConfigResource(ConfigResource.Type.BROKER, ""), "log.retention.ms", "7777777");
+    clients.set(
         new ConfigResource(ConfigResource.Type.TOPIC, "codec-none"),
         "max.message.bytes",
         "2000000");
@@ -75,7 +72,7 @@ final class Filling {
     make(List.of(topic("trimmed", 1, Map.of())));
     records("trimmed", 1, 30, "lz4", 20);
     TopicPartition partition = new TopicPartition("trimmed", 0);
-    get(clients.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(12))).all());
+    clients.trim(partition, 12);
   }
 
   /// A topic with a committed and an aborted transaction.
@@ -111,12 +108,7 @@ final class Filling {
 
   /// Sends through a producer that lives longer than the node.
   static void send(Producer<String, String> producer, String topic, int from, int to) {
-    List<? extends Future<?>> sent =
-        IntStream.range(from, to)
-            .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, "k", "v" + i)))
-            .toList();
-    producer.flush();
-    sent.forEach(Clients::get);
+    Clients.send(producer, from, to, i -> new ProducerRecord<>(topic, 0, "k", "v" + i));
   }
 
   private void records(String topic, int partitions, int count, String codec, int size) {
@@ -136,11 +128,6 @@ final class Filling {
       producer.flush();
       sent.forEach(Clients::get);
     }
-  }
-
-  private void set(ConfigResource resource, String key, String value) {
-    AlterConfigOp op = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    clients.alter(resource, op);
   }
 
   /// Makes topics and returns when their leaders serve them. Kafka tells who leads before that: it

@@ -20,7 +20,6 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.ShareConsumer;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
@@ -177,11 +176,8 @@ class ClusterAlertsTest {
 
   private static void produce(String topic, int records, long ageMs) {
     long timeMs = System.currentTimeMillis() - ageMs;
-    try (Producer<String, String> producer = clients.producer("linger.ms", 0)) {
-      for (int i = 0; i < records; i++) {
-        get(producer.send(new ProducerRecord<>(topic, 0, timeMs, null, "value")));
-      }
-    }
+    clients.produceSingly(
+        records, _ -> new ProducerRecord<>(topic, 0, timeMs, null, "value"), "linger.ms", 0);
   }
 
   private static void commit(String group, String topic, long offset) {

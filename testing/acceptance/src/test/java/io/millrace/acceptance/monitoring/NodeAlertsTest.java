@@ -137,11 +137,8 @@ class NodeAlertsTest {
 
   /// More than a segment of 1 MiB.
   private static void produce(Clients clients, String topic, int partition) {
-    try (Producer<String, String> producer = clients.producer()) {
-      for (int i = 0; i < 5; i++) {
-        get(producer.send(new ProducerRecord<>(topic, partition, null, "x".repeat(400_000))));
-      }
-    }
+    clients.produceSingly(
+        5, _ -> new ProducerRecord<>(topic, partition, null, "x".repeat(400_000)));
   }
 
   private static void corrupt(Path segment) throws IOException {

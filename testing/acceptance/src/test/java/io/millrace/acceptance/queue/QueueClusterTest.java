@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -87,11 +86,7 @@ class QueueClusterTest {
     assertThat(again.key() + " " + again.value() + " " + JobQueue.headers(again))
         .isEqualTo("key-a a {trace=a}");
 
-    get(
-        clients
-            .admin()
-            .deleteRecords(Map.of(queue.partition(), RecordsToDelete.beforeOffset(1)))
-            .all());
+    clients.trim(queue.partition(), 1);
     assertThat(CLUSTER.run("topic", "send-back", letters, "--query", "p:0", "--execute").err())
         .contains("no longer exists");
 

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.queue;
 
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
 import java.util.List;
@@ -29,10 +28,7 @@ final class RawMember implements AutoCloseable {
 
   RawMember(JobQueue queue) throws IOException {
     this.queue = queue;
-    this.topicId =
-        Clients.get(queue.clients().admin().describeTopics(List.of(queue.topic())).allTopicNames())
-            .get(queue.topic())
-            .topicId();
+    this.topicId = queue.clients().describe(queue.topic()).topicId();
     this.connection = new Connection(queue.clients().bootstrap());
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.releases;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -170,13 +169,7 @@ final class FormatTwoNode implements AutoCloseable {
     TopicPartition partition = new TopicPartition(topic, 0);
     Await.until(
         topic + " is remote",
-        () ->
-            get(cluster
-                    .clients()
-                    .admin()
-                    .listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
-                    .partitionResult(partition))
-                .offset(),
+        () -> cluster.clients().offset(partition, OffsetSpec.earliestLocal()),
         start -> start >= offset);
   }
 

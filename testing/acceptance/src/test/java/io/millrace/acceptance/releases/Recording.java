@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListStreamsGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -93,13 +92,7 @@ class Recording {
       writing.group("classic", "classic", "codec-gzip");
       writing.group("consumer", "consumer", "codec-zstd");
       streams(cluster);
-      get(
-          cluster
-              .clients()
-              .admin()
-              .alterConsumerGroupOffsets(
-                  "simple", Map.of(new TopicPartition("segments", 0), new OffsetAndMetadata(3)))
-              .all());
+      cluster.clients().commit("simple", new TopicPartition("segments", 0), 3);
       writing.topic("ended", 1);
       writing.endedTransactions("ended");
       writing.topic("open", 1);
@@ -136,12 +129,7 @@ class Recording {
     writing.topic("trimmed", 1);
     writing.records("trimmed", 1, 0, 10);
     TopicPartition partition = new TopicPartition("trimmed", 0);
-    get(
-        cluster
-            .clients()
-            .admin()
-            .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(4)))
-            .all());
+    cluster.clients().trim(partition, 4);
     cluster.awaitStoredStart("trimmed 0 4");
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.acceptance.releases;
 
-import static io.millrace.acceptance.harness.Clients.at;
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,16 +53,7 @@ class StoredDataTest {
       cluster.open(release, "three-nodes");
       Await.until(
           "all replicas are in sync",
-          () ->
-              at(
-                      get(
-                          cluster
-                              .clients()
-                              .admin()
-                              .describeTopics(List.of("replicated"))
-                              .allTopicNames()),
-                      "replicated")
-                  .partitions(),
+          () -> cluster.clients().describe("replicated").partitions(),
           partitions ->
               partitions.stream().map(TopicPartitionInfo::isr).allMatch(isr -> isr.size() == 3));
       endsTransactions(cluster);
@@ -190,7 +180,8 @@ class StoredDataTest {
 
   private static Map<TopicPartition, Long> offsets(Clients clients, String group) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    get(clients.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+    clients
+        .committed(group)
         .forEach((partition, committed) -> offsets.put(partition, committed.offset()));
     return offsets;
   }

@@ -1,12 +1,9 @@
 package io.millrace.acceptance.releases;
 
-import static io.millrace.acceptance.harness.Clients.get;
-
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// A reassignment that its stored throttle keeps from completing.
@@ -25,11 +22,7 @@ final class ThrottledMove {
   static void write(Cluster cluster) {
     var topic = new NewTopic("moving", Map.of(0, List.of(1)));
     cluster.clients().create(topic);
-    try (Producer<String, String> producer = cluster.clients().producer()) {
-      for (int i = 0; i < RECORDS; i++) {
-        get(producer.send(new ProducerRecord<>("moving", VALUE)));
-      }
-    }
+    cluster.clients().produceSingly(RECORDS, _ -> new ProducerRecord<>("moving", VALUE));
     cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1024 --no-wait --execute");
     cluster.awaitOutput("config describe topic moving", "0:2:1024");
   }

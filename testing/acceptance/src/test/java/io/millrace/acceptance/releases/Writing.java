@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -86,8 +84,7 @@ final class Writing implements AutoCloseable {
   }
 
   void set(ConfigResource.Type type, String name, String key, String value) {
-    AlterConfigOp op = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    clients.alter(new ConfigResource(type, name), op);
+    clients.set(new ConfigResource(type, name), key, value);
   }
 
   /// A member that has committed its offsets with a note, and stays.

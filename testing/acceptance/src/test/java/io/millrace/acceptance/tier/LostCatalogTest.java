@@ -1,6 +1,5 @@
 package io.millrace.acceptance.tier;
 
-import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
@@ -12,9 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -130,12 +127,7 @@ class LostCatalogTest {
 
   private void deleteCatalogRecords() {
     for (int shard = 0; shard < 3; shard++) {
-      get(
-          node.clients()
-              .admin()
-              .deleteRecords(
-                  Map.of(new TopicPartition(CATALOG, shard), RecordsToDelete.beforeOffset(-1)))
-              .all());
+      node.clients().trim(new TopicPartition(CATALOG, shard), -1);
     }
   }
 }

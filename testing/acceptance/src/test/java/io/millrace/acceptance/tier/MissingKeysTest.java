@@ -99,8 +99,7 @@ class MissingKeysTest {
 
   private long offset(OffsetSpec which) {
     var partition = new TopicPartition(topic, 0);
-    return get(clients.admin().listOffsets(Map.of(partition, which)).partitionResult(partition))
-        .offset();
+    return clients.offset(partition, which);
   }
 
   private List<String> read(String name) {

@@ -11,10 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,11 +43,7 @@ class OwnershipTest {
         .contains("drill;", "restored");
     assertThat(copy.clients().readAll(topic.name, "isolation.level", "read_uncommitted"))
         .hasSize(topic.all.headMap(end).size());
-    get(
-        copy.clients()
-            .admin()
-            .deleteRecords(Map.of(topic.partition, RecordsToDelete.beforeOffset(end)))
-            .all());
+    copy.clients().trim(topic.partition, end);
     deleteAndAwaitSweep(copy, topic);
 
     assertThat(store.objects(".*")).isEqualTo(before);

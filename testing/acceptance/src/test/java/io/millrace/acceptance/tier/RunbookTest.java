@@ -17,14 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -176,16 +174,10 @@ class RunbookTest {
   }
 
   private static void commit(Clients clients, TopicPartition partition, long offset) {
-    get(
-        clients
-            .admin()
-            .alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(offset)))
-            .all());
+    clients.commit("billing", partition, offset);
   }
 
   private static long committed(Clients clients, TopicPartition partition) {
-    return get(clients.admin().listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
-        .get(partition)
-        .offset();
+    return clients.committed("billing").get(partition).offset();
   }
 }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -90,11 +89,7 @@ final class TieredTopic {
   }
 
   void trim(long start) {
-    get(
-        clients
-            .admin()
-            .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(start)))
-            .all());
+    clients.trim(partition, start);
     committed.headMap(start).clear();
     all.headMap(start).clear();
   }
@@ -108,8 +103,7 @@ final class TieredTopic {
   }
 
   long offset(OffsetSpec which) {
-    return get(clients.admin().listOffsets(Map.of(partition, which)).partitionResult(partition))
-        .offset();
+    return clients.offset(partition, which);
   }
 
   void assertReadable() {

@@ -24,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -256,8 +254,7 @@ class TopicLifeTest {
   }
 
   private void set(String topic, String key, String value) {
-    AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    clients.alter(new ConfigResource(ConfigResource.Type.TOPIC, topic), change);
+    clients.set(new ConfigResource(ConfigResource.Type.TOPIC, topic), key, value);
     CLUSTER.awaitMetadata();
   }
 

@@ -52,12 +52,7 @@ class TrashRunbookTest {
 
       topic.assertReadable();
       assertThat(store.objects("segments/.*")).containsAll(objects);
-      assertThat(
-              get(
-                  clients
-                      .admin()
-                      .listConsumerGroupOffsets("billing")
-                      .partitionsToOffsetAndMetadata()))
+      assertThat(clients.committed("billing"))
           .containsEntry(topic.partition, new OffsetAndMetadata(7, "note"));
       topic.write();
       store.awaitListed(topic);

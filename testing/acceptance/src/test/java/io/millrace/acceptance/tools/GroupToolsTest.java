@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,13 +100,7 @@ class GroupToolsTest {
 
   private static String filled() {
     String topic = broker.clients().topic("tool-groups", 1);
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      List<? extends Future<?>> sent =
-          IntStream.range(0, RECORDS)
-              .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, "k", "v" + i)))
-              .toList();
-      sent.forEach(Clients::get);
-    }
+    broker.clients().produce(RECORDS, i -> new ProducerRecord<>(topic, 0, "k", "v" + i));
     return topic;
   }
 

@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -165,12 +160,6 @@ class TopicToolsTest {
   }
 
   private static void fill(String topic, int records) {
-    try (Producer<String, String> producer = broker.clients().producer()) {
-      List<? extends Future<?>> sent =
-          IntStream.range(0, records)
-              .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 0, "k", "v" + i)))
-              .toList();
-      sent.forEach(Clients::get);
-    }
+    broker.clients().produce(records, i -> new ProducerRecord<>(topic, 0, "k", "v" + i));
   }
 }

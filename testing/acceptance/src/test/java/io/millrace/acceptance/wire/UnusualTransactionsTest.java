@@ -3,12 +3,10 @@ package io.millrace.acceptance.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -84,16 +82,6 @@ class UnusualTransactionsTest {
 
     assertThat(answer.markers().getFirst().topics().getFirst().partitions()).hasSize(1);
     TopicPartition partition = new TopicPartition(topic, 0);
-    assertThat(
-            Clients.at(
-                    Clients.get(
-                        broker
-                            .clients()
-                            .admin()
-                            .listOffsets(Map.of(partition, OffsetSpec.latest()))
-                            .all()),
-                    partition)
-                .offset())
-        .isEqualTo(1);
+    assertThat(broker.clients().offset(partition, OffsetSpec.latest())).isEqualTo(1);
   }
 }

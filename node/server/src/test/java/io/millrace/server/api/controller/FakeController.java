@@ -46,7 +46,7 @@ import org.apache.kafka.metadata.BrokerRegistrationReply;
 
 /// A controller that knows topics by name and agrees to everything. Calls are written down in
 /// [#asked], one line each.
-public final class FakeController extends SilentController {
+public class FakeController extends SilentController {
 
   public final Map<String, Uuid> topics = new TreeMap<>();
   public final java.util.ArrayList<String> asked = new java.util.ArrayList<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// What clients of each version are told of a token that was made for them.
 class TokenCallsTest {
 
-  private static final class Maker extends SilentController {
+  private static final class Maker extends FakeController {
     @Override
     public CompletableFuture<CreateDelegationTokenResponseData> createDelegationToken(
         ControllerRequestContext context, CreateDelegationTokenRequestData request) {
