@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The clients that carry the flights, each a real program.
@@ -59,116 +60,11 @@ enum FlightClient {
     }
   },
 
-  JAVA_CLIENT {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      javaFlights(Suite.classPath(), "write", bootstrap, topic, lines.toString(), "zstd");
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      javaFlights(Suite.classPath(), "transact", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file ->
-          javaFlights(
-              Suite.classPath(),
-              "read",
-              bootstrap,
-              topic,
-              group,
-              COUNT,
-              file.toString(),
-              "group.protocol=classic"));
-    }
-  },
-
-  JAVA_CLIENT_WITH_THE_CONSUMER_PROTOCOL {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      javaFlights(Suite.classPath(), "write", bootstrap, topic, lines.toString(), "none");
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file ->
-          javaFlights(
-              Suite.classPath(),
-              "read",
-              bootstrap,
-              topic,
-              group,
-              COUNT,
-              file.toString(),
-              "group.protocol=consumer"));
-    }
-  },
-
-  JAVA_CLIENT_4_3 {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      String classPath = Suite.classPathOfTheReleaseBefore();
-      javaFlights(classPath, "write", bootstrap, topic, lines.toString(), "zstd");
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      String classPath = Suite.classPathOfTheReleaseBefore();
-      javaFlights(classPath, "transact", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file ->
-          javaFlights(
-              Suite.classPathOfTheReleaseBefore(),
-              "read",
-              bootstrap,
-              topic,
-              group,
-              COUNT,
-              file.toString(),
-              "group.protocol=consumer"));
-    }
-  },
-
-  JAVA_CLIENT_3_9 {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      javaFlights(oldClients("3.9"), "write", bootstrap, topic, lines.toString(), "lz4");
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      javaFlights(oldClients("3.9"), "transact", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file ->
-          javaFlights(oldClients("3.9"), "read", bootstrap, topic, group, COUNT, file.toString()));
-    }
-  },
-
-  JAVA_CLIENT_2_8 {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      javaFlights(oldClients("2.8"), "write", bootstrap, topic, lines.toString(), "gzip");
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      javaFlights(oldClients("2.8"), "transact", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file ->
-          javaFlights(oldClients("2.8"), "read", bootstrap, topic, group, COUNT, file.toString()));
-    }
-  },
+  JAVA_CLIENT(java(Suite::classPath, "zstd", "group.protocol=classic")),
+  JAVA_CLIENT_WITH_THE_CONSUMER_PROTOCOL(java(Suite::classPath, "none", "group.protocol=consumer")),
+  JAVA_CLIENT_4_3(java(Suite::classPathOfTheReleaseBefore, "zstd", "group.protocol=consumer")),
+  JAVA_CLIENT_3_9(java(() -> oldClients("3.9"), "lz4")),
+  JAVA_CLIENT_2_8(java(() -> oldClients("2.8"), "gzip")),
 
   CONSOLE_TOOLS {
     @Override
@@ -221,80 +117,83 @@ enum FlightClient {
     }
   },
 
-  KAFKAJS {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      node("write", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file -> node("read", bootstrap, topic, group, COUNT, file.toString()));
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      node("transact", bootstrap, topic, lines.toString());
-    }
-
-    private void node(String... arguments) {
-      Path home = Suite.basedir().resolve("clients/kafkajs");
-      if (!Files.exists(home.resolve("node_modules/kafkajs/package.json"))) {
-        throw new AssertionError("the npm package 'kafkajs' is missing: run 'npm ci' in " + home);
-      }
-      List<String> all = new ArrayList<>(List.of("flights.js"));
-      all.addAll(List.of(arguments));
-      Program.ofSystem("node", "nodejs", all.toArray(String[]::new)).in(home).run().expectSuccess();
-    }
-  },
-
-  PYTHON {
-    @Override
-    void write(String bootstrap, String topic, Path lines) {
-      python("write", bootstrap, topic, lines.toString());
-    }
-
-    @Override
-    List<Flights.Read> read(String bootstrap, String topic, String group) {
-      return readLines(file -> python("read", bootstrap, topic, group, COUNT, file.toString()));
-    }
-
-    @Override
-    void transact(String bootstrap, String topic, Path lines) {
-      python("transact", bootstrap, topic, lines.toString());
-    }
-
-    private void python(String... arguments) {
-      if (Program.ofSystem("/usr/bin/python3", "python3", "-c", "import confluent_kafka")
-              .run()
-              .exitCode()
-          != 0) {
-        throw new AssertionError(
-            "the Python module 'confluent_kafka' is missing: install the package"
-                + " 'python3-confluent-kafka'");
-      }
-      List<String> all =
-          new ArrayList<>(List.of(Suite.basedir().resolve("clients/python/flights.py").toString()));
-      all.addAll(List.of(arguments));
-      Program.ofSystem("/usr/bin/python3", "python3", all.toArray(String[]::new))
-          .run()
-          .expectSuccess();
-    }
-  };
+  KAFKAJS(FlightClient::node),
+  PYTHON(FlightClient::python);
 
   private static final String COUNT = Integer.toString(Flights.COUNT);
 
+  /// A program with the commands `write`, `transact` and `read`.
+  private interface Script {
+    void run(String... arguments);
+  }
+
+  private final Script script;
+
+  FlightClient(Script script) {
+    this.script = script;
+  }
+
+  /// For a tool with its own options, which overrides the commands that it supports.
+  FlightClient() {
+    this(arguments -> {
+      throw new UnsupportedOperationException(arguments[0]);
+    });
+  }
+
   /// Writes the lines `key TAB value` of a file, waits until all are acknowledged.
-  abstract void write(String bootstrap, String topic, Path lines);
+  void write(String bootstrap, String topic, Path lines) {
+    script.run("write", bootstrap, topic, lines.toString());
+  }
 
   /// Writes each part of the lines twice: in a transaction that is aborted, and in one that is
   /// committed.
   void transact(String bootstrap, String topic, Path lines) {
-    throw new UnsupportedOperationException(this + " has no transactions");
+    script.run("transact", bootstrap, topic, lines.toString());
   }
 
   /// Reads all flights as a member of a group and commits.
-  abstract List<Flights.Read> read(String bootstrap, String topic, String group);
+  List<Flights.Read> read(String bootstrap, String topic, String group) {
+    return readLines(file -> script.run("read", bootstrap, topic, group, COUNT, file.toString()));
+  }
+
+  private static Script java(Supplier<String> classPath, String codec, String... consumerSettings) {
+    return arguments -> {
+      List<String> all = new ArrayList<>(List.of(arguments));
+      switch (arguments[0]) {
+        case "write" -> all.add(codec);
+        case "read" -> all.addAll(List.of(consumerSettings));
+        default -> {}
+      }
+      javaFlights(classPath.get(), all.toArray(String[]::new));
+    };
+  }
+
+  private static void node(String... arguments) {
+    Path home = Suite.basedir().resolve("clients/kafkajs");
+    if (!Files.exists(home.resolve("node_modules/kafkajs/package.json"))) {
+      throw new AssertionError("the npm package 'kafkajs' is missing: run 'npm ci' in " + home);
+    }
+    List<String> all = new ArrayList<>(List.of("flights.js"));
+    all.addAll(List.of(arguments));
+    Program.ofSystem("node", "nodejs", all.toArray(String[]::new)).in(home).run().expectSuccess();
+  }
+
+  private static void python(String... arguments) {
+    if (Program.ofSystem("/usr/bin/python3", "python3", "-c", "import confluent_kafka")
+            .run()
+            .exitCode()
+        != 0) {
+      throw new AssertionError(
+          "the Python module 'confluent_kafka' is missing: install the package"
+              + " 'python3-confluent-kafka'");
+    }
+    List<String> all =
+        new ArrayList<>(List.of(Suite.basedir().resolve("clients/python/flights.py").toString()));
+    all.addAll(List.of(arguments));
+    Program.ofSystem("/usr/bin/python3", "python3", all.toArray(String[]::new))
+        .run()
+        .expectSuccess();
+  }
 
   static void javaFlights(String classPath, String... arguments) {
     Program.ofJava(classPath, "io.millrace.acceptance.programs.JavaFlights", arguments)

@@ -20,15 +20,20 @@ sealed interface Bug {
   /// The wrong code in place of the instruction.
   void write(CodeBuilder code, CodeElement instruction);
 
-  /// The call of that name, `method` or `Class.method`.
-  private static @Nullable InvokeInstruction call(CodeElement element, String name) {
-    if (!(element instanceof InvokeInstruction call)) {
-      return null;
+  /// A bug at the call of that name, `method` or `Class.method`.
+  sealed interface AtCall extends Bug {
+    String name();
+
+    @Override
+    default boolean isAt(CodeElement instruction) {
+      if (!(instruction instanceof InvokeInstruction call)) {
+        return false;
+      }
+      String method = call.name().stringValue();
+      String owner = call.owner().asInternalName();
+      String simple = owner.substring(Math.max(owner.lastIndexOf('/'), owner.lastIndexOf('$')) + 1);
+      return name().equals(method) || name().equals(simple + "." + method);
     }
-    String method = call.name().stringValue();
-    String owner = call.owner().asInternalName();
-    String simple = owner.substring(Math.max(owner.lastIndexOf('/'), owner.lastIndexOf('$')) + 1);
-    return name.equals(method) || name.equals(simple + "." + method) ? call : null;
   }
 
   private static InvokeInstruction call(CodeElement element) {
@@ -38,12 +43,7 @@ sealed interface Bug {
   /// The call is not made.
   ///
   /// @param result what it seems to return; null for a null, or where it returns nothing
-  record NotCalled(String name, @Nullable Object result) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record NotCalled(String name, @Nullable Object result) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       InvokeInstruction call = call(instruction);
@@ -53,12 +53,7 @@ sealed interface Bug {
   }
 
   /// An asynchronous call is not made, and its last argument, a `Completion`, succeeds at once.
-  record AssumedDone(String name) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record AssumedDone(String name) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       InvokeInstruction call = call(instruction);
@@ -73,12 +68,7 @@ sealed interface Bug {
   }
 
   /// The call is made, and what it returns is not believed.
-  record ResultIgnored(String name, Object result) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record ResultIgnored(String name, Object result) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       code.with(instruction);
@@ -89,12 +79,7 @@ sealed interface Bug {
   }
 
   /// The call returns so much more.
-  record ResultOff(String name, long by) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record ResultOff(String name, long by) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       code.with(instruction);
@@ -107,12 +92,7 @@ sealed interface Bug {
   }
 
   /// Another method of the same class and form is called.
-  record OtherCalled(String name, String instead) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record OtherCalled(String name, String instead) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       InvokeInstruction call = call(instruction);
@@ -122,12 +102,7 @@ sealed interface Bug {
   }
 
   /// The call gets another last argument.
-  record LastArgument(String name, Object argument) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record LastArgument(String name, Object argument) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       ClassDesc type = call(instruction).typeSymbol().parameterList().getLast();
@@ -138,12 +113,7 @@ sealed interface Bug {
   }
 
   /// A method of this object is called instead, which takes nothing and returns the same type.
-  record OwnCalled(String name, String owner, String instead) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record OwnCalled(String name, String owner, String instead) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       InvokeInstruction call = call(instruction);
@@ -155,12 +125,7 @@ sealed interface Bug {
   }
 
   /// The call is not made, and its first argument is taken for what it returns, both longs.
-  record FirstArgumentTaken(String name) implements Bug {
-    @Override
-    public boolean isAt(CodeElement instruction) {
-      return call(instruction, name) != null;
-    }
-
+  record FirstArgumentTaken(String name) implements AtCall {
     @Override
     public void write(CodeBuilder code, CodeElement instruction) {
       List<ClassDesc> parameters = call(instruction).typeSymbol().parameterList();

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
-import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -37,14 +36,8 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.message.ControllerRegistrationResponseData;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
-import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.message.UnregisterControllerRequestData;
@@ -158,9 +151,8 @@ public final class ControllerCalls {
   private void configs(BrokerLoggers loggers) {
     AlterConfigsCalls alter =
         new AlterConfigsCalls(controller, contexts, authorization, facts, loggers);
-    this.<AlterConfigsRequestData>put(ApiKeys.ALTER_CONFIGS, alter::alter);
-    this.<IncrementalAlterConfigsRequestData>put(
-        ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alterIncrementally);
+    put(ApiKeys.ALTER_CONFIGS, alter::alter);
+    put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alterIncrementally);
     this.<UpdateFeaturesRequestData>put(
         ApiKeys.UPDATE_FEATURES,
         (request, body, _) -> {
@@ -171,8 +163,8 @@ public final class ControllerCalls {
 
   private void rights() {
     AclCalls acls = new AclCalls(authorization);
-    this.<CreateAclsRequestData>put(ApiKeys.CREATE_ACLS, acls::create);
-    this.<DeleteAclsRequestData>put(ApiKeys.DELETE_ACLS, acls::delete);
+    put(ApiKeys.CREATE_ACLS, acls::create);
+    put(ApiKeys.DELETE_ACLS, acls::delete);
     this.<AlterUserScramCredentialsRequestData>put(
         ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
         (request, body, _) -> {
@@ -195,14 +187,14 @@ public final class ControllerCalls {
               .thenApply(results -> AlterClientQuotasResponse.fromQuotaEntities(results, 0).data());
         });
     TokenCalls tokens = new TokenCalls(controller, contexts, authorization);
-    this.<CreateDelegationTokenRequestData>put(ApiKeys.CREATE_DELEGATION_TOKEN, tokens::create);
-    this.<RenewDelegationTokenRequestData>put(ApiKeys.RENEW_DELEGATION_TOKEN, tokens::renew);
-    this.<ExpireDelegationTokenRequestData>put(ApiKeys.EXPIRE_DELEGATION_TOKEN, tokens::expire);
+    put(ApiKeys.CREATE_DELEGATION_TOKEN, tokens::create);
+    put(ApiKeys.RENEW_DELEGATION_TOKEN, tokens::renew);
+    put(ApiKeys.EXPIRE_DELEGATION_TOKEN, tokens::expire);
   }
 
   private void brokers() {
-    this.<BrokerRegistrationRequestData>put(ApiKeys.BROKER_REGISTRATION, this::register);
-    this.<BrokerHeartbeatRequestData>put(ApiKeys.BROKER_HEARTBEAT, this::heartbeat);
+    put(ApiKeys.BROKER_REGISTRATION, this::register);
+    put(ApiKeys.BROKER_HEARTBEAT, this::heartbeat);
     this.<UnregisterBrokerRequestData>put(
         ApiKeys.UNREGISTER_BROKER,
         (request, body, _) -> {
