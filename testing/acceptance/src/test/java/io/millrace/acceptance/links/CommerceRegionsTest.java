@@ -2,130 +2,153 @@ package io.millrace.acceptance.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.OpenSearchServer;
 import io.millrace.acceptance.harness.Program;
-import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The commerce example's indexer and billing in two regions, one of which is killed and returns.
-/// The test writes the events that the outboxes would.
+/// Runs the commerce example's recipe for two regions, one of which is killed and returns.
 @Exclusive
 @OnlyMillrace
 @Tag("long")
 class CommerceRegionsTest {
-  private final List<String> acknowledged = new ArrayList<>();
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String PAID = "status <> 'DECLINED'";
+
+  private final String classPath;
+  private final List<String> recipe;
+  @AutoClose private final Mesh mesh = new Mesh();
+
+  CommerceRegionsTest() throws IOException {
+    classPath = ShopRegion.compile();
+    recipe =
+        Pattern.compile("(?s)```sh\n(.*?)```")
+            .matcher(Files.readString(ShopRegion.EXAMPLE.resolve("README.md")))
+            .results()
+            .map(block -> block.group(1))
+            .toList();
+  }
 
   @Test
   void everyOrderIsIndexedAndBilledOnceOrReported() throws IOException {
-    try (var mesh = new Mesh();
+    try (var euDatabase = DatabaseServer.postgres();
+        var usDatabase = DatabaseServer.postgres();
         var euSearch = new OpenSearchServer();
-        var usSearch = new OpenSearchServer()) {
-      List<String> regions = List.of("eu", "us");
-      mesh.start(regions, 1, false);
-      regions.forEach(it ->
-          mesh.run("topic create %1$s.events %1$s.invoices -p 2 --profile %1$s".formatted(it))
-              .expectSuccess());
-      mesh.run("link mesh eu us --workers commerce-billing --execute").expectSuccess();
-      try (var _ = shop(mesh, "eu", euSearch);
-          var _ = shop(mesh, "us", usSearch)) {
-        regions.forEach(it -> order(mesh, it, it));
-        awaitBilled(mesh, "us", acknowledged);
-        Await.until(
-            "whole transactions",
-            () -> mesh.await("link status eu --profile us"),
-            it -> it.contains("whole transactions"));
-        mesh.run("link pause eu --execute --profile us").expectSuccess();
-        order(mesh, "eu", "eu");
-        awaitBilled(mesh, "eu", acknowledged);
+        var usSearch = new OpenSearchServer();
+        var eu = new ShopRegion("eu", euDatabase, euSearch);
+        var us = new ShopRegion("us", usDatabase, usSearch)) {
+      mesh.start(List.of("eu", "us"), 1, false);
+      run(recipe.get(0), eu, us);
+      awaitNewInvoice(eu, us);
+      Await.until("whole transactions", () -> mesh.await("link status eu --profile us"), it -> it.contains("whole transactions"));
 
-        mesh.kill("eu");
-        mesh.run("link failover eu --execute --profile us").expectSuccess();
-        regions.forEach(it -> order(mesh, "us", it));
-        mesh.restart("eu");
-        assertThat(mesh.await("link report eu --profile us")).contains("eu.events.diverged");
-        order(mesh, "us", "eu");
-        mesh.run("link reverse eu --execute --profile eu").expectSuccess();
-        order(mesh, "eu", "eu");
+      // These orders are billed, but never mirrored.
+      mesh.run("link pause eu --execute --profile us").expectSuccess();
+      awaitNewInvoice(eu, eu);
+      mesh.kill("eu");
+      eu.kill();
+      eu.crashDatabase();
+      run(recipe.get(1), eu, us);
+      awaitNewInvoice(us, us);
+      Await.untilAsserted(
+          "us bills the remaining orders of eu",
+          () -> assertThat(invoices(eu, us)).containsExactlyInAnyOrderElementsOf(orders(eu, us, "eu.events", "PAID")));
 
-        List<String> kept = new ArrayList<>(acknowledged);
-        kept.removeAll(keys(mesh, "eu", "eu.events.diverged").toList());
-        assertThat(kept).hasSize(acknowledged.size() - 10);
-        regions.forEach(it -> awaitBilled(mesh, it, kept));
-        for (OpenSearchServer search : List.of(euSearch, usSearch)) {
+      mesh.restart("eu");
+      run(recipe.get(2), eu, us);
+      awaitNewInvoice(eu, us);
+      assertThat(mesh.await("link report eu --profile us")).contains("eu.events.diverged");
+      List<String> reported = orders(eu, eu, "eu.events.diverged", "PAID|DECLINED");
+      assertThat(reported).isNotEmpty();
+      for (ShopRegion home : List.of(eu, us)) {
+        List<String> all = home.orders("true").stream().filter(it -> !reported.contains(it)).toList();
+        List<String> paid = home.orders(PAID).stream().filter(all::contains).toList();
+        for (ShopRegion region : List.of(eu, us)) {
           Await.untilAsserted(
-              "the index",
-              () ->
-                  assertThat(search.get("/orders/_search?size=100").findValuesAsText("_id"))
-                      .map(id -> id.substring(id.indexOf('-') + 1))
-                      .containsAll(kept));
+              region.name + " has the orders of " + home.name,
+              () -> {
+                assertThat(region.indexed()).containsAll(all);
+                assertThat(invoices(home, region)).containsAll(paid).doesNotHaveDuplicates();
+              });
         }
       }
     }
   }
 
-  private static Program.Running shop(Mesh mesh, String region, OpenSearchServer search)
-      throws IOException {
-    Path config =
-        Files.write(
-            Suite.scratchDirectory("shop").resolve("commerce.properties"),
-            List.of(
-                "regions=eu,us",
-                "region=" + region,
-                "instance.id=1",
-                "opensearch.url=" + search.url(),
-                "kafka.bootstrap.servers=" + mesh.clients(region).bootstrap()));
-    Path main =
-        Suite.basedir()
-            .resolve("../../examples/commerce/src/main/java/com/example/commerce/Main.java");
-    return Program.ofJava(
-            Suite.classPath(), main.toString(), config.toString(), "indexer", "billing")
-        .start();
-  }
-
-  private void order(Mesh mesh, String owner, String home) {
-    try (var producer = mesh.clients(owner).producer()) {
-      for (int i = 0; i < 10; i++) {
-        String id = String.valueOf(acknowledged.size() + 1);
-        Clients.get(
-            producer.send(
-                new ProducerRecord<>(
-                    home + ".events",
-                    id,
-                    "{\"type\": \"PAID\", \"sku\": \"a\", \"cents\": 5, \"orderId\": "
-                        + id
-                        + "}")));
-        acknowledged.add(id);
+  /// Runs a block of the recipe with this test's addresses and directories.
+  private void run(String block, ShopRegion eu, ShopRegion us) throws IOException {
+    for (String line : block.lines().toList()) {
+      ShopRegion region = line.matches(".*(eu.properties|--profile eu).*") ? eu : us;
+      boolean background = line.endsWith(" &");
+      String command =
+          line.replaceAll("^\\S+ | &$", "")
+              .replaceFirst("@127.0.0.1:\\d+", ":" + ShopRegion.PASSWORD + "@127.0.0.1:" + region.database.port)
+              .replace("connect-" + region.name, region.worker.toString());
+      if (line.startsWith("$shop")) {
+        String[] words = command.split(" ");
+        words[0] = region.configure(bootstrap(region), bootstrap(region == eu ? us : eu)).toString();
+        Program shop = Program.ofJava(classPath, "com.example.commerce.Main", words);
+        if (background) {
+          region.processes.add(shop.start());
+        } else {
+          shop.run().expectSuccess();
+        }
+      } else if (background) {
+        region.processes.add(mesh.launch(command));
+      } else if (command.startsWith("link report")) {
+        mesh.await(command);
+      } else {
+        mesh.run(command).expectSuccess();
       }
     }
   }
 
-  private static void awaitBilled(Mesh mesh, String region, List<String> orders) {
-    Await.untilAsserted(
-        "one invoice for each order in " + region,
-        () ->
-            assertThat(
-                    Stream.of("eu.invoices", "us.invoices")
-                        .flatMap(topic -> keys(mesh, region, topic)))
-                .containsExactlyInAnyOrderElementsOf(orders));
+  private String bootstrap(ShopRegion region) {
+    return mesh.clients(region.name).bootstrap();
   }
 
-  private static Stream<String> keys(Mesh mesh, String region, String topic) {
-    return mesh
-        .clients(region)
-        .readAll(topic, "isolation.level", "read_committed", "allow.auto.create.topics", false)
-        .stream()
-        .map(it -> it.key());
+  /// Waits until a region has the invoice of an order that is placed from now on.
+  private void awaitNewInvoice(ShopRegion home, ShopRegion region) throws IOException {
+    Set<String> earlier = Set.copyOf(home.orders("true"));
+    Await.until(
+        region.name + " has a new invoice of " + home.name,
+        Await.PATIENCE.multipliedBy(3),
+        Duration.ofSeconds(2),
+        () -> invoices(home, region),
+        it -> !earlier.containsAll(it));
+  }
+
+  private List<String> invoices(ShopRegion home, ShopRegion region) {
+    return read(region, home.name + ".invoices").stream().map(it -> home.orderId(it.key())).toList();
+  }
+
+  private List<String> orders(ShopRegion home, ShopRegion region, String topic, String types) throws IOException {
+    List<String> orders = new ArrayList<>();
+    for (var record : read(region, topic)) {
+      JsonNode event = JSON.readTree(record.value());
+      if (event.path("type").asText().matches(types)) {
+        orders.add(home.orderId(event.path("orderId").asText()));
+      }
+    }
+    return orders;
+  }
+
+  private List<ConsumerRecord<String, String>> read(ShopRegion region, String topic) {
+    return mesh.clients(region.name).readAll(topic, "isolation.level", "read_committed", "allow.auto.create.topics", false);
   }
 }

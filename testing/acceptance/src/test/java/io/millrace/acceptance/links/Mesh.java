@@ -3,6 +3,7 @@ package io.millrace.acceptance.links;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -143,6 +144,11 @@ final class Mesh implements AutoCloseable {
 
   Program.Ended run(String command) {
     return commands.run(List.of(command.split(" ")), "");
+  }
+
+  /// Starts a command that keeps running.
+  Program.Running launch(String command) {
+    return Millrace.command(command.split(" ")).with("XDG_CONFIG_HOME", directory.toString()).start();
   }
 
   /// Repeats a command until it succeeds.
