@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
@@ -77,7 +78,7 @@ final class ClusterRun {
   private final VirtualWorld world;
   private final Scenario scenario;
   private final Timeline timeline;
-  private final Explanations explanations;
+  private final Function<TopicPartition, Explanations> explanations;
   private final List<String> sharedTopics;
 
   final SimulatedCluster cluster;
@@ -111,13 +112,20 @@ final class ClusterRun {
 
   private boolean repaired;
 
-  ClusterRun(Program program, Explanations explanations, VirtualWorld world, Timeline timeline) {
-    String name = explanations.cluster();
+  ClusterRun(
+      Program program, String name, List<Model> models, VirtualWorld world, Timeline timeline) {
+    Topology topology = program.topology();
     boolean first = name.equals(Topology.ORIGIN);
     boolean shared = !program.topics().isEmpty();
-    this.explanations = explanations;
+    this.explanations =
+        id ->
+            new Explanations(
+                models.get(topology.origins().indexOf(topology.originOf(id.topic()))), name);
     this.sharedTopics =
-        program.topicNames().stream().map(it -> program.topology().localName(name, it)).toList();
+        models.stream()
+            .flatMap(it -> it.program.topicNames().stream())
+            .map(it -> topology.localName(name, it))
+            .toList();
     this.world = world;
     this.scenario =
         first || program.scenario().hasDefaultTimers()
@@ -131,7 +139,9 @@ final class ClusterRun {
             : PROBE_NANOS;
     this.probe =
         new ReplicaProbe(
-            explanations::mayFollowTruncation, explanations::uncleanElections, this::onLeader);
+            (id, ledNanos) -> explanations.apply(id).mayFollowTruncation(id, ledNanos),
+            this::uncleanElections,
+            this::onLeader);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
@@ -200,6 +210,10 @@ final class ClusterRun {
       settings.putAll(QueueWork.settings(scenario));
     }
     return settings;
+  }
+
+  private long uncleanElections(TopicPartition id) {
+    return explanations.apply(id).uncleanElections(id);
   }
 
   private void onLeader(SimulatedNode node, Partition led) {
@@ -333,7 +347,7 @@ final class ClusterRun {
         cluster.nodes(),
         id ->
             elections.hasAskedFor(id.topicId(), id.partition())
-                || explanations.uncleanElections(id.topicPartition()) > 0);
+                || uncleanElections(id.topicPartition()) > 0);
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");

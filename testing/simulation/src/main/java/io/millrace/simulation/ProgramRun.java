@@ -9,7 +9,6 @@ import io.millrace.simulation.generator.Features;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.model.ClientHistory;
-import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -24,9 +23,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +39,12 @@ final class ProgramRun {
   private final Program program;
   private final VirtualWorld world;
   private final Timeline timeline;
-  private final Model model;
+
+  /// One for each origin of shared topics. The first is that of the program's own topics.
+  private final List<Model> models;
+
   private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
-  private final Optional<SharedWork> shared;
+  private final List<SharedWork> shared;
 
   private ProgramRun(long seed, String source) {
     this.source = source;
@@ -49,18 +52,19 @@ final class ProgramRun {
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
     world.afterEvent(() -> each(ClusterRun::afterEvent));
-    model = new Model(program, world::nanos);
+    models = Model.byOrigin(program, world::nanos);
     Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
     for (String name : program.topology().clusters()) {
-      var run = new ClusterRun(program, new Explanations(model, name), world, timeline);
+      var run = new ClusterRun(program, name, models, world, timeline);
       clusters.put(name, run);
       nodes.put(name, run.cluster);
     }
-    shared =
-        program.topics().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                new SharedWork(program, new LinkedClusters(world, timeline, nodes), model));
+    if (program.topics().isEmpty()) {
+      shared = List.of();
+    } else {
+      var linked = new LinkedClusters(world, timeline, nodes);
+      shared = models.stream().map(model -> new SharedWork(linked, model)).toList();
+    }
   }
 
   /// Runs to the end, or to the first failure.
@@ -84,7 +88,8 @@ final class ProgramRun {
   private void run() {
     each(ClusterRun::boot);
     each(ClusterRun::setUp);
-    shared.ifPresent(SharedWork::start);
+    shared.forEach(SharedWork::setUp);
+    shared.forEach(SharedWork::start);
     long from = world.nanos();
     long to = from + program.scenario().seconds() * SECOND;
     clusters.forEach((name, cluster) ->
@@ -96,15 +101,15 @@ final class ProgramRun {
                 .toList(),
             to));
     for (Step step : program.steps()) {
-      if (shared.isPresent()) {
-        world.at(from + step.atNanos(), () -> shared.orElseThrow().execute(step));
+      if (!shared.isEmpty()) {
+        world.at(from + step.atNanos(), () -> shared.forEach(work -> work.execute(step)));
       }
     }
     world.runFor(to - from);
     each(ClusterRun::heal);
-    shared.ifPresent(SharedWork::heal);
+    shared.forEach(SharedWork::heal);
     each(ClusterRun::recover);
-    shared.ifPresent(SharedWork::audit);
+    shared.forEach(SharedWork::audit);
     each(ClusterRun::audit);
     if (clusters.size() == 1
         && program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
@@ -132,12 +137,13 @@ final class ProgramRun {
             .injector
             .done()
             .forEach((kind, count) -> faults.merge(kind.name(), count, Integer::sum)));
-    shared.ifPresent(work -> faults.putAll(work.wanFaults));
+    shared.forEach(work -> faults.putAll(work.wanFaults));
 
+    Model model = models.getFirst();
     ClientHistory history = model.clients;
     Map<String, Long> figures = first().figures();
     List<String> effects = new ArrayList<>();
-    if (shared.isPresent()) {
+    if (!shared.isEmpty()) {
       figures.values().removeIf(count -> count == 0);
       figures.put("commands", (long) model.operator.acceptedActions().size());
       effects.addAll(
@@ -148,8 +154,10 @@ final class ProgramRun {
       each(it -> it.quorum.acceptedRequests().forEach(api -> effects.add(Words.of(api.name()))));
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
-    Map<String, Long> account = new LinkedHashMap<>(model.account());
-    first().clients.model.account().forEach((fate, count) -> account.merge(fate, count, Long::sum));
+    Map<String, Long> account = new LinkedHashMap<>();
+    Stream.concat(models.stream(), Stream.of(first().clients.model))
+        .forEach(
+            it -> it.account().forEach((fate, count) -> account.merge(fate, count, Long::sum)));
     if (!account.isEmpty()) {
       timeline.tell("run", new Account().add(account).toString());
     }
@@ -175,8 +183,12 @@ final class ProgramRun {
         account);
   }
 
+  private long sum(ToLongFunction<ClientHistory> count) {
+    return models.stream().map(it -> it.clients).mapToLong(count).sum();
+  }
+
   private long requests() {
-    return first().answers.requests(ApiKeys.values()) + model.clients.writeCount();
+    return first().answers.requests(ApiKeys.values()) + sum(ClientHistory::writeCount);
   }
 
   private String summary(String reason, Map<String, Integer> faults, Map<String, Long> figures) {
@@ -194,9 +206,9 @@ final class ProgramRun {
             .map(entry -> Words.of(entry.getKey()) + " " + entry.getValue())
             .collect(Collectors.joining(", ")),
         requests(),
-        presets.clients.sentRecords() + model.clients.sentRecords(),
-        presets.clients.acknowledgedRecords() + model.clients.acknowledgedRecords(),
-        presets.reads(Topology.ORIGIN).reads() + model.clients.deliveredRecords(),
+        presets.clients.sentRecords() + sum(ClientHistory::sentRecords),
+        presets.clients.acknowledgedRecords() + sum(ClientHistory::acknowledgedRecords),
+        presets.reads(Topology.ORIGIN).reads() + sum(ClientHistory::deliveredRecords),
         figures);
   }
 }

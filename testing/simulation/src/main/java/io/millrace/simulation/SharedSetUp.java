@@ -15,13 +15,17 @@ import io.millrace.simulation.operator.TopicCommands;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Creates the topics, ACLs, group settings and links that a program starts with.
 record SharedSetUp(Program program, LinkedClusters clusters) {
   /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
   void run() {
-    Site origin = clusters.site(Topology.ORIGIN);
+    Site origin = clusters.site(program.origin());
     for (Program.SharedTopic topic : program.topics()) {
       origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
       if (Operator.managesAcls(program)) {
@@ -38,23 +42,40 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
     }
     // The last changes have to reach every broker.
     clusters.world.runFor(SECOND / 2);
-    for (Topology.Edge link : program.topology().links()) {
+    for (Topology.Edge link : program.links()) {
       Site mirror = clusters.site(link.mirror());
       mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
       boolean awaitsCut =
           program.topology() != Topology.PREFIXED
-              && link.source().equals(Topology.ORIGIN)
+              && link.source().equals(program.origin())
               && program.seed() % 4 != 0;
       clusters.await(
           link.name() + " mirrors",
           () ->
               mirror.read(LinkOperations.STATUS, new LinkQuery(null)).stream()
                   .anyMatch(status ->
-                      status.topics().size() == program.topics().size()
+                      status.link().name().equals(link.name())
+                          && status.topics().size() == program.topics().size()
                           && status.rpoMs() != null
                           && (!awaitsCut
                               || status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS))));
     }
+  }
+
+  /// Plain links take a group for a worker until it has consumed a mirror. So views have committed
+  /// at the mirror in `east` before the first step, but may start in `west` at any time.
+  void startViews() {
+    Site site = clusters.site(Topology.ORIGIN);
+    for (Program.Client view : program.clients()) {
+      if (view.kind() == ClientKind.REGIONAL_CONSUMER) {
+        Uuid mirror = site.topicId(program.byOrigin().getLast().topicNames().getFirst());
+        var commit = Requests.commit(view.name(), mirror, view.kind().input(), 0);
+        site.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(view.name())));
+        clusters.await(
+            view.name() + " commits", () -> Requests.error(site.send(commit)) == Errors.NONE);
+      }
+    }
+    clusters.world.runFor(3 * SECOND);
   }
 
   private static void configure(Site site, Program.Client group, String setting) {

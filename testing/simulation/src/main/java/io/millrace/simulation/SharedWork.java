@@ -57,8 +57,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 
-/// The part of a run that uses the shared topics: clients in each cluster, the operator, and the
-/// [Model].
+/// The part of a run that uses the shared topics of one origin: clients in each cluster, the
+/// operator, and the [Model].
 final class SharedWork {
   private static final long CONVERGENCE_NANOS = 128 * SECOND;
 
@@ -74,8 +74,8 @@ final class SharedWork {
   private final Map<String, ClusterView> views = new LinkedHashMap<>();
   final Map<String, Integer> wanFaults = new TreeMap<>();
 
-  SharedWork(Program program, LinkedClusters clusters, Model model) {
-    this.program = program;
+  SharedWork(LinkedClusters clusters, Model model) {
+    this.program = model.program;
     this.clusters = clusters;
     this.world = clusters.world;
     this.model = model;
@@ -99,14 +99,21 @@ final class SharedWork {
             machine.entropy().stream("store"),
             clusters.timeline,
             program.has("lost-catalog"));
-    world.objectStores(node ->
-        new VirtualObjectStore(
-            world, node, bucket(node.name().replaceFirst("\\d.*", "")), storeFaults));
+    if (isFirstOrigin()) {
+      world.objectStores(node ->
+          new VirtualObjectStore(
+              world, node, bucket(node.name().replaceFirst("\\d.*", "")), storeFaults));
+    }
     for (Site one : clusters.sites()) {
       clusters.sites().stream()
           .filter(other -> other != one)
           .forEach(other -> clusters.roundTrip(one, other, program.roundTripMs()));
     }
+  }
+
+  /// Only its topics can be tiered.
+  private boolean isFirstOrigin() {
+    return program.origin().equals(Topology.ORIGIN);
   }
 
   private Bucket bucket(String cluster) {
@@ -156,8 +163,14 @@ final class SharedWork {
     return program.topics().stream().anyMatch(Program.SharedTopic::isTiered);
   }
 
-  void start() {
+  void setUp() {
     new SharedSetUp(program, clusters).run();
+  }
+
+  void start() {
+    if (program.topology() == Topology.TWO_WAY && isFirstOrigin()) {
+      new SharedSetUp(program, clusters).startViews();
+    }
     operator.start();
     long pauseNanos = program.scenario().hasDefaultTimers() ? 2 * SECOND : 160 * MS;
     for (String name : program.topology().dataClusters()) {
@@ -185,7 +198,7 @@ final class SharedWork {
       follow.run();
       if (program.topology() != Topology.SINGLE) {
         new LinkMonitor(Objects.requireNonNull(access.get(name)), model, 2 * pauseNanos)
-            .start(program.has("empty-cluster"), follow);
+            .start(isFirstOrigin() && program.has("empty-cluster"), follow);
       }
     }
     if (isTiered(program) && !program.scenario().faults().isEmpty()) {
@@ -193,7 +206,17 @@ final class SharedWork {
     }
   }
 
+  /// A link's commands belong to its origin, and a client stops for all origins.
+  private boolean isResponsibleFor(Step step) {
+    return step.options().has("link")
+        ? program.hasLink(step.options().text("link"))
+        : isFirstOrigin() || step.action().equals(Step.STOP_CLIENT);
+  }
+
   void execute(Step step) {
+    if (!isResponsibleFor(step)) {
+      return;
+    }
     if (step.isFault()) {
       if (step.action().equals("lost-catalog") && program.scenario().nodes() > 1) {
         // Otherwise, all nodes recover at the same speed, and always in the same order.

@@ -15,7 +15,6 @@ import io.millrace.simulation.scene.LinkStorageScenes;
 import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
-import io.millrace.simulation.scene.RegionPrograms;
 import io.millrace.simulation.scene.ReviewScenes;
 import io.millrace.simulation.scene.SwitchOffsetScenes;
 import io.millrace.simulation.scene.SwitchScenes;
@@ -36,7 +35,6 @@ class LinkScenesTest {
   Stream<DynamicTest> scenes() {
     return SharedLoader.scenes(
         ActiveActiveScenes.class,
-        RegionPrograms.class,
         ClosedCutScenes.class,
         LeaseScenes.class,
         LedgerScenes.class,

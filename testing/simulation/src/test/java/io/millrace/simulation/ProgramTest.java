@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the stored programs. None depends on one order of events.
 @Tag("slow")
@@ -76,6 +77,17 @@ class ProgramTest {
     RunResult generated = RUNS.run(5, "nodes=1 seconds=6 clusters=2 workloads=mixed,operator");
 
     assertThat(RUNS.run(5, generated.program().toString()).trace()).isEqualTo(generated.trace());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"two-way", "mesh"})
+  void viewsAndWorkersOfAllRegionsSkipNothing(String topology) {
+    RunResult result =
+        SharedLoader.passed(
+            1, "nodes=1 seconds=12 faults=none workloads=mixed topology=" + topology);
+    assertThat(result.effects())
+        .contains("regional-consumer")
+        .containsAnyOf("links/failover", "links/reverse");
   }
 
   @Test

@@ -55,7 +55,10 @@ class CommerceRegionsTest {
       mesh.start(List.of("eu", "us"), 1, false);
       run(recipe.get(0), eu, us);
       awaitNewInvoice(eu, us);
-      Await.until("whole transactions", () -> mesh.await("link status eu --profile us"), it -> it.contains("whole transactions"));
+      Await.until(
+          "whole transactions",
+          () -> mesh.await("link status eu --profile us"),
+          it -> it.contains("whole transactions"));
 
       // These orders are billed, but never mirrored.
       mesh.run("link pause eu --execute --profile us").expectSuccess();
@@ -67,7 +70,9 @@ class CommerceRegionsTest {
       awaitNewInvoice(us, us);
       Await.untilAsserted(
           "us bills the remaining orders of eu",
-          () -> assertThat(invoices(eu, us)).containsExactlyInAnyOrderElementsOf(orders(eu, us, "eu.events", "PAID")));
+          () ->
+              assertThat(invoices(eu, us))
+                  .containsExactlyInAnyOrderElementsOf(orders(eu, us, "eu.events", "PAID")));
 
       mesh.restart("eu");
       run(recipe.get(2), eu, us);
@@ -76,7 +81,8 @@ class CommerceRegionsTest {
       List<String> reported = orders(eu, eu, "eu.events.diverged", "PAID|DECLINED");
       assertThat(reported).isNotEmpty();
       for (ShopRegion home : List.of(eu, us)) {
-        List<String> all = home.orders("true").stream().filter(it -> !reported.contains(it)).toList();
+        List<String> all =
+            home.orders("true").stream().filter(it -> !reported.contains(it)).toList();
         List<String> paid = home.orders(PAID).stream().filter(all::contains).toList();
         for (ShopRegion region : List.of(eu, us)) {
           Await.untilAsserted(
@@ -97,11 +103,14 @@ class CommerceRegionsTest {
       boolean background = line.endsWith(" &");
       String command =
           line.replaceAll("^\\S+ | &$", "")
-              .replaceFirst("@127.0.0.1:\\d+", ":" + ShopRegion.PASSWORD + "@127.0.0.1:" + region.database.port)
+              .replaceFirst(
+                  "@127.0.0.1:\\d+",
+                  ":" + ShopRegion.PASSWORD + "@127.0.0.1:" + region.database.port)
               .replace("connect-" + region.name, region.worker.toString());
       if (line.startsWith("$shop")) {
         String[] words = command.split(" ");
-        words[0] = region.configure(bootstrap(region), bootstrap(region == eu ? us : eu)).toString();
+        words[0] =
+            region.configure(bootstrap(region), bootstrap(region == eu ? us : eu)).toString();
         Program shop = Program.ofJava(classPath, "com.example.commerce.Main", words);
         if (background) {
           region.processes.add(shop.start());
@@ -134,10 +143,13 @@ class CommerceRegionsTest {
   }
 
   private List<String> invoices(ShopRegion home, ShopRegion region) {
-    return read(region, home.name + ".invoices").stream().map(it -> home.orderId(it.key())).toList();
+    return read(region, home.name + ".invoices").stream()
+        .map(it -> home.orderId(it.key()))
+        .toList();
   }
 
-  private List<String> orders(ShopRegion home, ShopRegion region, String topic, String types) throws IOException {
+  private List<String> orders(ShopRegion home, ShopRegion region, String topic, String types)
+      throws IOException {
     List<String> orders = new ArrayList<>();
     for (var record : read(region, topic)) {
       JsonNode event = JSON.readTree(record.value());
@@ -149,6 +161,7 @@ class CommerceRegionsTest {
   }
 
   private List<ConsumerRecord<String, String>> read(ShopRegion region, String topic) {
-    return mesh.clients(region.name).readAll(topic, "isolation.level", "read_committed", "allow.auto.create.topics", false);
+    return mesh.clients(region.name)
+        .readAll(topic, "isolation.level", "read_committed", "allow.auto.create.topics", false);
   }
 }

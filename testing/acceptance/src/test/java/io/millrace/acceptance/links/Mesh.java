@@ -148,7 +148,9 @@ final class Mesh implements AutoCloseable {
 
   /// Starts a command that keeps running.
   Program.Running launch(String command) {
-    return Millrace.command(command.split(" ")).with("XDG_CONFIG_HOME", directory.toString()).start();
+    return Millrace.command(command.split(" "))
+        .with("XDG_CONFIG_HOME", directory.toString())
+        .start();
   }
 
   /// Repeats a command until it succeeds.

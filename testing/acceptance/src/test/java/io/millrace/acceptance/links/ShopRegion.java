@@ -28,7 +28,10 @@ final class ShopRegion implements AutoCloseable {
     this.name = name;
     this.database = database;
     this.search = search;
-    database.sql("CREATE ROLE shop LOGIN REPLICATION PASSWORD '" + PASSWORD + "'; CREATE DATABASE shop OWNER shop;");
+    database.sql(
+        "CREATE ROLE shop LOGIN REPLICATION PASSWORD '"
+            + PASSWORD
+            + "'; CREATE DATABASE shop OWNER shop;");
     crashDatabase();
   }
 
@@ -36,21 +39,35 @@ final class ShopRegion implements AutoCloseable {
   static String compile() throws IOException {
     Path build = Suite.scratchDirectory("commerce");
     Path sources = EXAMPLE.resolve("src/main/java");
-    String version = Files.readString(EXAMPLE.resolve("pom.xml")).replaceAll("(?s).*>postgresql</artifactId><version>(.+?)<.*", "$1");
+    String version =
+        Files.readString(EXAMPLE.resolve("pom.xml"))
+            .replaceAll("(?s).*>postgresql</artifactId><version>(.+?)<.*", "$1");
     Program.ofJava(
-            Millrace.libraries().resolve("*") + File.pathSeparator + Millrace.libraries().resolve("tools/*"),
+            Millrace.libraries().resolve("*")
+                + File.pathSeparator
+                + Millrace.libraries().resolve("tools/*"),
             "io.millrace.artifacts.MavenResolver",
             build.resolve("driver").toString(),
             "org.postgresql:postgresql:" + version)
         .run()
         .expectSuccess();
     Program.ofJava(
-            Suite.classPath(), "com.sun.tools.javac.Main", "-proc:none", "-d", build.toString(),
-            "--source-path", sources.toString(), sources.resolve("com/example/commerce/Main.java").toString())
+            Suite.classPath(),
+            "com.sun.tools.javac.Main",
+            "-proc:none",
+            "-d",
+            build.toString(),
+            "--source-path",
+            sources.toString(),
+            sources.resolve("com/example/commerce/Main.java").toString())
         .run()
         .expectSuccess();
-    return String.join(File.pathSeparator, build.toString(), build.resolve("driver/*").toString(),
-        EXAMPLE.resolve("src/main/resources").toString(), Suite.classPath());
+    return String.join(
+        File.pathSeparator,
+        build.toString(),
+        build.resolve("driver/*").toString(),
+        EXAMPLE.resolve("src/main/resources").toString(),
+        Suite.classPath());
   }
 
   /// A copy of the region's properties with this test's addresses.
@@ -68,7 +85,11 @@ final class ShopRegion implements AutoCloseable {
 
   /// The committed orders that meet an SQL condition, by their ids in the index.
   List<String> orders(String condition) throws IOException {
-    return database.sql("\\c shop\nSELECT id FROM orders WHERE " + condition).lines().map(this::orderId).toList();
+    return database
+        .sql("\\c shop\nSELECT id FROM orders WHERE " + condition)
+        .lines()
+        .map(this::orderId)
+        .toList();
   }
 
   String orderId(String number) {

@@ -122,7 +122,7 @@ public final class SimCommand implements Callable<Integer> {
       names = "--topology",
       paramLabel = "T",
       description =
-          "single, pair, lease, chain, mirrors or prefixed (explored: all, in runs with shared topics).")
+          "single, pair, lease, chain, mirrors, prefixed, two-way or mesh (explored: all, in runs with shared topics).")
   @Nullable String topology;
 
   @Option(

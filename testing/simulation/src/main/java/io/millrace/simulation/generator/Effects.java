@@ -138,9 +138,12 @@ public record Effects(Set<String> names) {
     if (TOPOLOGIES.contains(name)) {
       return TOPOLOGIES.indexOf(name) == topology.ordinal();
     }
-    return topology == Topology.SINGLE
-        ? !name.startsWith("links/") && !name.startsWith("wan-")
-        : topology != Topology.PREFIXED || !name.equals("links/reverse");
+    return switch (topology) {
+      case SINGLE -> !name.startsWith("links/") && !name.startsWith("wan-");
+      case PREFIXED -> !name.equals("links/reverse");
+      case MESH -> !name.equals("links/promote");
+      case PAIR, LEASE, CHAIN, MIRRORS, TWO_WAY -> true;
+    };
   }
 
   /// A cluster has one such fault at a time.

@@ -222,6 +222,10 @@ public final class Programs {
     if (topic.name().equals("events")) {
       Stream.of(ClientKind.values()).filter(it -> required.has(Words.of(it))).forEach(kinds::add);
     }
+    if (scenario.topology().isActiveActive()) {
+      kinds.add(ClientKind.REGIONAL_CONSUMER);
+      kinds.add(random.of(List.of(ClientKind.CONSUMER, ClientKind.PATTERN_CONSUMER)));
+    }
     if (!scenario.workloads().isEmpty() && kinds.stream().noneMatch(ClientKind::isProducer)) {
       kinds.add(ClientKind.IDEMPOTENT);
     }

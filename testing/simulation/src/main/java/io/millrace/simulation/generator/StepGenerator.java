@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -58,8 +59,11 @@ final class StepGenerator {
       if (durationMs >= MIN_DURATION_FOR_PAUSE_MS && random.oneIn(4)) {
         addPause(random);
       } else {
-        addSwitches();
+        addSwitches(topology.links().getFirst());
       }
+    }
+    if (topology.isActiveActive()) {
+      addRegionalSteps();
     }
     if (scenario.workloads().contains(Workload.OPERATOR)) {
       addCommands();
@@ -101,8 +105,24 @@ final class StepGenerator {
     add(atMs + forMs, link.mirror(), "links/resume", "link=" + link.name());
   }
 
-  private void addSwitches() {
-    Topology.Edge link = topology.links().getFirst();
+  /// The topics of other origins switch too, and a view starts late or pauses in one cluster.
+  private void addRegionalSteps() {
+    var random = new Choices(program.seed(), scenario, "regions");
+    for (String origin : topology.origins()) {
+      if (!origin.equals(Topology.ORIGIN) && random.oneIn(3)) {
+        addSwitches(random.of(topology.links(origin)));
+      }
+    }
+    var view = new Program.Client(ClientKind.REGIONAL_CONSUMER, program.topicNames().getFirst());
+    add(
+        random.oneIn(2) ? 0 : time(random),
+        random.of(topology.clusters()),
+        Step.STOP_CLIENT,
+        "for=" + random.between(2, 8) + " group=" + view.name());
+  }
+
+  private void addSwitches(Topology.Edge link) {
+    String primary = link.source();
     String mirror = link.mirror();
     String plannedSwitch = topology == Topology.PREFIXED ? "links/promote" : "links/reverse";
     int intervalMs = new Choices(program.seed(), scenario, "switches").of(SWITCH_INTERVALS_MS);
@@ -119,7 +139,7 @@ final class StepGenerator {
         WanFault cut = random.oneIn(4) ? WanFault.WAN_CUT_ONE_WAY : WanFault.WAN_CUT;
         add(
             atMs - random.between(600, 1_200),
-            link.peerOf(mirror),
+            primary,
             Words.of(cut),
             "for="
                 + ((intervalMs / 1_000 - random.between(2, 4))
@@ -129,7 +149,12 @@ final class StepGenerator {
       if (topology == Topology.PREFIXED) {
         return;
       }
-      mirror = link.peerOf(mirror);
+      primary = mirror;
+      mirror =
+          topology == Topology.MESH
+              ? random.of(
+                  topology.clusters().stream().filter(Predicate.not(primary::equals)).toList())
+              : link.peerOf(primary);
     }
   }
 

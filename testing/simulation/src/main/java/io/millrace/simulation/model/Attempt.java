@@ -5,8 +5,11 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ public final class Attempt {
 
   @Nullable ApiMessage response;
 
+  /// The clusters that have followed this switch, and whether they have verified their logs.
+  private final Map<String, Boolean> followers = new TreeMap<>();
+
   Attempt(
       Step step, long sentNanos, boolean atPrimary, @Nullable LinkPlan plan, long safeBeforeNanos) {
     this.step = step;
@@ -46,6 +52,17 @@ public final class Attempt {
     this.atPrimary = atPrimary;
     this.plan = plan;
     this.safeBeforeNanos = safeBeforeNanos;
+  }
+
+  /// @param expected the number of clusters that must follow the switch
+  void onMirroring(String cluster, long safeNanos, long nowNanos, int expected) {
+    followers.merge(cluster, safeNanos > sentNanos, Boolean::logicalOr);
+    if (followers.size() >= expected) {
+      healedNanos = Math.min(healedNanos, nowNanos);
+    }
+    if (Collections.frequency(followers.values(), true) >= expected) {
+      verifiedNanos = Math.min(verifiedNanos, nowNanos);
+    }
   }
 
   boolean is(String... actions) {

@@ -122,17 +122,18 @@ public record ClusterView(
         .anyMatch(it -> it.kind().equals(kind) && it.partitions().contains(partition));
   }
 
-  /// A link that only reports an uncertain tail still works, so that warning excuses nothing.
+  /// A link with such a problem still works, so its warning excuses nothing.
+  static boolean isAdvisory(String problem) {
+    return problem.equals(LinkStatus.UNCERTAIN_TAIL) || problem.startsWith(LinkStatus.CAN_SKIP);
+  }
+
   boolean warnsOfLinks() {
-    boolean onlyUncertain =
-        links.stream()
-            .flatMap(link -> link.problems().stream())
-            .distinct()
-            .toList()
-            .equals(List.of(LinkStatus.UNCERTAIN_TAIL));
+    List<String> problems = links.stream().flatMap(link -> link.problems().stream()).toList();
+    boolean onlyAdvisory =
+        !problems.isEmpty() && problems.stream().allMatch(ClusterView::isAdvisory);
     return health.problems().stream()
         .map(HealthReport.Entry::kind)
         .anyMatch(
-            kind -> kind.startsWith("link_") && !(onlyUncertain && kind.equals("link_failing")));
+            kind -> kind.startsWith("link_") && !(onlyAdvisory && kind.equals("link_failing")));
   }
 }

@@ -40,7 +40,9 @@ final class ClustersConverge {
           require(
               link.state() == LinkState.PRIMARY || link.state() == LinkState.MIRRORING, view, link);
           // A third cluster reports the switches of the other two as errors.
-          if (end.operator.switches().isEmpty() || end.program.topology().links().size() == 1) {
+          if (end.operator.switches().isEmpty()
+              || end.program.links().size() == 1
+              || end.program.topology() == Topology.MESH) {
             require(!view.warnsOfLinks() || awaitsRevocation(end, link), view, link);
             view.reports()
                 .values()
@@ -72,7 +74,7 @@ final class ClustersConverge {
 
   /// Without a switch, only an event at a mirror or at one of its sources can stop its link.
   private static boolean mayHaveBrokenLink(FinalState end, ClusterView view) {
-    Set<String> clusters = new TreeSet<>(List.of(view.name(), Topology.ORIGIN));
+    Set<String> clusters = new TreeSet<>(List.of(view.name(), end.program.origin()));
     view.links().forEach(link -> clusters.add(link.link().remote()));
     return !end.operator.switches().isEmpty()
         || end.program.topicNames().stream().anyMatch(end.operator::blockedByCommand)
@@ -89,7 +91,7 @@ final class ClustersConverge {
   /// The other rules apply only to the primaries, links and topics that the clusters list.
   private static void requireLinks(FinalState end, ClusterView view) {
     require(!end.primaries().isEmpty(), view, "no primary");
-    for (Topology.Edge edge : end.program.topology().links()) {
+    for (Topology.Edge edge : end.program.links()) {
       if (edge.mirror().equals(view.name())) {
         require(
             view.links().stream().anyMatch(it -> it.link().name().equals(edge.name())),
@@ -111,8 +113,7 @@ final class ClustersConverge {
     return end.operator.any(it -> it.is("delete-acls"))
         && !link.problems().isEmpty()
         && link.problems().stream()
-            .allMatch(
-                it -> it.contains(LinkStatus.REVOKED_ACL) || it.equals(LinkStatus.UNCERTAIN_TAIL));
+            .allMatch(it -> it.contains(LinkStatus.REVOKED_ACL) || ClusterView.isAdvisory(it));
   }
 
   private static void require(boolean condition, ClusterView view, Object evidence) {

@@ -18,6 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /// A group gets every record that the primary keeps, unless its offsets were reset there, and no
 /// aborted record. A copier processes each exactly once, unless a failover's plan said otherwise.
+///
+/// In an active-active topology, a regional consumer is a view, which gets every record in each
+/// cluster. The other groups are workers, whose position moves with the topic.
 final class GroupsSkipNothing {
   private final FinalState end;
   private final Program.Client group;
@@ -35,13 +38,24 @@ final class GroupsSkipNothing {
         var rule = new GroupsSkipNothing(end, client);
         rule.checkIsolation();
         if (client.kind() == ClientKind.SHARE_CONSUMER && end.operator.switches().isEmpty()) {
-          rule.checkExpiredJobs(end.view(Topology.ORIGIN));
+          rule.checkExpiredJobs(end.view(end.program.origin()));
         }
-        end.primaries()
+        (rule.isView() ? end.views() : end.primaries())
             .forEach(
                 client.kind() == ClientKind.COPIER ? rule::checkCopies : rule::checkDeliveries);
       }
     }
+  }
+
+  /// Plain links recognize a view only while both exist, and it has its offsets at a mirror.
+  private boolean isView() {
+    Topology topology = end.program.topology();
+    return group.kind() == ClientKind.REGIONAL_CONSUMER
+        && (topology == Topology.MESH
+            || (topology == Topology.TWO_WAY
+                && !end.program.has("links/delete")
+                && !end.faults.hasReplacedCluster()
+                && !end.operator.any(it -> it.has("group", group.name()))));
   }
 
   private void checkIsolation() {
@@ -77,7 +91,7 @@ final class GroupsSkipNothing {
   private void checkDeliveries(ClusterView primary) {
     boolean regional = group.kind() == ClientKind.REGIONAL_CONSUMER;
     List<ClusterView> places =
-        regional && keepsOwnOffsets(primary) ? List.of(primary) : end.views();
+        isView() || (regional && keepsOwnOffsets(primary)) ? List.of(primary) : end.views();
     Predicate<String> isDelivered =
         value ->
             places.stream()
@@ -194,7 +208,7 @@ final class GroupsSkipNothing {
   /// committed there, which the plan of the next switch states.
   private boolean keepsOwnOffsets(ClusterView primary) {
     List<Attempt> switches = end.operator.switches();
-    return primary.name().equals(Topology.ORIGIN)
+    return primary.name().equals(end.program.origin())
         && (switches.isEmpty()
             || (end.operator.followedRunbook()
                 && namesGroup(switches.getFirst())

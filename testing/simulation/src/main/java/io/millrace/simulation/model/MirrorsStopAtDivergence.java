@@ -12,7 +12,7 @@ final class MirrorsStopAtDivergence {
   private MirrorsStopAtDivergence() {}
 
   static void check(FinalState end) {
-    for (Topology.Edge link : end.program.topology().links()) {
+    for (Topology.Edge link : end.program.links()) {
       ClusterView mirror = end.view(link.mirror());
       for (TopicPartition partition : mirror.logs().keySet()) {
         if (end.program.topicNames().contains(partition.topic())) {

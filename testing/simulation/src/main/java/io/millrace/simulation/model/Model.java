@@ -53,7 +53,14 @@ public final class Model {
     this.program = program;
     this.nanos = nanos;
     this.clients = new ClientHistory(nanos);
-    this.operator = new OperatorHistory(program.topology(), faults, nanos);
+    this.operator = new OperatorHistory(program, faults, nanos);
+  }
+
+  /// The topics of different origins switch independently, so each origin has its own model.
+  public static List<Model> byOrigin(Program program, LongSupplier nanos) {
+    List<Model> models = program.byOrigin().stream().map(it -> new Model(it, nanos)).toList();
+    models.stream().skip(1).forEach(it -> models.getFirst().operator.otherOrigins.add(it.operator));
+    return models;
   }
 
   public ReadsAgree reads(String cluster) {

@@ -6,6 +6,7 @@ import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog.Injection;
@@ -34,24 +35,33 @@ public final class OperatorHistory {
   private static final Set<FaultKind> CUTS =
       EnumSet.of(FaultKind.CUT, FaultKind.CUT_ONE_WAY, FaultKind.CUT_PAIR, FaultKind.PERMANENT_CUT);
 
+  /// They also record the commands that are not confined to a topic or a link.
+  final List<OperatorHistory> otherOrigins = new ArrayList<>();
+
+  final String origin;
+  private final List<Topology.Edge> edges;
   private final Topology topology;
   private final FaultHistory faults;
   private final LongSupplier nanos;
   private final List<Attempt> attempts = new ArrayList<>();
-  private final Set<String> primaries = new TreeSet<>(Set.of(Topology.ORIGIN));
+  private final Set<String> primaries = new TreeSet<>();
 
   /// By cluster and link.
   private final Map<List<String>, Long> safeBeforeNanos = new LinkedHashMap<>();
 
-  /// By link, the latest such time from before any departure from the runbooks.
+  /// By link, or in a mesh by cluster, the latest such time from before any departure from the
+  /// runbooks.
   private final Map<String, Long> mirroredBeforeNanos = new TreeMap<>();
 
   /// By the id of a step that elects uncleanly, the end of the records on all running replicas.
   private final Map<Integer, Long> commonEnds = new TreeMap<>();
 
-  OperatorHistory(Topology topology, FaultHistory faults, LongSupplier nanos) {
+  OperatorHistory(Program program, FaultHistory faults, LongSupplier nanos) {
     this.faults = faults;
-    this.topology = topology;
+    this.topology = program.topology();
+    this.origin = program.origin();
+    this.edges = program.links();
+    primaries.add(origin);
     this.nanos = nanos;
   }
 
@@ -61,6 +71,9 @@ public final class OperatorHistory {
             ? 0
             : safeBeforeNanos.getOrDefault(List.of(step.cluster(), plan.link().name()), 0L);
     attempts.add(new Attempt(step, nanos.getAsLong(), isPrimary(step.cluster()), plan, safe));
+    if (!step.options().has("topic") && !step.options().has("link")) {
+      otherOrigins.forEach(it -> it.attempts.add(attempts.getLast()));
+    }
     return attempts.getLast();
   }
 
@@ -94,6 +107,7 @@ public final class OperatorHistory {
 
   public void refused(Attempt attempt) {
     attempts.remove(attempt);
+    otherOrigins.forEach(it -> it.refused(attempt));
   }
 
   void onStatus(String cluster, long askedNanos, List<LinkStatus> links) {
@@ -106,7 +120,8 @@ public final class OperatorHistory {
       long safeNanos = safeBefore(cluster, askedNanos, link);
       safeBeforeNanos.put(List.of(cluster, link.link().name()), safeNanos);
       if (followedRunbook()) {
-        mirroredBeforeNanos.merge(link.link().name(), safeNanos, Math::max);
+        mirroredBeforeNanos.merge(
+            topology == Topology.MESH ? cluster : link.link().name(), safeNanos, Math::max);
       }
       for (Attempt attempt : attempts) {
         if (attempt.plan != null
@@ -114,10 +129,8 @@ public final class OperatorHistory {
             && !attempt.isAt(cluster)
             && link.state() == LinkState.MIRRORING
             && link.epoch() > attempt.plan.epoch()) {
-          attempt.healedNanos = Math.min(attempt.healedNanos, nanos.getAsLong());
-          if (safeNanos > attempt.sentNanos) {
-            attempt.verifiedNanos = Math.min(attempt.verifiedNanos, nanos.getAsLong());
-          }
+          attempt.onMirroring(
+              cluster, safeNanos, nanos.getAsLong(), topology == Topology.MESH ? edges.size() : 1);
         }
       }
     }
@@ -172,7 +185,7 @@ public final class OperatorHistory {
 
   /// Whether the cluster may have copied the shared topics from another one.
   boolean mayMirror(String cluster) {
-    return !cluster.equals(Topology.ORIGIN)
+    return !cluster.equals(origin)
         || (topology != Topology.PREFIXED
             && any(it -> it.isAt(cluster) ? it.is("links/create") : it.isSwitch()));
   }
@@ -214,14 +227,17 @@ public final class OperatorHistory {
       boolean atMirror =
           next.plan != null
               && (next.plan.from() == LinkState.MIRRORING || next.plan.from() == LinkState.PAUSED)
-              && (previous == null || next.safeBeforeNanos > 0);
+              && (previous == null || next.safeBeforeNanos > 0)
+              && (previous == null
+                  || topology != Topology.MESH
+                  || previous.healedNanos < next.sentNanos);
       // A link with a prefix cannot stop the writes at its source.
       if (topology == Topology.PREFIXED
           // The mirror may not have seen a repeated failover, so its own can conflict with that.
           || (confirmed && !repeated && next.isFailover())
           || !next.isAccepted()
           || !(repeated || atMirror)
-          || !next.has("link", topology.links().getFirst().name())) {
+          || !next.has("link", edges.getFirst().name())) {
         return next.sentNanos;
       }
       confirmed = repeated && (confirmed || next.isFailover());
@@ -237,10 +253,12 @@ public final class OperatorHistory {
     if (failovers.isEmpty() || followedRunbook()) {
       return regularFailoversAffecting(write);
     }
+    Stream<String> mirrors =
+        topology == Topology.MESH
+            ? topology.clusters().stream().filter(it -> !it.equals(write.cluster))
+            : edges.stream().map(Topology.Edge::name);
     boolean wasEverywhere =
-        topology.links().stream()
-                .allMatch(
-                    it -> write.completedNanos < mirroredBeforeNanos.getOrDefault(it.name(), 0L))
+        mirrors.allMatch(it -> write.completedNanos < mirroredBeforeNanos.getOrDefault(it, 0L))
             && !replacedByCommand(write.topic())
             && failovers.stream().noneMatch(it -> warnedOfRecopy(it, write));
     return wasEverywhere ? regularFailoversAffecting(write) : failovers;

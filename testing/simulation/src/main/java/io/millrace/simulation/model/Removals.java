@@ -2,7 +2,6 @@ package io.millrace.simulation.model;
 
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -80,7 +79,7 @@ final class Removals {
   /// When the last broker has stopped applying a setting. A link may copy it at any later time, and
   /// after a switch also back.
   private long replacedNanos(String topic, @Nullable Attempt setting, String key, String value) {
-    String cluster = setting == null ? Topology.ORIGIN : setting.step.cluster();
+    String cluster = setting == null ? operator.origin : setting.step.cluster();
     if (operator.mayMirror(cluster)) {
       return Write.NEVER;
     }

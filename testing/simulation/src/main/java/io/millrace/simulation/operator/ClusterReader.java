@@ -40,8 +40,9 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
   /// @param healingUndone whether the cluster may have deleted remote segments that it needs again
   /// @throws ApiException if a request fails
   public ClusterView read(boolean healingUndone) {
-    HealthReport health = site.read(HealthReport.OPERATION, new NoParameters());
-    List<LinkStatus> links = site.read(LinkOperations.STATUS, new LinkQuery(null));
+    HealthReport health = ownProblems(site.read(HealthReport.OPERATION, new NoParameters()));
+    List<LinkStatus> links =
+        ownLinks(program, site.read(LinkOperations.STATUS, new LinkQuery(null)));
     Map<String, LinkReport> reports = new TreeMap<>();
     links.forEach(link ->
         reports.put(
@@ -68,6 +69,35 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
+  }
+
+  static List<LinkStatus> ownLinks(Program program, List<LinkStatus> all) {
+    return all.stream().filter(it -> program.hasLink(it.link().name())).toList();
+  }
+
+  /// Each origin's model judges its links, and the first one all other problems.
+  private HealthReport ownProblems(HealthReport all) {
+    boolean first = program.origin().equals(Topology.ORIGIN);
+    List<HealthReport.Entry> own =
+        all.problems().stream()
+            .filter(problem ->
+                program.topology().links().stream()
+                    .map(Topology.Edge::name)
+                    .filter(problem.toString()::contains)
+                    .findFirst()
+                    .map(program::hasLink)
+                    .orElse(first))
+            .toList();
+    return new HealthReport(
+        all.healthy(),
+        all.strictlyHealthy(),
+        all.writable(),
+        all.readable(),
+        all.unwritable(),
+        all.unreadable(),
+        own,
+        first ? all.skipped() : List.of(),
+        all.regionLoss());
   }
 
   /// Reads only the program's topics.

@@ -49,7 +49,9 @@ public final class LinkMonitor {
         response -> {
           if (response instanceof DescribeConfigsResponseData data
               && data.results().getFirst().errorCode() == 0) {
-            List<LinkStatus> links = KafkaTransport.response(LinkOperations.STATUS, data);
+            List<LinkStatus> links =
+                ClusterReader.ownLinks(
+                    model.program, KafkaTransport.response(LinkOperations.STATUS, data));
             logChanges(links);
             model.onStatus(site.name, askedNanos, links);
             onStatus.run();

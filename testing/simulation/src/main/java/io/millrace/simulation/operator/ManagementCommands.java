@@ -6,9 +6,11 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.ScrubStatus;
+import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Topology;
+import io.millrace.simulation.scenario.Words;
 import java.util.List;
 
 /// The changing operations of the management API.
@@ -68,6 +70,9 @@ public final class ManagementCommands {
 
   public static LinkSpec spec(Program program, Topology.Edge link, String mirror) {
     boolean prefixed = program.topology() == Topology.PREFIXED;
+    boolean mesh = program.topology() == Topology.MESH;
+    boolean copiesAccess = !mesh && program.origin().equals(Topology.ORIGIN);
+    List<String> views = mesh ? List.of("*-" + Words.of(ClientKind.REGIONAL_CONSUMER)) : List.of();
     var spec =
         new LinkSpec(
             link.name(),
@@ -75,15 +80,15 @@ public final class ManagementCommands {
             program.topicNames(),
             List.of(),
             List.of(),
-            List.of(),
+            views,
             List.of(),
             prefixed ? link.peerOf(mirror) + "." : null,
-            !prefixed && Operator.managesAcls(program),
-            program.has("alter-client-quotas"),
+            copiesAccess && !prefixed && Operator.managesAcls(program),
+            copiesAccess && program.has("alter-client-quotas"),
             null,
             null,
             null,
-            List.of());
+            mesh ? program.topology().clusters().stream().sorted().toList() : List.of());
     return program.topology() == Topology.LEASE ? spec.withLease(Topology.WITNESS, LEASE_MS) : spec;
   }
 
@@ -94,6 +99,6 @@ public final class ManagementCommands {
     }
     return operation.equals(LinkOperations.FAILOVER)
         ? List.of("loses-records", "two-writers", "weakens-guarantee")
-        : List.of();
+        : call.program.topology() == Topology.TWO_WAY ? List.of("loses-offsets") : List.of();
   }
 }

@@ -58,9 +58,12 @@ public record Program(
       return variant == Variant.SIMPLE ? "" : separator + Words.of(variant);
     }
 
-    /// Also its group id and transactional id.
+    /// Also its group id and transactional id. A group has one id for the topics of all origins.
     public String name() {
-      return topic + "-" + Words.of(kind) + variantAfter("-");
+      return (kind.hasGroup() ? topic.replaceFirst("^(west|north)-", "") : topic)
+          + "-"
+          + Words.of(kind)
+          + variantAfter("-");
     }
 
     @Override
@@ -82,6 +85,41 @@ public record Program(
 
   public Topology topology() {
     return scenario.topology();
+  }
+
+  /// The cluster in which the topics are created.
+  public String origin() {
+    return topics.isEmpty() ? Topology.ORIGIN : topology().originOf(topics.getFirst().name);
+  }
+
+  /// The links that mirror the topics.
+  public List<Topology.Edge> links() {
+    return topology().links(origin());
+  }
+
+  public boolean hasLink(String name) {
+    return links().stream().anyMatch(it -> it.name().equals(name));
+  }
+
+  /// This program, and one for each further origin. Those have a topic with default settings and a
+  /// producer, and the first topic's simple consumers also read it.
+  public List<Program> byOrigin() {
+    return topology().origins().stream()
+        .map(it -> it.equals(origin()) ? this : forOrigin(it))
+        .toList();
+  }
+
+  private Program forOrigin(String cluster) {
+    String first = topics.getFirst().name;
+    var topic = new SharedTopic(cluster + "-" + first, SharedTopic.OUTPUT + 1);
+    Stream<ClientKind> groups =
+        Stream.of(ClientKind.CONSUMER, ClientKind.PATTERN_CONSUMER, ClientKind.REGIONAL_CONSUMER)
+            .filter(kind -> clients.contains(new Client(kind, first)));
+    return withTopics(List.of(topic))
+        .withClients(
+            Stream.concat(Stream.of(ClientKind.IDEMPOTENT), groups)
+                .map(kind -> new Client(kind, topic.name))
+                .toList());
   }
 
   public List<String> topicNames() {

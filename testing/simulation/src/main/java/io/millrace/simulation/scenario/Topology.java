@@ -2,7 +2,8 @@ package io.millrace.simulation.scenario;
 
 import java.util.List;
 
-/// The clusters of a run and the links between them. Topics are created in `east`.
+/// The clusters of a run and the links between them. Topics are created in `east`, and in an
+/// active-active topology also in each other cluster.
 public enum Topology {
   SINGLE(1),
   /// `west` mirrors `east`.
@@ -14,15 +15,20 @@ public enum Topology {
   /// `west` and `north` both mirror `east`.
   MIRRORS(3),
   /// `west` mirrors `east` under the prefix `east.`.
-  PREFIXED(2);
+  PREFIXED(2),
+  /// `east` and `west` mirror each other through two plain links.
+  TWO_WAY(2),
+  /// Each cluster mirrors the two others, and follows their switches.
+  MESH(3);
 
   public static final String ORIGIN = "east";
   public static final String WITNESS = "north";
 
-  /// A link, with the initial roles of its clusters.
-  public record Edge(String source, String mirror) {
-    public String name() {
-      return source + "-" + mirror;
+  /// A link, with the initial roles of its clusters. In a mesh, the edges of one source share a
+  /// link.
+  public record Edge(String name, String source, String mirror) {
+    Edge(String source, String mirror) {
+      this(source + "-" + mirror, source, mirror);
     }
 
     public String peerOf(String cluster) {
@@ -38,6 +44,25 @@ public enum Topology {
 
   public List<String> clusters() {
     return List.of(ORIGIN, "west", "north").subList(0, size);
+  }
+
+  public boolean isActiveActive() {
+    return this == TWO_WAY || this == MESH;
+  }
+
+  /// The clusters in which topics are created.
+  public List<String> origins() {
+    return isActiveActive() ? clusters() : List.of(ORIGIN);
+  }
+
+  /// The topics of the other origins are named `CLUSTER-TOPIC`.
+  public String originOf(String topic) {
+    return origins().stream().filter(it -> topic.startsWith(it + "-")).findFirst().orElse(ORIGIN);
+  }
+
+  /// The links that mirror the topics of one origin.
+  public List<Edge> links(String origin) {
+    return links().stream().filter(it -> !isActiveActive() || it.source.equals(origin)).toList();
   }
 
   /// All clusters except a witness.
@@ -64,6 +89,14 @@ public enum Topology {
       case PAIR, LEASE, PREFIXED -> List.of(first);
       case CHAIN -> List.of(first, new Edge("west", "north"));
       case MIRRORS -> List.of(first, new Edge(ORIGIN, "north"));
+      case TWO_WAY -> List.of(first, new Edge("west", ORIGIN));
+      case MESH ->
+          clusters().stream()
+              .flatMap(source ->
+                  clusters().stream()
+                      .filter(it -> !it.equals(source))
+                      .map(mirror -> new Edge(source + "-mesh", source, mirror)))
+              .toList();
     };
   }
 

@@ -199,6 +199,32 @@ final class ExcuseMutants {
             """,
             in("linking.mirror.MissedTombstones", "overdueMs").returns(0L)),
         of(
+            "a deleted source topic, its successor is reported as deleted too",
+            "StatusIsTrue",
+            "seconds=6 topology=pair",
+            "",
+            """
+            topic payments partitions=4
+            client idempotent events
+            step 0 at 1 east delete-topics topic=events
+            step 1 at 3 east create-topics topic=events partitions=4
+            """,
+            in("linking.sync.TopicSelection", "of").takes("noneMatch", true),
+            in("linking.sync.TopicSelection", "of").takes("add", false)),
+        of(
+            "a provisional offset, a later commit is hidden",
+            "GroupsKeepCommits",
+            "seconds=30",
+            "",
+            """
+            client idempotent events
+            client consumer events consumer-group
+            step 0 at 0 east stop-client group=events-idempotent for=3
+            step 1 at 2 east create-partitions topic=events partitions=7
+            """,
+            Edit.inKafka("coordinator.group.ProvisionalOffsets", "fill")
+                .takes("committedOffset", -1L)),
+        of(
             "transactions, the RPO stays at zero",
             "StatusIsTrue",
             "seconds=4 topology=pair",

@@ -43,6 +43,28 @@ final class LinkMutants {
       step 3 at 4 east delete-records topic=events partition=1 offset=-1
       """;
 
+  private static final String LATE_VIEW =
+      """
+      run seed=1 loops=1 round-trip-ms=2
+      scenario nodes=1 seconds=6 topology=%s
+      topic events partitions=4
+      client idempotent events
+      client regional-consumer events
+      step 0 at 0 west stop-client group=events-regional-consumer for=6
+      step 1 at 4 west links/failover link=%s
+      """;
+
+  private static final String WORKER_BACKLOG =
+      """
+      run seed=1 loops=1 round-trip-ms=2
+      scenario nodes=1 seconds=6 topology=mesh
+      topic events partitions=4
+      client idempotent events
+      client consumer events
+      step 0 at 2 north stop-client group=events-consumer for=4
+      step 1 at 4 west links/reverse link=north-mesh
+      """;
+
   private LinkMutants() {}
 
   static List<Mutant> all() {
@@ -218,6 +240,21 @@ final class LinkMutants {
             "a mirror trusts an epoch that ends in a compacted gap",
             "DeletedSwitchScenes.aSecondMirrorDropsATailAtOffsetsThatItsSourceHasCompacted",
             in("linking.mirror.MirrorShard", "compareRecords").misreads("precedesSwitch", false)),
+        Mutant.of(
+                PREFIX + "a mesh copies the offsets of a view",
+                LATE_VIEW.formatted("mesh", "east-mesh"),
+                in("linking.state.Link", "selectsGroup").returns(true))
+            .caught(1, Set.of("GroupsSkipNothing")),
+        Mutant.of(
+                PREFIX + "a two-way link moves a view at a failover",
+                LATE_VIEW.formatted("two-way", "east-west"),
+                in("linking.owner.TwoWayLink", "isView").returns(false))
+            .caught(1, Set.of("GroupsSkipNothing")),
+        Mutant.of(
+                PREFIX + "a worker resumes a moved topic at its end",
+                WORKER_BACKLOG,
+                in("linking.sync.GroupSync", "within").takes("offset", Long.MAX_VALUE))
+            .caught(1, Set.of("GroupsSkipNothing")),
         seeded(
                 "a former primary drops its tail",
                 2,

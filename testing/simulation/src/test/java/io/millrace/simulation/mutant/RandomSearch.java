@@ -110,6 +110,7 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "east links/failover",
               "transactional",
               "!" + COMPACTED),
+          linked("a mesh copies the offsets of a view", "topology=mesh"),
           linked("a primary ignores its lease", "topology=lease", "wan-cut"),
           linked(
               "group offsets stay above a truncation",

@@ -7,20 +7,23 @@ import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Words;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// The only member of a group whose pattern the coordinator resolves (KIP-848). It consumes once
-/// the topic is assigned, and commits as a member.
+/// A topic's only member in a group whose pattern the coordinator resolves (KIP-848). It consumes
+/// once the topic is assigned, and commits as a member.
 final class PatternConsumer extends GroupReader {
+  private final String memberId;
   private int epoch;
   private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned = List.of();
   private boolean consuming;
 
   PatternConsumer(Program.Client client, Context context) {
     super(client, 0, ClientSoftware.NEWEST, context);
+    memberId = client.topic() + "-" + Words.of(client.kind());
   }
 
   @Override
@@ -35,7 +38,7 @@ final class PatternConsumer extends GroupReader {
     var request =
         new ConsumerGroupHeartbeatRequestData()
             .setGroupId(name)
-            .setMemberId(name)
+            .setMemberId(memberId)
             .setMemberEpoch(epoch)
             .setRebalanceTimeoutMs(10_000)
             .setSubscribedTopicRegex(topic + ".*")
@@ -90,7 +93,7 @@ final class PatternConsumer extends GroupReader {
         (_, next, done) -> {
           var commit =
               Requests.commit(cluster, name, claim.partition, next)
-                  .setMemberId(name)
+                  .setMemberId(memberId)
                   .setGenerationIdOrMemberEpoch(epoch);
           claim.coordinator.send(ApiKeys.OFFSET_COMMIT, commit, 3 * SECOND, _ -> done.run());
         });
