@@ -56,9 +56,9 @@ class CommerceRegionsTest {
       run(recipe.get(0), eu, us);
       awaitNewInvoice(eu, us);
       Await.until(
-          "whole transactions",
+          "a closed cut of all linked topics",
           () -> mesh.await("link status eu --profile us"),
-          it -> it.contains("whole transactions"));
+          it -> it.contains("outside the link: 'millrace-connect-offset'\n"));
 
       // These orders are billed, but never mirrored.
       mesh.run("link pause eu --execute --profile us").expectSuccess();
