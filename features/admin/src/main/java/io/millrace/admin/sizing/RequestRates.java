@@ -17,6 +17,9 @@ public record RequestRates(
   /// The batches of a connection with so many requests per second never wait for a tick.
   private static final double FREQUENT_REQUESTS = 20;
 
+  /// Nor do those of a request with more batches.
+  private static final double MAX_DELAYED_BATCHES = 4;
+
   /// @param replicas online replicas per partition, on average
   /// @param cores per node
   public double framesPerSecond(int producers, double replicas, double cores) {
@@ -31,6 +34,7 @@ public record RequestRates(
     double arrivals = producePerSecond * Math.min(batchesPerRequest * followers, streams / leaders);
     boolean usesTicks =
         producePerSecond / producers / leaders < FREQUENT_REQUESTS
+            && batchesPerRequest <= MAX_DELAYED_BATCHES
             && producePerSecond * batchesPerRequest * followers / streams >= TICKS_PER_SECOND;
     double ticks = streams * TICKS_PER_SECOND;
     return usesTicks ? ticks * (1 - Math.exp(-arrivals / ticks)) : roundTrips(arrivals, streams);

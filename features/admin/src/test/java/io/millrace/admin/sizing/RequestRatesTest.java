@@ -25,6 +25,12 @@ class RequestRatesTest {
   }
 
   @Test
+  void wideRequestsDoNotWaitForTicks() {
+    assertThat(new RequestRates(3, 300, 9_000, 5).framesPerSecond(1_000, 3, 2))
+        .isGreaterThan(6 * 1_500.0);
+  }
+
+  @Test
   void onlyFewConsumersCombineAppendsInAFetch() {
     assertThat(busy.fetchesPerSecond(300)).isBetween(8_990.0, 9_000.0);
     assertThat(busy.fetchesPerSecond(1)).isBetween(3 * 1_500.0, 3 * 2_000.0);
