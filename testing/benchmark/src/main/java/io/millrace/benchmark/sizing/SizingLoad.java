@@ -15,11 +15,11 @@ public enum SizingLoad {
   FIT_REQUESTS(400, 100, 1, 1, false),
   FIT_READS(400, 100, 1, 4, false),
   CHECK_TWO_REPLICAS(300, 2_000, 2, 3, false),
-  FIT_SMALL_TLS(200, 100, 3, 1, true),
-  FIT_FOLLOWER_TLS(100, 10_000, 3, 1, true),
-  FIT_TLS(100, 4_000, 1, 1, true),
+  FIT_SMALL_TLS(120, 100, 3, 1, true),
+  FIT_FOLLOWER_TLS(60, 10_000, 3, 1, true),
+  FIT_TLS(60, 4_000, 1, 1, true),
   /// The records, readers and transport of the manual's example.
-  CHECK_PRODUCTION(200, 1_000, 3, 2, true);
+  CHECK_PRODUCTION(120, 1_000, 3, 2, true);
 
   static final int NODES = 3;
   private static final int PARTITIONS = 60;
