@@ -93,7 +93,8 @@ final class Flusher {
   private void endRound() throws IOException {
     List<Log> written = logs.stream().filter(log -> log.isWrittenInRound).toList();
     written.forEach(log -> log.isWrittenInRound = false);
-    Volume volume = disk.volumeToSync(directory, FILES_PER_LOG * written.size());
+    Volume volume =
+        disk.volumeToSync(directory, FILES_PER_LOG * Math.ceilDiv(written.size(), SLOTS));
     syncsVolume = volume != null;
     if (volume != null) {
       written.forEach(log -> log.synced = log.replica.size());
