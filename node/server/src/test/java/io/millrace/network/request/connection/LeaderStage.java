@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.metadata.image.TestImages;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
@@ -10,7 +11,11 @@ import io.millrace.server.api.data.FetchHandler;
 import io.millrace.server.api.data.ProduceHandler;
 import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -19,6 +24,7 @@ import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
@@ -26,16 +32,24 @@ import org.apache.kafka.image.loader.SnapshotManifest;
 
 /// A broker that leads the partitions of one topic, and a client for Produce and Fetch.
 abstract class LeaderStage {
+  static final String TOPIC = "orders";
   static final Uuid TOPIC_ID = new Uuid(5, 6);
   private static final int PORT = 9093;
 
   final WireStage stage = new WireStage(1, ApiTable.builder().build());
   final Partitions partitions = EmptyBroker.partitions(stage.server);
+  final Queue<Consumer<Errors>> verifications = new ArrayDeque<>();
   final Client client;
   private MetadataImage image = MetadataImage.EMPTY;
+  Runnable beforeHandler = () -> {};
   Runnable afterHandler = () -> {};
 
+  /// With this broker as the only in-sync replica.
   LeaderStage(int count) throws IOException {
+    this(IntStream.range(0, count).mapToObj(i -> led(i).setIsr(List.of(1))).toList());
+  }
+
+  LeaderStage(List<PartitionRecord> records) throws IOException {
     var sessions =
         new FetchSessions(
             stage.server.clock(),
@@ -52,7 +66,11 @@ abstract class LeaderStage {
         new ProduceHandler(
             new ClusterTopics(partitions, () -> image),
             Authorization.ALLOW_ALL,
-            new ProduceVerification((_, _, _, _, _, _) -> {}, () -> true, _ -> {}),
+            new ProduceVerification(
+                (_, _, _, asked, _, then) ->
+                    verifications.add(error -> then.accept(Map.of(asked.getFirst(), error))),
+                () -> true,
+                _ -> {}),
             stage.server.workers());
     stage.listen(
         new ListenerName("RECORDS"),
@@ -63,31 +81,25 @@ abstract class LeaderStage {
             .build());
     client = stage.connect("client", PORT);
     publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
-    publish(new TopicRecord().setName("orders").setTopicId(TOPIC_ID));
-    publish(IntStream.range(0, count).mapToObj(LeaderStage::led).toArray(ApiMessage[]::new));
-    stage.until(() -> partitions.table().partitions().size() == count);
+    publish(new TopicRecord().setName(TOPIC).setTopicId(TOPIC_ID));
+    publish(records.toArray(ApiMessage[]::new));
+    stage.until(() -> partitions.table().partitions().size() == records.size());
   }
 
   private WireHandler observed(WireHandler handler) {
     return (connection, header, in) -> {
+      beforeHandler.run();
       handler.handle(connection, header, in);
       afterHandler.run();
     };
   }
 
-  private static PartitionRecord led(int index) {
-    return new PartitionRecord()
-        .setTopicId(TOPIC_ID)
-        .setPartitionId(index)
-        .setReplicas(List.of(1, 2))
-        .setIsr(List.of(1))
-        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, new Uuid(8, 9)))
-        .setLeader(1)
-        .setLeaderEpoch(0)
-        .setPartitionEpoch(0);
+  static PartitionRecord led(int index) {
+    return TestImages.partition(TOPIC_ID, index, 1, 2)
+        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, TestImages.directory(2)));
   }
 
-  private void publish(ApiMessage... records) {
+  void publish(ApiMessage... records) {
     MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
     List.of(records).forEach(delta::replay);
     var provenance = new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);

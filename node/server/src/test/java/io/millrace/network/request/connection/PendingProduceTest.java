@@ -2,83 +2,43 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.network.request.connection.WireStage.Client;
-import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
-import io.millrace.security.Authorization;
-import io.millrace.server.api.data.ClusterTopics;
-import io.millrace.server.api.data.ProduceHandler;
-import io.millrace.server.api.data.ProduceVerification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
-import org.apache.kafka.common.metadata.TopicRecord;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ResponseHeader;
-import org.apache.kafka.image.MetadataDelta;
-import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.loader.SnapshotManifest;
 import org.junit.jupiter.api.Test;
 
 /// Produce requests with `acks=all` on a leader whose follower never fetches. Removing the follower
 /// from the ISR commits a partition.
-class PendingProduceTest {
+class PendingProduceTest extends LeaderStage {
 
-  private static final String TOPIC = "orders";
-  private static final Uuid TOPIC_ID = new Uuid(5, 6);
-  private static final int PORT = 9093;
   private static final short VERSION = 9;
   private static final int PARTITIONS = 3;
   private static final int DEFAULT_TIMEOUT_MS = 30_000;
 
-  private final WireStage stage = new WireStage(1, ApiTable.builder().build());
-  private final Partitions partitions = EmptyBroker.partitions(stage.server);
   private final List<Integer> appendsPerTurn = new ArrayList<>();
-  private final Client client;
-  private MetadataImage image = MetadataImage.EMPTY;
+
+  private int acksBeforeTurn;
 
   PendingProduceTest() throws IOException {
-    var handler =
-        new ProduceHandler(
-            new ClusterTopics(partitions, () -> image),
-            Authorization.ALLOW_ALL,
-            new ProduceVerification((_, _, _, _, _, _) -> {}, () -> true, _ -> {}),
-            stage.server.workers());
-    stage.listen(
-        new ListenerName("RECORDS"),
-        PORT,
-        ApiTable.builder()
-            .serveWire(
-                ApiKeys.PRODUCE,
-                (connection, header, in) -> {
-                  int before = pendingAcks();
-                  handler.handle(connection, header, in);
-                  appendsPerTurn.add(pendingAcks() - before);
-                })
-            .build());
-    client = stage.connect("client", PORT);
-    publish(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(1).setFenced(false));
-    publish(new TopicRecord().setName(TOPIC).setTopicId(TOPIC_ID), led(0), led(1), led(2));
-    stage.until(() -> partitions.table().partitions().size() == PARTITIONS);
+    super(IntStream.range(0, PARTITIONS).mapToObj(LeaderStage::led).toList());
+    beforeHandler = () -> acksBeforeTurn = pendingAcks();
+    afterHandler = () -> appendsPerTurn.add(pendingAcks() - acksBeforeTurn);
   }
 
   @Test
@@ -217,18 +177,6 @@ class PendingProduceTest {
     return partitions.table().partitions().stream().mapToInt(Partition::waitingForAck).sum();
   }
 
-  private static PartitionRecord led(int index) {
-    return new PartitionRecord()
-        .setTopicId(TOPIC_ID)
-        .setPartitionId(index)
-        .setReplicas(List.of(1, 2))
-        .setIsr(List.of(1, 2))
-        .setDirectories(List.of(EmptyBroker.DIRECTORY_ID, new Uuid(8, 9)))
-        .setLeader(1)
-        .setLeaderEpoch(0)
-        .setPartitionEpoch(0);
-  }
-
   private static PartitionChangeRecord change(int index) {
     return new PartitionChangeRecord().setTopicId(TOPIC_ID).setPartitionId(index);
   }
@@ -270,18 +218,5 @@ class PendingProduceTest {
             .flatMap(topic -> topic.partitionResponses().stream())
             .map(it -> it.index() + " " + Errors.forCode(it.errorCode()) + " " + it.baseOffset())
             .toList();
-  }
-
-  private void publish(ApiMessage... records) {
-    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
-    List.of(records).forEach(delta::replay);
-    var provenance = new MetadataProvenance(image.highestOffsetAndEpoch().offset() + 1, 1, 1, true);
-    image = delta.apply(provenance);
-    stage
-        .server
-        .loops()
-        .getFirst()
-        .execute(() -> partitions.onImage(delta, image, new SnapshotManifest(provenance, 0)));
-    stage.pass(100);
   }
 }
