@@ -6,12 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -117,9 +115,6 @@ class DailyCommandsTest {
   }
 
   private static Program.Ended run(String... words) {
-    String[] all = Arrays.copyOf(words, words.length + 2);
-    all[words.length] = "-b";
-    all[words.length + 1] = BROKER.bootstrap();
-    return Commands.run(List.of(all));
+    return BROKER.run(words);
   }
 }

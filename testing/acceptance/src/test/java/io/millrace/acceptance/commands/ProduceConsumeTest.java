@@ -3,7 +3,6 @@ package io.millrace.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
@@ -219,9 +218,6 @@ class ProduceConsumeTest {
   }
 
   private static Program.Ended run(String... words) {
-
-    List<String> all = new ArrayList<>(List.of(words));
-    all.addAll(List.of("-b", broker.bootstrap()));
-    return Commands.run(all);
+    return broker.run(words);
   }
 }

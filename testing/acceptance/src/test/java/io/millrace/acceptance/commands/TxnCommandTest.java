@@ -3,13 +3,11 @@ package io.millrace.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Broker;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -100,9 +98,6 @@ class TxnCommandTest {
   }
 
   private static Program.Ended run(String... words) {
-    String[] all = Arrays.copyOf(words, words.length + 2);
-    all[words.length] = "-b";
-    all[words.length + 1] = BROKER.bootstrap();
-    return Commands.run(List.of(all)).expectSuccess();
+    return BROKER.run(words).expectSuccess();
   }
 }

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -87,9 +85,7 @@ class TieredConsoleTest {
   }
 
   private static String millrace(String... words) {
-    List<String> command = new ArrayList<>(List.of(words));
-    command.addAll(List.of("-b", broker.bootstrap()));
-    return Commands.run(command).expectSuccess().out();
+    return broker.run(words).expectSuccess().out();
   }
 
   private static long localStart(TopicPartition partition) {

@@ -85,6 +85,11 @@ public final class Broker implements BeforeAllCallback, AfterAllCallback, AutoCl
     return clients;
   }
 
+  /// Runs a `millrace` command against this broker.
+  public Program.Ended run(String... words) {
+    return Commands.run(Stream.concat(Stream.of(words), Stream.of("-b", bootstrap())).toList());
+  }
+
   /// The log directories, each known by its `meta.properties`.
   public List<Path> logDirs() {
     if (directory == null) {
