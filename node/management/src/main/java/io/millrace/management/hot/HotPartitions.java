@@ -4,7 +4,9 @@ import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,8 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -45,8 +45,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// Any thread. What takes long runs in the lane, one job after the other.
 public final class HotPartitions implements ImageListener {
 
-  private static final long LOOK_NANOS = 60_000_000_000L;
-  private static final long SAMPLE_NANOS = 1_000_000_000L;
+  private static final long LOOK_MS = 60_000;
+  private static final long SAMPLE_MS = 1_000;
 
   /// Topics that one look or question goes into; the others wait until these are cured.
   private static final int MOST_TOPICS = 20;
@@ -66,8 +66,9 @@ public final class HotPartitions implements ImageListener {
   /// How many times the even share each hot partition here gets.
   private volatile Map<TopicIdPartition, Double> hot = Map.of();
 
-  private final AtomicBoolean sampling = new AtomicBoolean();
-  private volatile boolean closed;
+  private final PeriodicTask looks;
+  private final PeriodicTask turns;
+  private final PeriodicTask sampling;
 
   /// Who waits for the look that is under way.
   private final List<Runnable> lookers = new ArrayList<>();
@@ -92,28 +93,22 @@ public final class HotPartitions implements ImageListener {
     this.survey = new LeaderSurvey(peers, loop, lane);
     var sampler = new KeySampler(world.dedicatedWorkers("key-sampler", SAMPLER_THREADS));
     this.windows = new TrafficWindows(sampler, world.clock().nanos(), world.clock().wallMs());
+    Clock clock = world.clock();
+    looks = new PeriodicTask(lane::execute, clock, () -> LOOK_MS, this::look);
+    turns =
+        new PeriodicTask(
+            lane::execute, clock, () -> TrafficWindows.msUntilTurn(clock.wallMs()), this::turn);
+    sampling = new PeriodicTask(lane::execute, clock, () -> SAMPLE_MS, this::sample);
   }
 
-  /// Begins to look.
   public void start() {
-    scheduleLook();
-    scheduleTurn();
+    looks.start(loop);
+    turns.start(loop);
   }
 
-  private void scheduleLook() {
-    loop.schedule(LOOK_NANOS, () -> lane.execute(this::lookAgain));
-  }
-
-  private void scheduleTurn() {
-    long ms = TrafficWindows.msUntilTurn(world.clock().wallMs());
-    loop.schedule(TimeUnit.MILLISECONDS.toNanos(ms), () -> lane.execute(this::turn));
-  }
-
-  private void turn() {
-    if (!closed) {
-      windows.update(hosted.get(), world.clock().wallMs());
-      scheduleTurn();
-    }
+  private void turn(Runnable done) {
+    windows.update(hosted.get(), world.clock().wallMs());
+    done.run();
   }
 
   @Override
@@ -132,19 +127,13 @@ public final class HotPartitions implements ImageListener {
   }
 
   public void close() {
-    closed = true;
+    List.of(looks, turns, sampling).forEach(PeriodicTask::stop);
   }
 
   /// The hot partitions that this broker leads, as the last look found them, and how many times the
   /// even share each gets.
   public Map<TopicIdPartition, Double> hot() {
     return hot;
-  }
-
-  private void lookAgain() {
-    if (!closed) {
-      look(this::scheduleLook);
-    }
   }
 
   /// Finds the hot partitions here. Who comes while that is under way gets the same result. In the
@@ -203,20 +192,16 @@ public final class HotPartitions implements ImageListener {
       }
     }
     hot = found;
-    if (!found.isEmpty() && sampling.compareAndSet(false, true)) {
-      lane.execute(this::sample);
+    if (found.isEmpty()) {
+      sampling.stop();
+    } else if (sampling.start(loop)) {
+      sampling.runSoon();
     }
   }
 
-  /// Goes on as long as there is something hot.
-  private void sample() {
-    Set<TopicIdPartition> now = hot.keySet();
-    if (closed || now.isEmpty()) {
-      sampling.set(false);
-      return;
-    }
-    windows.sample(now, world.clock().nanos());
-    loop.schedule(SAMPLE_NANOS, () -> lane.execute(this::sample));
+  private void sample(Runnable done) {
+    windows.sample(hot.keySet(), world.clock().nanos());
+    done.run();
   }
 
   /// Figures of a topic. Where a partition is hot, all partitions come with their keys.
