@@ -6,6 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_void;
 
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.simulation.rewrite.DeterministicLoader;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
@@ -61,6 +62,7 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
   @Override
   public byte[] apply(String name, byte[] classFile) {
     if (name.equals(Meter.class.getName())
+        || name.equals(PeriodicTasks.class.getName())
         || name.equals(Count.class.getName())
         || name.startsWith("io.millrace.simulation.rewrite.")) {
       return classFile;

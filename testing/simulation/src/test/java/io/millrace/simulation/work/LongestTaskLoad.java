@@ -51,7 +51,9 @@ final class LongestTaskLoad {
     var load = new LongestTaskLoad(Integer.parseInt(arguments.getFirst()));
     load.measureScrape();
     load.measureOperations();
-    measure("timers", () -> load.cluster.runFor(Duration.parse(arguments.getLast()).toNanos()));
+    measure(
+        "timers",
+        () -> PeriodicTasks.runAll(load.cluster, Duration.parse(arguments.getLast()).toNanos()));
     load.measureApis("broker", SimulatedCluster.BROKER_PORT);
     load.measureApis("controller", SimulatedCluster.CONTROLLER_PORT);
   }
