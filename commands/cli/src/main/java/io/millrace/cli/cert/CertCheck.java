@@ -1,5 +1,6 @@
 package io.millrace.cli.cert;
 
+import io.millrace.cli.client.HostPort;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.toolkit.CommandFailure;
@@ -9,10 +10,12 @@ import io.millrace.toolkit.cert.Advertised;
 import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Listener;
 import io.millrace.toolkit.cert.Pem;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -72,18 +75,12 @@ final class CertCheck implements Callable<Integer> {
           "nothing to check", "name listeners as host:port, or a node's configuration with -c");
     }
     int status = ExitCode.OK;
-    for (String listener : listeners) {
-      int colon = listener.lastIndexOf(':');
-      if (colon < 1 || !listener.substring(colon + 1).matches("\\d{1,5}")) {
-        throw CommandFailure.usage(
-            "'" + listener + "' is not host:port", "for example: node1.example.com:9092");
-      }
-    }
-    for (String listener : listeners) {
-      int colon = listener.lastIndexOf(':');
-      String host = listener.substring(0, colon).replace("[", "").replace("]", "");
-      int port = Integer.parseInt(listener.substring(colon + 1));
-      Listener shown = Listener.ask(host, port, authorities);
+    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
+    listeners.forEach(
+        it -> addresses.put(it, HostPort.parse(it, "'" + it + "'", "node1.example.com:9092")));
+    for (var address : addresses.entrySet()) {
+      String host = address.getValue().getHostString();
+      Listener shown = Listener.ask(host, address.getValue().getPort(), authorities);
       Facts facts = Facts.of(shown.chain().getFirst(), Instant.now());
       List<String> problems = problems(host, shown.fits(), facts);
       if (!shown.handshakeFailure().isEmpty()) {
@@ -92,7 +89,7 @@ final class CertCheck implements Callable<Integer> {
       if (!shown.trusted()) {
         problems.add("clients that trust " + authority + " refuse it");
       }
-      print(listener, facts, problems);
+      print(address.getKey(), facts, problems);
       status = problems.isEmpty() ? status : ExitCode.FAILED;
     }
     for (Advertised own : config == null ? List.<Advertised>of() : Advertised.by(config)) {

@@ -4,7 +4,6 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.client.PortProbe;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,7 +33,8 @@ final class BootstrapCheck {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
           "cannot connect to " + bootstrap + ": " + (e.getMessage() == null ? e : e.getMessage()),
-          "start a node (./millrace dev), or name the cluster by -b HOST:PORT");
+          "start a node (./millrace dev), or name the cluster by -b HOST:PORT",
+          e);
     }
   }
 
@@ -78,7 +78,11 @@ final class BootstrapCheck {
     var refusal = new IOException("no server is given");
     for (String server : bootstrap.split(",")) {
       try {
-        mismatch = new PortProbe(address(server), config).mismatch(thorough);
+        // Kafka's clients accept a listener's name before the host.
+        var address =
+            HostPort.parse(
+                server.replaceFirst(".*://", ""), "--bootstrap-server " + server, "127.0.0.1:9092");
+        mismatch = new PortProbe(address, config).mismatch(thorough);
         if (mismatch == null) {
           return null;
         }
@@ -90,19 +94,5 @@ final class BootstrapCheck {
       throw refusal;
     }
     return mismatch;
-  }
-
-  private static InetSocketAddress address(String server) throws IOException {
-    int colon = server.lastIndexOf(':');
-    try {
-      int port = Integer.parseInt(server.substring(colon + 1).strip());
-      String host = server.substring(0, colon).replace("[", "").replace("]", "").strip();
-      return InetSocketAddress.createUnresolved(host, port);
-    } catch (NumberFormatException | IndexOutOfBoundsException _) {
-      throw CommandFailure.usage(
-          "--bootstrap-server " + server + " is not host:port", "for example: 127.0.0.1:9092");
-    } catch (IllegalArgumentException e) {
-      throw new IOException(e.getMessage(), e);
-    }
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.client.PortProbe;
 import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,8 +122,8 @@ public final class ClientOptions {
       Map<String, Object> complete = TlsProperties.forKafka(config);
       var servers = new BootstrapCheck(bootstrap, complete);
       // A command without a deadline never counts as stalled, so its TLS is checked now.
-      boolean tls = String.valueOf(config.get("security.protocol")).endsWith("SSL");
-      servers.requireListener(tls && Deadline.current().remaining().isEmpty());
+      servers.requireListener(
+          PortProbe.usesTls(config) && Deadline.current().remaining().isEmpty());
       var quorum = new QuorumWatch(complete, limit);
       Deadline.current()
           .whileStalled(() -> {

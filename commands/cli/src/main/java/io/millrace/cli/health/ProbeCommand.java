@@ -1,5 +1,6 @@
 package io.millrace.cli.health;
 
+import io.millrace.cli.client.HostPort;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
@@ -132,15 +133,9 @@ public final class ProbeCommand implements Callable<Integer> {
     if (listener == null) {
       return seconds == null ? new InetSocketAddress("127.0.0.1", 9405) : null;
     }
-    try {
-      int colon = listener.lastIndexOf(':');
-      return new InetSocketAddress(
-          colon == 0 ? "0.0.0.0" : listener.substring(0, colon),
-          Integer.parseInt(listener.substring(colon + 1)));
-    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-      throw CommandFailure.usage(
-          "--listener " + listener + " is not [HOST]:PORT", "for example: --listener :9405");
-    }
+    String complete = listener.startsWith(":") && !listener.startsWith("::") ? "0.0.0.0" + listener : listener;
+    var address = HostPort.parse(complete, "--listener " + listener, "--listener :9405");
+    return new InetSocketAddress(address.getHostString(), address.getPort());
   }
 
   private int report(Snapshot result, List<Integer> uncovered) {

@@ -1,6 +1,7 @@
 package io.millrace.cli.quorum;
 
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.client.HostPort;
 import io.millrace.cli.quorum.FetchingDirectories.Replica;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
@@ -56,20 +57,14 @@ public final class QuorumAdd extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    int colon = endpoint.lastIndexOf(':');
-    if (colon < 1
-        || endpoint.contains("://")
-        || !endpoint.substring(colon + 1).matches("\\d{1,5}")) {
-      throw CommandFailure.usage(
-          "--endpoint " + endpoint + " is not host:port", "for example: 10.0.0.4:9093");
-    }
+    var address = HostPort.parse(endpoint, "--endpoint " + endpoint, "10.0.0.4:9093");
     QuorumInfo quorum = describe(admin);
     Uuid directory = fetchingDirectory(admin, quorum);
     RaftVoterEndpoint at =
         new RaftVoterEndpoint(
             listener == null ? listenerOf(quorum) : listener,
-            endpoint.substring(0, colon).replace("[", "").replace("]", ""),
-            Integer.parseInt(endpoint.substring(colon + 1)));
+            address.getHostString(),
+            address.getPort());
     Failures.await("node " + id, admin.addRaftVoter(id, directory, Set.of(at)).all());
     awaitVoter(admin, directory);
     if (json.wanted()) {

@@ -66,10 +66,13 @@ public final class PortProbe {
   public PortProbe(InetSocketAddress server, Map<String, Object> config) {
     this.server = server;
     this.config = config;
-    protocol =
-        String.valueOf(config.getOrDefault("security.protocol", "PLAINTEXT"))
-            .strip()
-            .toUpperCase(Locale.ROOT);
+    protocol = protocol(config);
+  }
+
+  private static String protocol(Map<String, Object> config) {
+    return String.valueOf(config.getOrDefault("security.protocol", "PLAINTEXT"))
+        .strip()
+        .toUpperCase(Locale.ROOT);
   }
 
   /// Blocks for a few seconds at most.
@@ -80,7 +83,7 @@ public final class PortProbe {
   /// @throws IOException if the port accepts no connection
   public @Nullable CommandFailure mismatch(boolean thorough) throws IOException {
     try (Socket socket = connect()) {
-      if (thorough || !usesTls()) {
+      if (thorough || !usesTls(config)) {
         check(socket, thorough);
       }
       return null;
@@ -100,7 +103,7 @@ public final class PortProbe {
       }
     } catch (IOException e) {
       if (thorough || !(e instanceof SocketTimeoutException)) {
-        if (usesTls()) {
+        if (usesTls(config)) {
           detectPlaintext();
         } else {
           detectTls();
@@ -169,7 +172,7 @@ public final class PortProbe {
 
   /// A server of a text protocol may wait for the end of a line.
   private void detectText() throws Mismatch {
-    for (boolean tls : usesTls() ? List.of(false, true) : List.of(false)) {
+    for (boolean tls : usesTls(config) ? List.of(false, true) : List.of(false)) {
       try (Socket plain = connect();
           Socket socket = tls ? secured(plain) : plain) {
         socket
@@ -211,7 +214,7 @@ public final class PortProbe {
   /// @throws SSLException if the bytes are TLS, as the client expects
   private Mismatch foreign(ByteBuffer head) throws SSLException {
     if (head.getShort(0) == TLS_ALERT || head.getShort(0) == TLS_HANDSHAKE) {
-      if (usesTls()) {
+      if (usesTls(config)) {
         throw new SSLException("the port speaks TLS");
       }
       return otherSecurity(
@@ -235,8 +238,8 @@ public final class PortProbe {
         "set security.protocol=" + settings + " with -X, --command-config FILE or --profile NAME");
   }
 
-  private boolean usesTls() {
-    return protocol.endsWith("SSL");
+  public static boolean usesTls(Map<String, Object> config) {
+    return protocol(config).endsWith("SSL");
   }
 
   private Socket connect() throws IOException {
@@ -247,7 +250,7 @@ public final class PortProbe {
 
   /// Adds TLS with the client's certificates, if the client uses it.
   private Socket secured(Socket plain) throws IOException {
-    if (!usesTls()) {
+    if (!usesTls(config)) {
       return plain;
     }
     try (var factory = new DefaultSslEngineFactory()) {
