@@ -1,7 +1,7 @@
 package io.millrace.cli.health;
 
-import io.millrace.cli.client.HostPort;
 import io.millrace.cli.client.ClientOptions;
+import io.millrace.cli.client.HostPort;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.toolkit.CommandFailure;
@@ -10,6 +10,7 @@ import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.probe.Measurements;
 import io.millrace.toolkit.probe.Measurements.Count;
 import io.millrace.toolkit.probe.Measurements.Snapshot;
 import io.millrace.toolkit.probe.Probe;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
     })
 public final class ProbeCommand implements Callable<Integer> {
   private static final Duration FOREVER = Duration.ofDays(100 * 365);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Console console;
 
@@ -88,15 +90,12 @@ public final class ProbeCommand implements Callable<Integer> {
     Probe.Settings settings = settings();
     InetSocketAddress address = address();
     Logging.forCommand(console.err());
-    Map<String, Object> config = client.connect();
-    config.replace("client.id", "millrace-cli", "millrace-probe");
-    if (!client.hasTimeout()) {
-      // Applications wait for a frozen broker as long as Kafka's default says.
-      config.remove("request.timeout.ms", client.timeoutSeconds() * 1_000);
-      config.remove("default.api.timeout.ms", client.timeoutSeconds() * 1_000);
-    }
-    try (var probe = new Probe(config, settings, console::note);
-        var metrics = address == null ? null : new ProbeMetrics(address, probe)) {
+    var results = new Measurements(settings.maxDelay());
+    try (var metrics = address == null ? null : new ProbeMetrics(address, results);
+        var probe =
+            seconds == null && !client.hasTimeout()
+                ? awaitCluster(settings, results)
+                : connect(settings, results)) {
       Deadline.current().lift();
       probe.warmUp();
       console.note(
@@ -104,12 +103,44 @@ public final class ProbeCommand implements Callable<Integer> {
               + client.bootstrap()
               + (metrics == null ? "" : "; /metrics on port " + metrics.port()));
       probe.measure(seconds == null ? FOREVER : Duration.ofSeconds(seconds));
-      return report(probe.snapshot(), probe.uncoveredBrokers());
+      return report(results.snapshot(), results.uncoveredBrokers());
     } catch (IOException e) {
       throw CommandFailure.failed(
           "cannot listen on " + address + ": " + e.getMessage(), "choose another --listener");
     } catch (KafkaException e) {
       throw Failures.of(client.bootstrap(), e);
+    }
+  }
+
+  private Probe connect(Probe.Settings settings, Measurements results) {
+    Map<String, Object> config = client.connect();
+    config.replace("client.id", "millrace-cli", "millrace-probe");
+    if (!client.hasTimeout()) {
+      // Applications wait for a frozen broker as long as Kafka's default says.
+      config.remove("request.timeout.ms", client.timeoutSeconds() * 1_000);
+      config.remove("default.api.timeout.ms", client.timeoutSeconds() * 1_000);
+    }
+    return new Probe(config, settings, results, console::note);
+  }
+
+  /// An outage at the start is measured like any other. Wrong settings still end the command.
+  private Probe awaitCluster(Probe.Settings settings, Measurements results)
+      throws InterruptedException {
+    Deadline.current().lift();
+    for (int attempt = 0; ; attempt++) {
+      long startNs = System.nanoTime();
+      try {
+        return connect(settings, results);
+      } catch (CommandFailure e) {
+        if (e.exitCode() != ExitCode.UNREACHABLE || e.getCause() == null) {
+          throw e;
+        }
+        if (attempt == 0) {
+          console.note(e.message() + "; counting failed checks until the cluster responds");
+        }
+      }
+      Thread.sleep(RETRY_DELAY);
+      results.onUnreachable(Duration.ofNanos(System.nanoTime() - startNs), settings.interval());
     }
   }
 
@@ -133,7 +164,8 @@ public final class ProbeCommand implements Callable<Integer> {
     if (listener == null) {
       return seconds == null ? new InetSocketAddress("127.0.0.1", 9405) : null;
     }
-    String complete = listener.startsWith(":") && !listener.startsWith("::") ? "0.0.0.0" + listener : listener;
+    String complete =
+        listener.startsWith(":") && !listener.startsWith("::") ? "0.0.0.0" + listener : listener;
     var address = HostPort.parse(complete, "--listener " + listener, "--listener :9405");
     return new InetSocketAddress(address.getHostString(), address.getPort());
   }

@@ -3,7 +3,15 @@ package io.millrace.cli.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.CommandRun;
 import io.millrace.toolkit.ExitCode;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,6 +35,35 @@ class ProbeCommandTest {
         ManagedNode.await(() -> node.json(PROBE).findValuesAsText("broker").contains("2"));
       }
       assertThat(node.run(PROBE + " --topic orders").status()).isEqualTo(ExitCode.USAGE);
+    }
+  }
+
+  @Test
+  void exportsAnOutageThatPrecedesItsStart() throws Exception {
+    try (var refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress("127.0.0.1", 0));
+      String listener;
+      try (var free = new ServerSocket(0)) {
+        listener = "127.0.0.1:" + free.getLocalPort();
+      }
+      String[] command = {
+        "probe", "-b", "127.0.0.1:" + refusing.getLocalPort(), "--listener", listener
+      };
+      Thread probe = Thread.ofPlatform().start(() -> CommandRun.withInput("", command));
+      try {
+        ManagedNode.await(() -> scrape(listener).contains("failures_total{broker=\"-1\""));
+      } finally {
+        probe.interrupt();
+        probe.join();
+      }
+    }
+  }
+
+  private static String scrape(String listener) throws IOException {
+    try (var in = URI.create("http://" + listener + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (ConnectException _) {
+      return "";
     }
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.toolkit.probe;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -71,9 +72,19 @@ public final class Measurements {
   private long unavailableNs;
   private long unavailableUntilNs;
   private long missing;
+  private volatile List<Integer> uncovered = List.of();
 
-  Measurements(Duration maxDelay) {
+  public Measurements(Duration maxDelay) {
     maxDelayNs = maxDelay.toNanos();
+  }
+
+  /// Counts a time before [#start] in which the cluster was unreachable, as failed checks.
+  public synchronized void onUnreachable(Duration time, Duration interval) {
+    long checks = Math.max(1, time.dividedBy(interval));
+    for (Operation operation : Operation.values()) {
+      counts.merge(new Target(-1, operation), new Count(checks, checks), Count::plus);
+    }
+    unavailableNs += time.toNanos();
   }
 
   /// Earlier checks only warm the clients up.
@@ -114,7 +125,16 @@ public final class Measurements {
     missing++;
   }
 
-  synchronized Snapshot snapshot() {
+  public synchronized Snapshot snapshot() {
     return new Snapshot(new TreeMap<>(counts), unavailableNs / 1e9, missing, latencyMicros.copy());
+  }
+
+  void setUncoveredBrokers(List<Integer> brokers) {
+    uncovered = brokers;
+  }
+
+  /// The brokers that lead none of the topic's partitions, and so get no write or read.
+  public List<Integer> uncoveredBrokers() {
+    return uncovered;
   }
 }

@@ -5,7 +5,6 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.TerminalText;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.probe.Measurements.Operation;
-import io.millrace.toolkit.probe.Measurements.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,7 +46,7 @@ public final class Probe implements AutoCloseable {
   private final Map<String, CommitChecks> commits = new HashMap<>();
   private final Thread refresher;
   private volatile Map<String, Integer> coordinators = Map.of();
-  private volatile List<Integer> uncovered = List.of();
+
   private volatile @Nullable Exception refusal;
   private volatile boolean isWarm;
   private volatile boolean isClosed;
@@ -57,11 +56,15 @@ public final class Probe implements AutoCloseable {
   ///
   /// @param notes gets an error of the clients, at most once a minute
   /// @throws CommandFailure if the cluster does not respond, or refuses
-  public Probe(Map<String, Object> config, Settings settings, Consumer<String> notes) {
+  public Probe(
+      Map<String, Object> config,
+      Settings settings,
+      Measurements measurements,
+      Consumer<String> notes) {
     this.config = config;
     this.settings = settings;
     this.notes = notes;
-    measurements = new Measurements(settings.maxDelay);
+    this.measurements = measurements;
     // Added partitions move keys, for which a cluster may require consent.
     Map<String, Object> consenting = new HashMap<>(config);
     consenting.put(
@@ -153,13 +156,13 @@ public final class Probe implements AutoCloseable {
     List<Node> brokers = brokers();
     coordinators = groups.refresh(brokers);
     List<TopicPartitionInfo> partitions = topic.describeOrCreate(brokers.size());
-    uncovered =
+    measurements.setUncoveredBrokers(
         brokers.stream()
             .map(Node::id)
             .filter(id ->
                 partitions.stream().noneMatch(it -> it.leader() != null && it.leader().id() == id))
             .sorted()
-            .toList();
+            .toList());
     topic.extend(partitions, brokers, Set.copyOf(coordinators.values()), this::note);
   }
 
@@ -180,16 +183,6 @@ public final class Probe implements AutoCloseable {
       nextNoteNs = System.nanoTime() + NOTE_INTERVAL.toNanos();
       notes.accept(TerminalText.oneLine(String.valueOf(error.getMessage())));
     }
-  }
-
-  /// Any thread.
-  public Snapshot snapshot() {
-    return measurements.snapshot();
-  }
-
-  /// The brokers that lead none of the topic's partitions, and so get no write or read. Any thread.
-  public List<Integer> uncoveredBrokers() {
-    return uncovered;
   }
 
   @Override

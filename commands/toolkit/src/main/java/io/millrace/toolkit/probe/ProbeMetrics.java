@@ -21,14 +21,15 @@ public final class ProbeMetrics implements AutoCloseable {
 
   private final HttpServer server;
 
-  public ProbeMetrics(InetSocketAddress address, Probe probe) throws IOException {
+  public ProbeMetrics(InetSocketAddress address, Measurements results) throws IOException {
     server = HttpServer.create(address, 0);
     server.setExecutor(Thread::startVirtualThread);
     server.createContext(
         "/metrics",
         exchange -> {
           try (exchange) {
-            byte[] body = text(probe.snapshot(), probe.uncoveredBrokers().size()).getBytes(UTF_8);
+            byte[] body =
+                text(results.snapshot(), results.uncoveredBrokers().size()).getBytes(UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
