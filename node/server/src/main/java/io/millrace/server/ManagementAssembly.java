@@ -233,7 +233,14 @@ final class ManagementAssembly {
         new TransactionHealth(
             partitions, broker.coordinators().transactions(), fanOut(LagLookups.TIMEOUT_MS), image);
     var applications =
-        new ApplicationChecks(path, groups, lagService, transactions, configs, world.clock());
+        new ApplicationChecks(
+            path,
+            groups,
+            lagService,
+            transactions,
+            fanOut(LagLookups.TIMEOUT_MS),
+            configs,
+            world.clock());
     onClose.add(applications::close);
     applications.start(registry);
     metrics.accept(new GroupFigures(lagService, loop, world.clock()));

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -104,6 +105,25 @@ class ApplicationHealthTest {
   }
 
   @Test
+  void aLargerRetentionSavesUnreadRecords() throws Exception {
+    for (String topic : List.of("unread", "nearly-read")) {
+      node.admin
+          .createTopics(
+              List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.bytes", "2000"))))
+          .all()
+          .get();
+      node.produce(topic, 0, 100, Duration.ZERO);
+      node.commit("reads-" + topic, topic, 0, topic.equals("unread") ? 0 : 90);
+    }
+    ManagedNode.await(() -> !remedies(ProblemKind.GROUP_RECORDS_EXPIRING).isEmpty());
+    List<String> remedies = remedies(ProblemKind.GROUP_RECORDS_EXPIRING);
+    assertThat(remedies).singleElement().asString().contains("topic unread retention.bytes=");
+
+    run(remedies.getFirst());
+    ManagedNode.await(() -> remedies(ProblemKind.GROUP_RECORDS_EXPIRING).isEmpty());
+  }
+
+  @Test
   void onlyATransactionWithoutACoordinatorHangs() throws Exception {
     node.createTopic("payments", 1);
     Map<String, Object> config = node.connection();
@@ -152,7 +172,7 @@ class ApplicationHealthTest {
     node.createTopic("jobs", 1);
     node.produce("jobs", 0, 9, Duration.ZERO);
     node.commit(group, "jobs", 0, 1);
-    var health = new GroupHealth(_ -> -1);
+    var health = new GroupHealth(_ -> GroupHealth.Retention.NONE);
     health.observe(lag(group), 0);
     Map<String, Object> config = node.connection();
     config.putAll(Map.of("group.id", group, "client.id", "worker", "enable.auto.commit", false));
@@ -160,14 +180,14 @@ class ApplicationHealthTest {
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("jobs"));
       ManagedNode.await(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
-      assertThat(health.problems(lag(group), List.of(), 200_000)).isEmpty();
+      assertThat(health.problems(lag(group), List.of(), Map.of(), 200_000)).isEmpty();
 
-      Problem stuck = health.problems(lag(group), List.of(), 320_000).getFirst();
+      Problem stuck = health.problems(lag(group), List.of(), Map.of(), 320_000).getFirst();
       assertThat(stuck.kind()).isEqualTo(ProblemKind.GROUP_STUCK);
       assertThat(run(stuck.remedy())).contains("offset 1", "ms  Adding new member worker-");
 
       consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
-      assertThat(health.problems(lag(group), List.of(), 500_000)).isEmpty();
+      assertThat(health.problems(lag(group), List.of(), Map.of(), 500_000)).isEmpty();
     }
   }
 
@@ -192,7 +212,9 @@ class ApplicationHealthTest {
             count,
             List.of(new GroupRebalances.Rebalance(lastMs, "worker-1", "left", durationMs)));
 
-    assertThat(new GroupHealth(_ -> -1).problems(lag, List.of(history), nowMs))
+    assertThat(
+            new GroupHealth(_ -> GroupHealth.Retention.NONE)
+                .problems(lag, List.of(history), Map.of(), nowMs))
         .hasSize(reported ? 1 : 0)
         .allMatch(it ->
             it.text().contains("worker-1") && it.remedy().endsWith("group describe '" + id + "'"));

@@ -10,6 +10,8 @@ import io.millrace.admin.health.ProblemKind;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.text.Durations;
 import io.millrace.admin.text.ShellCommand;
+import io.millrace.admin.topic.LogRange;
+import io.millrace.metadata.balance.ByteCount;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +35,29 @@ public final class GroupHealth {
 
   private record Position(String group, TopicPartition partition, @Nullable Long offset) {}
 
-  private final ToLongFunction<String> retentionMs;
+  /// A negative value is no limit.
+  public record Retention(long ms, long bytes) {
+    public static final Retention NONE = new Retention(-1, -1);
+  }
+
+  private final Function<String, Retention> retention;
 
   /// Since when an assigned partition has had unread records at the same committed offset.
   private Map<Position, Long> waitingSinceMs = Map.of();
 
-  /// @param retentionMs by topic; negative if records do not expire
-  public GroupHealth(ToLongFunction<String> retentionMs) {
-    this.retentionMs = retentionMs;
+  /// @param retention by topic
+  public GroupHealth(Function<String, Retention> retention) {
+    this.retention = retention;
+  }
+
+  /// The topics whose sizes [#problems] needs.
+  List<String> limitedBySize(LagSnapshot lag) {
+    return lag.groups().stream()
+        .flatMap(group -> behind(group, lag).stream())
+        .map(it -> it.partition().topic())
+        .distinct()
+        .filter(topic -> retention.apply(topic).bytes > 0)
+        .toList();
   }
 
   /// The age of unread records cannot tell a stuck group from one that catches up, so this compares
@@ -60,12 +77,16 @@ public final class GroupHealth {
     waitingSinceMs = waiting;
   }
 
-  public List<Problem> problems(LagSnapshot lag, List<GroupRebalances> rebalances, long nowMs) {
+  public List<Problem> problems(
+      LagSnapshot lag,
+      List<GroupRebalances> rebalances,
+      Map<TopicPartition, Long> logBytes,
+      long nowMs) {
     observe(lag, nowMs);
     Map<String, GroupRebalances> byGroup = new HashMap<>();
     rebalances.forEach(it -> byGroup.put(it.group(), it));
     Map<Arrivals.Waiting, Long> arrivals = lag.arrivalTimes();
-    Map<String, Long> retentions = new HashMap<>();
+    Map<String, Retention> retentions = new HashMap<>();
     List<Problem> problems = new ArrayList<>();
     for (GroupSnapshot group : lag.groups()) {
       List<PartitionLag> behind = behind(group, lag);
@@ -80,7 +101,8 @@ public final class GroupHealth {
                   group,
                   it,
                   it.delayMs(arrivals, nowMs),
-                  retentions.computeIfAbsent(it.partition().topic(), retentionMs::applyAsLong))
+                  unreadBytes(it, logBytes.getOrDefault(it.partition(), 0L)),
+                  retentions.computeIfAbsent(it.partition().topic(), retention))
                   .stream())
           .findFirst()
           .ifPresent(problems::add);
@@ -96,6 +118,13 @@ public final class GroupHealth {
             .filter(it -> it.committed() != null && it.lag() instanceof Long records && records > 1)
             .filter(it -> !it.partition().topic().equals(PROBE_TOPIC))
             .toList();
+  }
+
+  /// Assumes records of equal size.
+  private static long unreadBytes(PartitionLag lag, long logBytes) {
+    return lag.range() instanceof LogRange range && lag.lag() instanceof Long records
+        ? (long) ((double) logBytes * records / Math.max(records, range.end() - range.start()))
+        : 0;
   }
 
   private static Position position(GroupSnapshot group, PartitionLag partition) {
@@ -151,7 +180,12 @@ public final class GroupHealth {
   }
 
   private static Optional<Problem> expiring(
-      GroupSnapshot group, PartitionLag lag, @Nullable Long ageMs, long limitMs) {
+      GroupSnapshot group,
+      PartitionLag lag,
+      @Nullable Long ageMs,
+      long unreadBytes,
+      Retention limit) {
+    long limitMs = limit.ms;
     Problem problem = null;
     if (lag.expired() instanceof Long lost && lost > 0) {
       // An abandoned group would be reported until its offsets expire.
@@ -176,6 +210,18 @@ public final class GroupHealth {
                       "topic",
                       lag.partition().topic(),
                       "retention.ms=" + limitMs * (2 * ageMs / limitMs + 1)));
+    } else if (limit.bytes > 0 && unreadBytes > limit.bytes * RETENTION_SHARE) {
+      problem =
+          Problem.of(
+              ProblemKind.GROUP_RECORDS_EXPIRING,
+              "group %s has about %s unread in a partition, and retention keeps %s"
+                  .formatted(group.id(), ByteCount.text(unreadBytes), ByteCount.text(limit.bytes)),
+              "start or add consumers. To keep more records, run: "
+                  + new ShellCommand(
+                      "config set",
+                      "topic",
+                      lag.partition().topic(),
+                      "retention.bytes=" + limit.bytes * (2 * unreadBytes / limit.bytes + 1)));
     }
     return Optional.ofNullable(problem)
         .map(it -> it.on(List.of(lag.partition())).inGroup(group.id()));
