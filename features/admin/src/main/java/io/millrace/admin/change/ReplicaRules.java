@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaRules {
   private ReplicaRules() {}
 
-  static Review elect(ElectUnclean change, Facts facts) {
+  static Review elect(ElectUnclean change, Facts facts, Usage usage) {
     Map<Integer, Facts.Placement> partitions = facts.partitions(change.topic());
     List<Integer> offline =
         change.partitions().stream()
@@ -42,7 +42,8 @@ final class ReplicaRules {
                         + " lose the committed records that their new leader lacks. Only a replica that returns still has them."),
                 change.resource(),
                 Part.TAIL,
-                facts));
+                facts,
+                usage));
   }
 
   static Review reassign(Reassign change, Facts facts) {

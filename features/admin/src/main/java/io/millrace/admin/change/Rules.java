@@ -57,7 +57,7 @@ public interface Rules {
       case Trim trim -> RecordRules.trim(trim, facts, usage);
       case Configure settings -> SettingRules.review(settings, facts, usage);
       case Change.OfGroup offsets -> OffsetRules.review(offsets, facts, usage);
-      case ElectUnclean election -> ReplicaRules.elect(election, facts);
+      case ElectUnclean election -> ReplicaRules.elect(election, facts, usage);
       case Reassign reassignment -> ReplicaRules.reassign(reassignment, facts);
       case RemoveBroker removal -> ReplicaRules.remove(removal, facts);
       case AddPartitions growth -> RecordRules.addPartitions(growth, facts);

@@ -39,7 +39,7 @@ public final class SettingRules {
 
   private static Review topic(Configure change, Facts facts, Usage usage) {
     String topic = change.resource().name();
-    Review review = Review.of(risks(new SettingChange(change, facts)));
+    Review review = Review.of(risks(new SettingChange(change, facts), usage));
     if (!removesRecords(change, facts)) {
       return review;
     }
@@ -51,19 +51,20 @@ public final class SettingRules {
 
   /// A protected topic is also protected from the defaults that it inherits.
   private static Review defaults(Configure change, Facts facts) {
-    List<Risk> risks = risks(new SettingChange(change, facts));
+    List<Risk> risks = risks(new SettingChange(change, facts), Usage.UNKNOWN);
     if (!risks.isEmpty()) {
       for (String topic : facts.protectedTopics()) {
-        risks(new SettingChange(change, Resources.topic(topic), facts))
+        risks(new SettingChange(change, Resources.topic(topic), facts), Usage.UNKNOWN)
             .forEach(risk -> risks.add(risk.requiringConsent()));
       }
     }
     return Review.of(risks);
   }
 
-  private static List<Risk> risks(SettingChange settings) {
+  private static List<Risk> risks(SettingChange settings, Usage usage) {
     List<Risk> risks = new ArrayList<>();
     List<String> losses = losses(settings);
+    Part part = losses.isEmpty() ? Part.TAIL : Part.HEAD;
     if (settings.becomes(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, true)) {
       losses.add("A replica that lacks committed records can become the leader.");
     }
@@ -72,7 +73,7 @@ public final class SettingRules {
       risks.add(
           settings.becomes(AddedTopicSettings.TRASH_ENABLE, false)
               ? Undo.erasureOfRecords(loss, settings.facts())
-              : Undo.ofRecords(loss, settings.subject(), Part.HEAD, settings.facts()));
+              : Undo.ofRecords(loss, settings.subject(), part, settings.facts(), usage));
     }
     weakenings(settings)
         .forEach(detail -> risks.add(settings.risk(Kind.WEAKENS_GUARANTEE, detail)));

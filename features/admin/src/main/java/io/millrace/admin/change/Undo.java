@@ -3,14 +3,17 @@ package io.millrace.admin.change;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Durations;
 import io.millrace.admin.text.ShellCommand;
+import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.UndoReference;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /// Adds to a risk whether the trash can revert it.
 final class Undo {
@@ -28,8 +31,12 @@ final class Undo {
         : erasure(risk, facts);
   }
 
-  static Risk ofRecords(Risk risk, ConfigResource resource, Part part, Facts facts) {
-    return inNewTopic(risk, resource, reference(resource.name(), part, facts), facts);
+  static Risk ofRecords(Risk risk, ConfigResource resource, Part part, Facts facts, Usage usage) {
+    String topic = resource.name();
+    List<TrashEntry> trash = usage.trash();
+    String reference =
+        trash == null ? null : UndoReference.after(reference(topic, part, facts), topic, trash);
+    return inNewTopic(risk, resource, reference, facts);
   }
 
   static Risk ofTrim(Risk risk, ConfigResource topic, Facts facts) {
@@ -48,9 +55,9 @@ final class Undo {
 
   /// A log start offset never moves back, so the records return in a new topic.
   private static Risk inNewTopic(
-      Risk risk, ConfigResource resource, String reference, Facts facts) {
+      Risk risk, ConfigResource resource, @Nullable String reference, Facts facts) {
     String command =
-        resource.type() == ConfigResource.Type.TOPIC
+        reference != null && resource.type() == ConfigResource.Type.TOPIC
             ? restore(reference).option("--as", resource.name() + "-restored").toString()
             : "millrace trash list";
     return keepsRecords(resource, facts)

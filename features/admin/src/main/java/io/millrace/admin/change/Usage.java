@@ -3,6 +3,7 @@ package io.millrace.admin.change;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
+import io.millrace.admin.trash.TrashEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,12 +18,26 @@ import org.jspecify.annotations.Nullable;
 /// @param ranges of the partitions whose leaders responded
 /// @param complete false if `groups` may lack a group that the change affects
 /// @param sharePartitions those whose leaders have loaded them
+/// @param trash null if it is unknown
 public record Usage(
     Map<TopicPartition, LogRange> ranges,
     Map<String, LagReport.Group> groups,
     boolean complete,
-    List<SharePartitionStatus> sharePartitions) {
+    List<SharePartitionStatus> sharePartitions,
+    @Nullable List<TrashEntry> trash) {
   public static final Usage UNKNOWN = new Usage(Map.of(), Map.of(), false, List.of());
+
+  public Usage(
+      Map<TopicPartition, LogRange> ranges,
+      Map<String, LagReport.Group> groups,
+      boolean complete,
+      List<SharePartitionStatus> sharePartitions) {
+    this(ranges, groups, complete, sharePartitions, null);
+  }
+
+  public Usage withTrash(List<TrashEntry> entries) {
+    return new Usage(ranges, groups, complete, sharePartitions, entries);
+  }
 
   /// Null if a partition with unfinished jobs has no report.
   @Nullable Long pendingDeadLetters(String id) {

@@ -2,6 +2,7 @@ package io.millrace.admin.trash;
 
 import io.millrace.admin.plan.Risk;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -20,6 +21,8 @@ public final class UndoReference {
   public static final long NO_OFFSET = -1;
 
   private static final Pattern RECORD = Pattern.compile(":(\\d{1,9}):(\\d{1,18})");
+
+  private static final Pattern AFTER = Pattern.compile(":(\\d{1,18})");
 
   /// The part of a log that an entry holds.
   public enum Part {
@@ -57,6 +60,16 @@ public final class UndoReference {
         + Math.max(removed.from(), removed.to() - 1);
   }
 
+  /// Excludes the topic's existing entries by their time, for a change whose records are unknown.
+  public static String after(String reference, String topic, List<TrashEntry> existing) {
+    return existing.stream()
+        .filter(it -> !it.isGroup() && it.name().equals(topic))
+        .map(TrashEntry::removedMs)
+        .max(Long::compare)
+        .map(newestMs -> reference + ":" + newestMs)
+        .orElse(reference);
+  }
+
   public static boolean matches(String reference, TrashEntry entry, String topicId, Part part) {
     if (!reference.startsWith(entry.name() + "@")) {
       return false;
@@ -68,13 +81,15 @@ public final class UndoReference {
     }
     String prefix = ofRecords(entry.name(), topicId, part);
     return reference.equals(prefix)
-        || (reference.startsWith(prefix) && hasRecord(entry, reference.substring(prefix.length())));
+        || (reference.startsWith(prefix)
+            && matchesSuffix(entry, reference.substring(prefix.length())));
   }
 
-  private static boolean hasRecord(TrashEntry entry, String suffix) {
+  private static boolean matchesSuffix(TrashEntry entry, String suffix) {
     Matcher record = RECORD.matcher(suffix);
     if (!record.matches()) {
-      return false;
+      Matcher after = AFTER.matcher(suffix);
+      return after.matches() && entry.removedMs() > Long.parseLong(after.group(1));
     }
     int partition = Integer.parseInt(record.group(1));
     long offset = Long.parseLong(record.group(2));

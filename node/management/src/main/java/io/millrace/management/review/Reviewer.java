@@ -1,6 +1,7 @@
 package io.millrace.management.review;
 
 import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.change.Change;
 import io.millrace.admin.change.Change.AddPartitions;
 import io.millrace.admin.change.Change.DeleteTopic;
@@ -13,6 +14,7 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.config.NodeConfig;
 import io.millrace.config.builtin.Features;
 import io.millrace.management.lag.LagHandler;
@@ -114,18 +116,31 @@ public record Reviewer(
             () ->
                 lag.report(
                     new OperationContext(self, context.authorization(), Set.of()), groups, topics));
-    return ranges.thenCompose(led ->
-        lags.thenCombine(
-            letters,
-            (report, shares) ->
-                new Usage(
-                    led.map(Reviewer::ranges).orElse(Map.of()),
-                    report.map(Reviewer::byId).orElse(Map.of()),
-                    report.map(LagReport::complete).orElse(false),
-                    shares.stream()
-                        .flatMap(it -> it.brokers().values().stream())
-                        .flatMap(List::stream)
-                        .toList())));
+    var trash =
+        read(
+            changes.stream().anyMatch(it -> removesLater(it, facts)),
+            () -> dispatcher.read(self, TrashOperations.LIST, new Operation.NoParameters()));
+    var usage =
+        ranges.thenCompose(led ->
+            lags.thenCombine(
+                letters,
+                (report, shares) ->
+                    new Usage(
+                        led.map(Reviewer::ranges).orElse(Map.of()),
+                        report.map(Reviewer::byId).orElse(Map.of()),
+                        report.map(LagReport::complete).orElse(false),
+                        shares.stream()
+                            .flatMap(it -> it.brokers().values().stream())
+                            .flatMap(List::stream)
+                            .toList())));
+    return usage.thenCombine(
+        trash, (known, listed) -> listed.map(it -> known.withTrash(it.entries())).orElse(known));
+  }
+
+  /// Whether the change has an undo command that cannot name the removed records.
+  private static boolean removesLater(Change change, MetadataFacts facts) {
+    return (change instanceof Change.Configure || change instanceof Change.ElectUnclean)
+        && review(change, facts, Usage.UNKNOWN).risks().stream().anyMatch(it -> it.undo() != null);
   }
 
   private <T> CompletableFuture<Optional<T>> read(

@@ -103,6 +103,20 @@ public final class UndoScenes {
     c.expect(ORDERS, records.subList(4, 6));
   }
 
+  public static void theUndoOfARetentionChangeIgnoresOlderEntries() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(6);
+    apply(c, "action=trim&name=orders&value=0%3D2");
+    String harmless = apply(c, "action=configure-topic&name=orders&value=retention.ms%3D3600000");
+    assertThatThrownBy(() -> c.restore(harmless, "copy")).hasMessageContaining("no entry");
+
+    var records = read(c.site, ORDERS);
+    String harmful = apply(c, "action=configure-topic&name=orders&value=retention.ms%3D1");
+    c.run(40);
+    c.restore(harmful, "copy");
+    assertThat(read(c.site, COPY)).containsAll(records);
+  }
+
   public static void aTopicReturnsWithAllReplicasAlthoughABrokerIsCordoned() {
     var c = new TrashCluster(3, QUICK, Map.of());
     c.write(3);
