@@ -26,6 +26,7 @@ public final class Link {
   private int minWindowBytes;
   private boolean cut;
   private boolean dropsConnects;
+  private boolean rejectsConnects;
   private long lateUntilNanos;
 
   private record Load(int bytes, Runnable arrival) {}
@@ -88,8 +89,19 @@ public final class Link {
     return this;
   }
 
+  /// Like [#cut], and attempts to connect are refused, as by a firewall's reject rule.
+  public Link reject() {
+    rejectsConnects = true;
+    return cut();
+  }
+
+  boolean rejectsConnects() {
+    return rejectsConnects;
+  }
+
   /// Makes a cut link whole.
   public Link heal() {
+    rejectsConnects = false;
     cut = false;
     List<Load> loads = List.copyOf(held);
     held.clear();

@@ -112,7 +112,9 @@ final class NodeNetwork implements Network {
                 new SocketTimeoutException(
                     "no response from " + remote + " in " + timeoutMs + " ms"));
     client.connecting(on.schedule(timeoutMs * 1_000_000L, giveUp));
-    if (!wire.link().dropsConnects()) {
+    if (wire.link().rejectsConnects()) {
+      client.failToConnect(new ConnectException("Connection refused: " + remote));
+    } else if (!wire.link().dropsConnects()) {
       wire.send("connect", 0, port, () -> knock(target, port, client));
     }
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// time after it, and at most RETRY_MS where a connection came about, else SILENT_RETRY_MS.
 ///
 /// Belongs to one connection loop.
-final class ProcessWatch {
+public final class ProcessWatch {
 
   private static final int CONNECT_TIMEOUT_MS = 2_000;
   private static final long RETRY_MS = 50;
@@ -35,7 +35,7 @@ final class ProcessWatch {
 
   /// Told when nobody listens there.
   @FunctionalInterface
-  interface OnRefused {
+  public interface OnRefused {
     /// @param wasHeld whether this watch had a connection before, which ended
     void refused(boolean wasHeld);
   }
@@ -51,7 +51,7 @@ final class ProcessWatch {
   private int retries;
   private boolean stopped;
 
-  ProcessWatch(World world, EventLoop loop, String host, int port, OnRefused onRefused) {
+  public ProcessWatch(World world, EventLoop loop, String host, int port, OnRefused onRefused) {
     this.world = world;
     this.loop = loop;
     this.host = host;
@@ -63,7 +63,12 @@ final class ProcessWatch {
     return host.equals(otherHost) && port == otherPort;
   }
 
-  void start() {
+  /// Whether the other side has closed a connection, and accepted none since.
+  public boolean wasClosed() {
+    return wasHeld && (attempt == null || attempt.connection == null);
+  }
+
+  public void start() {
     retry = null;
     if (!stopped) {
       Attempt next = new Attempt();
@@ -72,7 +77,7 @@ final class ProcessWatch {
     }
   }
 
-  void stop() {
+  public void stop() {
     stopped = true;
     if (retry != null) {
       retry.cancel();

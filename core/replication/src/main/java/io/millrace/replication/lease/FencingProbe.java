@@ -20,7 +20,7 @@ final class FencingProbe {
     PENDING,
     LISTED,
     FENCED,
-    /// The peer's host refuses connections: the link works, and the process is down.
+    /// Connections are refused: the process is down, or a firewall rejects them.
     DOWN,
     SILENT
   }

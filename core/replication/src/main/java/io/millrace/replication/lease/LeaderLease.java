@@ -44,6 +44,7 @@ public final class LeaderLease {
   private final Lease metadata;
   private final RegionLinks links;
   private final Runnable recheckAcks;
+  private final FirewallCheck firewall;
   private final PeriodicTask ticks = new PeriodicTask(TICK_MS, this::tick);
   private final Map<Integer, FencingProbe> probes = new TreeMap<>();
   private List<Integer> peers = List.of();
@@ -60,6 +61,7 @@ public final class LeaderLease {
     this.session = session;
     this.metadata = metadata;
     this.links = links;
+    this.firewall = new FirewallCheck(host, loop);
     this.recheckAcks = recheckAcks;
   }
 
@@ -88,6 +90,7 @@ public final class LeaderLease {
       boolean mayLead = !closed && unfenced.contains(host.brokerId());
       peers = unfenced.stream().filter(id -> mayLead && id != host.brokerId()).toList();
       closeProbes();
+      firewall.onPeers(peers);
       if (!peers.isEmpty()) {
         ticks.start(loop);
       }
@@ -99,6 +102,7 @@ public final class LeaderLease {
     loop.execute(() -> {
       closed = true;
       ticks.stop();
+      firewall.onPeers(List.of());
       closeProbes();
     });
   }
@@ -121,18 +125,21 @@ public final class LeaderLease {
     }
     boolean fenced = !peersWith(Result.FENCED).isEmpty();
     boolean quorumDown = lostForMs >= QUORUM_DOWN_MS && !peersWith(Result.LISTED).isEmpty();
+    // Limited in time, because a host that has rebooted looks the same.
+    boolean rejected = lostForMs < QUORUM_DOWN_MS && firewall.explains(peersWith(Result.DOWN));
     Evidence previous = evidence;
-    evidence = fenced ? Evidence.NONE : new Evidence(peersWith(Result.DOWN), quorumDown);
+    evidence =
+        fenced || rejected ? Evidence.NONE : new Evidence(peersWith(Result.DOWN), quorumDown);
     // A follower's lag reaches its limit without an event.
     if (!evidence.equals(previous) || (quorumDown && lostForMs % QUORUM_DOWN_MS == 0)) {
       recheckAcks.run();
     }
-    links.isolation().onTick(isolation(fenced));
+    links.isolation().onTick(isolation(fenced, rejected));
   }
 
   /// Stale metadata alone is no evidence: the quorum may be down for all brokers. The brokers of
   /// this region may be cut off together, so they count only if there is no other region.
-  private Isolation.State isolation(boolean fenced) {
+  private Isolation.State isolation(boolean fenced, boolean rejected) {
     if (!metadata.isExpired(clock.nanos())) {
       return Isolation.State.NONE;
     }
@@ -144,7 +151,7 @@ public final class LeaderLease {
         peersWith(Result.SILENT).stream().anyMatch(id -> links.isRemote(id) == hasRemote);
     boolean listed =
         peersWith(Result.LISTED).stream().anyMatch(id -> links.isRemote(id) == hasRemote);
-    return silent && !listed ? Isolation.State.SUSPECTED : Isolation.State.NONE;
+    return (silent || rejected) && !listed ? Isolation.State.SUSPECTED : Isolation.State.NONE;
   }
 
   private List<Integer> peersWith(Result result) {

@@ -56,6 +56,10 @@ final class ControlMutants {
                 in("replication.lease.LeaderLease", "isHeld").returns(true))
             .caught(1, Set.of("ReplacedLeadersLoseNothing")),
         SceneMutants.of(
+            "a leader takes a firewall for stopped followers",
+            "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",
+            in("replication.lease.FirewallCheck", "explains").returns(false)),
+        SceneMutants.of(
             "a cut-off leader keeps its lease",
             "LeaderLeaseScenes.anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients",
             in("replication.BrokerServices", "holdsLease").returns(true)),

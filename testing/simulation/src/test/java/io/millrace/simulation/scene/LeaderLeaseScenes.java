@@ -54,6 +54,16 @@ public final class LeaderLeaseScenes {
     scene.expect(true, 100, 5_000);
   }
 
+  public static void aFirewallThatRejectsConnectionsIsNotTakenForACrash() {
+    var scene = new LeaderLeaseScenes(Map.of());
+    scene.others.forEach(
+        it -> scene.stage.world.network().link(scene.leader.name(), it.name()).reject());
+    scene.run(8);
+    scene.stage.world.network().heal();
+    scene.run(9);
+    scene.expect(true, 120, 5_000);
+  }
+
   public static void theLastBrokerAcceptsWritesWhenTheOthersCrash() {
     var scene = new LeaderLeaseScenes(Map.of());
     scene.others.forEach(SimulatedNode::kill);

@@ -6,7 +6,6 @@ import static java.lang.constant.ConstantDescs.CD_void;
 
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.PeriodicTask;
 import io.millrace.simulation.rewrite.DeterministicLoader;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
