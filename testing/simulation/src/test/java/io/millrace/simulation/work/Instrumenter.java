@@ -6,6 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_void;
 
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.PeriodicTask;
 import io.millrace.simulation.rewrite.DeterministicLoader;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
@@ -90,7 +91,24 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
     String site = type.substring(type.lastIndexOf('.') + 1) + "." + method.methodName();
     CodeTransform probes =
         new Steps().andThen(new ProductProbes(bySite ? site : "product", method));
+    String name = method.methodName().stringValue();
+    if (type.equals(PeriodicTask.class.getName()) && PeriodicTasks.HOOKS.contains(name)) {
+      return probes.andThen(new TaskHook(name));
+    }
     return site.equals("LoopScheduler.runTurn") ? new TurnProbe().andThen(probes) : probes;
+  }
+
+  private record TaskHook(String method) implements CodeTransform {
+    @Override
+    public void atStart(CodeBuilder code) {
+      var signature = MethodTypeDesc.of(CD_void, ClassDesc.of(PeriodicTask.class.getName()));
+      code.aload(0).invokestatic(ClassDesc.of(PeriodicTasks.class.getName()), method, signature);
+    }
+
+    @Override
+    public void accept(CodeBuilder code, CodeElement element) {
+      code.with(element);
+    }
   }
 
   /// A scheduler's round ends by the clock, which computation does not advance here. So each of its
