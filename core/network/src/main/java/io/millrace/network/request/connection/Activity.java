@@ -30,7 +30,7 @@ final class Activity {
   void noteReading() {
     long unread = connection.transport().queuedBytes();
     if (unread != unreadBytes
-        || connection.memory().isWaiting()
+        || connection.memory().isWaitingForOthers()
         || connection.pauses().reasons().contains(Pause.SCHEDULED)
         || connection.throttle().isMuted()) {
       unreadBytes = unread;

@@ -165,6 +165,12 @@ final class ConnectionMemory {
     return deferred || ofRequests.waits() || ofHeap.waits();
   }
 
+  /// Whether the wait can end without this client. A deferred connection may have received delayed
+  /// responses, and so hold the memory that it waits for.
+  boolean isWaitingForOthers() {
+    return isWaiting() && !(deferred && counted > 0);
+  }
+
   /// A request was received whole and handled.
   void requestHandled() {
     missing = 0;

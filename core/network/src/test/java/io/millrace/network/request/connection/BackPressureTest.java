@@ -432,6 +432,34 @@ class BackPressureTest {
   }
 
   @Test
+  void aDeferredClientThatStopsReadingDoesNotBlockItsApplication() {
+    apis.paddingBytes = 60_000;
+    WireStage stage = new WireStage(22, apis.table(), new MemoryShares(1 << 20, 50_000, 1 << 20));
+    Client frozen = stage.connect();
+    Client slow = stage.connect();
+    Client healthy = stage.connect();
+    healthy.send(versions(0));
+    for (Client client : List.of(frozen, slow)) {
+      client.setReading(false);
+      client.send(many(10, id -> frame(ApiKeys.PRODUCE, 3, id, new ProduceRequestData())));
+      stage.pass(100);
+    }
+    apis.produces.subList(10, 20).forEach(TestApis.HeldAnswer::release);
+    stage.pass(100);
+    assertThat(stage.accepted.getFirst().pauses().reasons()).contains(Pause.MEMORY);
+    apis.produces.subList(0, 10).forEach(TestApis.HeldAnswer::release);
+    stage.pass(100);
+    slow.setReading(true);
+
+    healthy.send(versions(1));
+    stage.pass(40_000);
+
+    assertThat(healthy.answered()).containsExactly(0, 1);
+    assertThat(stage.accepted.getFirst().isClosed()).isTrue();
+    assertThat(stage.path.counters().closedForMemory()).isEqualTo(1);
+  }
+
+  @Test
   void writesThatWaitForMemoryOutlastTheirClient() {
     WireStage stage = new WireStage(21, apis.table(), new MemoryShares(40_000, 1_000, 1 << 20));
     Client holder = stage.connect();

@@ -47,6 +47,9 @@ final class TestApis {
   @Nullable DiskFile file;
   int fetchBytes;
 
+  /// Added to each Produce and Fetch response.
+  int paddingBytes;
+
   /// How many topics Metadata tells of, each with a name of 32 KB.
   int topics;
 
@@ -123,8 +126,8 @@ final class TestApis {
     protected boolean encode(Connection out, int throttleMs) {
       throttles.add(throttleMs);
       int slice = produce ? 0 : fetchBytes;
-      ByteBuffer buffer = out.reserve(8);
-      buffer.putInt(4 + slice).putInt(correlationId);
+      ByteBuffer buffer = out.reserve(8 + paddingBytes);
+      buffer.putInt(4 + paddingBytes + slice).putInt(correlationId).put(new byte[paddingBytes]);
       out.commit();
       DiskFile source = file;
       if (slice > 0 && source != null) {
