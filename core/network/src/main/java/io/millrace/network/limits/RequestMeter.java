@@ -16,9 +16,6 @@ public final class RequestMeter {
   /// Requests up to this size take little, whatever they contain.
   public static final int FREE_BYTES = 1_024;
 
-  /// The same for requests that are decoded by hand, without objects for what they repeat.
-  public static final int FREE_WIRE_BYTES = 64 * 1_024;
-
   static final int STRING_BYTES = 48;
   static final int BLOB_BYTES = 64;
   static final int SLOT_BYTES = 20;
@@ -38,7 +35,6 @@ public final class RequestMeter {
   private int position;
   private int end;
   private long charged;
-  private boolean hashes;
 
   /// @param limit heap bytes that one decoded request may take
   public RequestMeter(long limit) {
@@ -53,15 +49,13 @@ public final class RequestMeter {
   /// Looks at the request of `size` bytes at `start`, header included.
   ///
   /// @param version one that the API has, else only the header is looked at
-  /// @param byHand whether no message class of Kafka's decodes it
   /// @return why it is refused, null where it is not
-  public @Nullable String refusal(
-      ApiKeys api, short version, ByteBuffer in, int start, int size, boolean byHand) {
+  public @Nullable String refusal(ApiKeys api, short version, ByteBuffer in, int start, int size) {
     bytes = in;
     position = start;
     end = start + size;
     charged = 0;
-    hashes = !byHand;
+
     try {
       header(api.requestHeaderVersion(version)).pass(this);
       if (api.isVersionSupported(version)) {
@@ -116,10 +110,6 @@ public final class RequestMeter {
               + limit
               + " bytes of memory, the limit per request (a sixteenth of the heap)");
     }
-  }
-
-  boolean readsHashes() {
-    return hashes;
   }
 
   int position() {

@@ -61,10 +61,7 @@ sealed interface Shape {
       meter.expect(count);
       meter.charge(
           (long) count * (hash == null ? RequestMeter.SLOT_BYTES : RequestMeter.HASHED_BYTES));
-      int[] hashes =
-          hash == null || count < KeyCollisions.FREE_ELEMENTS || !meter.readsHashes()
-              ? null
-              : new int[count];
+      int[] hashes = hash == null || count < KeyCollisions.FREE_ELEMENTS ? null : new int[count];
       for (int i = 0; i < count; i++) {
         int start = meter.position();
         element.pass(meter);

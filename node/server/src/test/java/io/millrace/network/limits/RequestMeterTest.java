@@ -49,7 +49,7 @@ class RequestMeterTest {
     short version = api.latestVersion(false);
     RequestHeader header = new RequestHeader(api, version, "test", 1);
     ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
-    return meter.refusal(api, version, bytes, 0, bytes.remaining(), false);
+    return meter.refusal(api, version, bytes, 0, bytes.remaining());
   }
 
   @TestFactory
@@ -76,8 +76,7 @@ class RequestMeterTest {
   }
 
   private void assertIsReadWhole(byte[] request, ApiKeys api, short version) {
-    assertThat(meter.refusal(api, version, ByteBuffer.wrap(request), 0, request.length, false))
-        .isNull();
+    assertThat(meter.refusal(api, version, ByteBuffer.wrap(request), 0, request.length)).isNull();
     assertThat(meter.unread()).isZero();
   }
 
@@ -141,7 +140,7 @@ class RequestMeterTest {
     short version = api.latestVersion(false);
     RequestHeader header = new RequestHeader(api, version, "test", 1);
     ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
-    return new RequestMeter(limit).refusal(api, version, bytes, 0, bytes.remaining(), false);
+    return new RequestMeter(limit).refusal(api, version, bytes, 0, bytes.remaining());
   }
 
   @Test
@@ -154,8 +153,7 @@ class RequestMeterTest {
         .putShort((short) -1)
         .putInt(Integer.MAX_VALUE);
     assertThat(
-            meter.refusal(
-                ApiKeys.METADATA, (short) 1, ByteBuffer.wrap(claims), 0, claims.length, false))
+            meter.refusal(ApiKeys.METADATA, (short) 1, ByteBuffer.wrap(claims), 0, claims.length))
         .isNull();
     assertThat(meter.charged()).isLessThan(1_000);
   }

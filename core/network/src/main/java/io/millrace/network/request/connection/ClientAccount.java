@@ -106,9 +106,9 @@ final class ClientAccount {
 
   /// Applies the connection budget, which may close the connection. It follows a request, because
   /// only a handled ApiVersions shows a node, and a write with `acks=0` must not be lost.
-  void onRequestHandled(ClientIdentity identity) {
+  void onRequestHandled() {
     if (changed && !connection.isClosed()) {
-      identify(identity, clientId);
+      identify(connection.identity(), clientId);
       changed = false;
       connection.context().connections().onIdentity(connection);
     }

@@ -192,10 +192,6 @@ final class Dispatcher {
       requireRebootstrap(row, wireHeader.version);
     } else if (row.message() instanceof ApiHandler<ApiMessage> handler) {
       handleMessage(row, handler, bytes, start, size);
-    } else if (size > RequestMeter.FREE_WIRE_BYTES
-        && RequestMeter.ofThread().refusal(row.api(), wireHeader.version, bytes, start, size, true)
-            instanceof String refusal) {
-      throw new MalformedRequestException(row.api() + " is refused: " + refusal);
     } else {
       connection.throttle().onRequest(wireHeader.caller(), size);
       handleWire(row, bytes, start, size);
@@ -278,7 +274,7 @@ final class Dispatcher {
     AbstractRequest body;
     try {
       if (frame.limit() > RequestMeter.FREE_BYTES
-          && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit(), false)
+          && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit())
               instanceof String refusal) {
         connection.onLoop(() -> refuse(row, version, refusal, answer));
         return;

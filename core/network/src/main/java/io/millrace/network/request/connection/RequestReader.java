@@ -123,7 +123,7 @@ final class RequestReader {
       state = State.RECEIVING;
       in.readIndex(start + 4 + size);
       memory.requestHandled();
-      connection.account().onRequestHandled(connection.identity());
+      connection.account().onRequestHandled();
     }
     return 0;
   }

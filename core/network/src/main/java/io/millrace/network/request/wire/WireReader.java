@@ -12,14 +12,19 @@ import org.apache.kafka.common.Uuid;
 /// are those of KIP-482.
 public final class WireReader {
 
+  /// Between two resets. Clients send a few, and skipping millions would stall the loop.
+  private static final int MAX_TAGGED_FIELDS = 1 << 16;
+
   private ByteBuffer bytes = ByteBuffer.allocate(0);
   private int position;
   private int end;
+  private int taggedFieldsLeft;
 
   public WireReader reset(ByteBuffer buffer, int start, int length) {
     bytes = buffer;
     position = start;
     end = start + length;
+    taggedFieldsLeft = MAX_TAGGED_FIELDS;
     return this;
   }
 
@@ -99,6 +104,9 @@ public final class WireReader {
     if (n < -1) {
       throw new MalformedRequestException("negative length " + n);
     }
+    if (plainWidth == 2 && n > Short.MAX_VALUE) {
+      throw new MalformedRequestException("a string of " + n + " bytes");
+    }
     return n;
   }
 
@@ -135,7 +143,12 @@ public final class WireReader {
 
   /// Number of tagged fields that follow.
   public int taggedFields() {
-    return unsignedVarint();
+    int count = Math.max(0, unsignedVarint());
+    if (count > taggedFieldsLeft) {
+      throw new MalformedRequestException("more than " + MAX_TAGGED_FIELDS + " tagged fields");
+    }
+    taggedFieldsLeft -= count;
+    return count;
   }
 
   public void skipTaggedFields() {

@@ -110,7 +110,7 @@ final class Envelopes {
     ApiKeys api = ApiKeys.forId(request.getShort(request.position()));
     short version = request.getShort(request.position() + 2);
     String refusal =
-        RequestMeter.ofThread().refusal(api, version, request, request.position(), size, false);
+        RequestMeter.ofThread().refusal(api, version, request, request.position(), size);
     if (refusal != null) {
       throw new InvalidRequestException(refusal);
     }

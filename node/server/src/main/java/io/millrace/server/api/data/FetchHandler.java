@@ -20,8 +20,10 @@ public final class FetchHandler implements WireHandler {
   private final FetchSessions sessions;
   private final IntSupplier maxFetchBytes;
 
+  private final long maxRequestBytes = HeapShares.requestBytes();
+
   /// About twice the replicas that a broker with this heap accepts.
-  private final long maxPartitions = FetchSessions.partitionsIn(HeapShares.requestBytes());
+  private final long maxPartitions = FetchSessions.partitionsIn(maxRequestBytes);
 
   /// @param maxFetchBytes `fetch.max.bytes` of the broker
   public FetchHandler(
@@ -46,6 +48,9 @@ public final class FetchHandler implements WireHandler {
         fetch.continueStart(header);
         return;
       }
+    } else if (in.remaining() > maxRequestBytes) {
+      throw new MalformedRequestException(
+          "FETCH is refused: the heap allows %d bytes per request".formatted(maxRequestBytes));
     } else {
       request.read(in, header.version());
     }

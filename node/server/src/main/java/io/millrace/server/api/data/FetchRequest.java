@@ -63,6 +63,9 @@ final class FetchRequest implements FetchParams {
   private boolean flexible;
   private boolean validated = true;
 
+  /// The size of a partition's fixed fields after its index.
+  private int positionBytes;
+
   // The request may move between slices, so places count back from its end.
   private int end;
   private int topicsFromEnd;
@@ -141,6 +144,7 @@ final class FetchRequest implements FetchParams {
   void read(WireReader in, short requestVersion) {
     version = requestVersion;
     flexible = version >= 12;
+    positionBytes = 12 + (version >= 5 ? 8 : 0) + (version >= 9 ? 4 : 0) + (flexible ? 4 : 0);
     replicaEpoch = -1;
     pipelining = false;
     framesPosition = -1;
@@ -244,7 +248,7 @@ final class FetchRequest implements FetchParams {
       return;
     }
     partitionCount++;
-    in.skip(16 + (version >= 5 ? 8 : 0) + (version >= 9 ? 4 : 0) + (version >= 12 ? 4 : 0));
+    in.skip(4 + positionBytes);
     if (flexible) {
       in.skipTaggedFields();
     }
@@ -266,11 +270,14 @@ final class FetchRequest implements FetchParams {
   }
 
   private void readPartition(WireReader in) {
-    data.currentLeaderEpoch = version >= 9 ? in.int32() : -1;
-    data.fetchOffset = in.int64();
-    data.lastFetchedEpoch = version >= 12 ? in.int32() : -1;
-    data.logStartOffset = version >= 5 ? in.int64() : -1;
-    data.maxBytes = in.int32();
+    ByteBuffer bytes = in.bytes();
+    int at = in.take(positionBytes);
+    int offsetAt = version >= 9 ? at + 4 : at;
+    data.currentLeaderEpoch = version >= 9 ? bytes.getInt(at) : -1;
+    data.fetchOffset = bytes.getLong(offsetAt);
+    data.lastFetchedEpoch = version >= 12 ? bytes.getInt(offsetAt + 8) : -1;
+    data.logStartOffset = version >= 5 ? bytes.getLong(at + positionBytes - 12) : -1;
+    data.maxBytes = bytes.getInt(at + positionBytes - 4);
     data.continues = false;
     for (int n = flexible ? in.taggedFields() : 0; n > 0; n--) {
       data.continues |= in.unsignedVarint() == Pipelining.TAG;

@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.format.BatchHeader;
+import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.network.request.wire.WireReader;
@@ -31,6 +32,9 @@ final class ProduceParser {
 
   private static final int BYTES_PER_ENTRY = BatchHeader.SIZE / 2;
 
+  private static final int ENTRY_HEAP_BYTES = 100;
+
+  private final long maxHeapBytes = HeapShares.requestBytes();
   private final ConnectionProduces produces;
   private final ClusterTopics topics;
   private final Authorization authorization;
@@ -43,6 +47,7 @@ final class ProduceParser {
   private boolean mayUseTransaction;
   private int bytesLeft;
   private int entriesLeft;
+  private long heapBytes;
   private int topicsLeft;
 
   // Of the current topic.
@@ -73,6 +78,7 @@ final class ProduceParser {
     topicsLeft = in.arrayLength(flexible, 5);
     bytesLeft = in.remaining();
     entriesLeft = MAX_EMPTY_ENTRIES + bytesLeft / BYTES_PER_ENTRY;
+    heapBytes = 0;
     PendingProduce request = produces.pool().take();
     request.begin(produces, header.correlationId(), version, acks, timeoutMs);
     return request;
@@ -97,6 +103,11 @@ final class ProduceParser {
         throw new MalformedRequestException(
             "PRODUCE is refused: it names over %d topics and partitions without records"
                 .formatted(MAX_EMPTY_ENTRIES));
+      }
+      heapBytes += ENTRY_HEAP_BYTES;
+      if (heapBytes > maxHeapBytes) {
+        throw new MalformedRequestException(
+            "PRODUCE is refused: decoding it takes over %d bytes of heap".formatted(maxHeapBytes));
       }
       if (partitionsLeft > 0) {
         readPartition(request, in, body);
@@ -128,6 +139,7 @@ final class ProduceParser {
       topic = produces.recentTopics().byName(topics.hosted(), in.bytes(), at, length);
       byte @Nullable [] unknownName = null;
       if (topic == null) {
+        heapBytes += length;
         unknownName = new byte[length];
         in.bytes().get(at, unknownName);
       }
