@@ -4,10 +4,13 @@ import static io.millrace.simulation.link.LinkedClusters.MS;
 import static io.millrace.simulation.link.LinkedClusters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.WireConnection;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,15 +81,20 @@ class FrameReplicationTest {
   @Test
   void theConnectionForOrdinaryFetchesDoesNotBecomeIdle() {
     start(Map.of("connections.max.idle.ms", "65000"));
-    var counters = site.leader(PARTITION).assembly().requestPath().counters();
     clusters.world.runFor(10 * SECOND);
-    long opened = counters.connectionsOpened();
+    List<WireConnection> open = new ArrayList<>();
+    for (var context : site.leader(PARTITION).assembly().requestPath().contexts()) {
+      context.loop().execute(() -> context.connections().scan(open::add, () -> {}));
+    }
 
     clusters.world.runFor(100 * SECOND);
 
-    assertThat(counters.connectionsOpened() - opened)
-        .as("new connections, of which each follower would need one")
-        .isLessThan(followers().size());
+    assertThat(open)
+        .filteredOn(it -> it.listener().role() == ListenerRole.BROKER)
+        .filteredOn(it -> it.software().softwareName().equals("millrace"))
+        .as("each follower's two connections")
+        .hasSize(2 * followers().size())
+        .noneMatch(WireConnection::isClosed);
   }
 
   private void produce() {
