@@ -74,6 +74,7 @@ public final class Trial implements AutoCloseable {
   public Trial start(Nodes nodes) throws IOException {
     form(nodes).begin();
     admin().awaitNodes(cluster().size());
+    onClose(cluster()::requireSound);
     return this;
   }
 
@@ -83,7 +84,6 @@ public final class Trial implements AutoCloseable {
     BrokerCluster formed = nodes.form(this);
     onClose(formed::deleteData);
     own(formed);
-    onClose(formed::requireSound);
     ownsNodes = true;
     use(formed);
     return formed;
