@@ -177,7 +177,7 @@ record TopicRestore(
   private static Review refusals(Survey.Found found, String target, MetadataImage image) {
     if (found.topicId().equals(Uuid.ZERO_UUID.toString())) {
       return Review.refused(
-          "An earlier release saved these records without indexes. Read them with millrace log dump.");
+          "A release before 0.4 saved these records without indexes. Read them with millrace log dump.");
     }
     if (image.topics().getTopic(target) != null) {
       return Review.refused(
