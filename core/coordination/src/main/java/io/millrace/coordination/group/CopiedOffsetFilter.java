@@ -2,6 +2,7 @@ package io.millrace.coordination.group;
 
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.MirrorStarts;
 import io.millrace.metadata.link.OppositeTopics;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Keeps a group from starting at another region's progress. A two-way link copies the offsets of
 /// groups that run only at its source. If one then starts here and reads the topics of both
-/// regions, it may be a second instance that needs all records, so it gets offset 0 for each copy.
+/// regions, it may be a second instance that needs all records, so it gets the log start instead.
 ///
 /// A former primary is exempt, since its copies include the positions of its own consumers.
 record CopiedOffsetFilter(CopiedOffsets copies, Supplier<MetadataImage> images)
@@ -40,7 +41,11 @@ record CopiedOffsetFilter(CopiedOffsets copies, Supplier<MetadataImage> images)
               && byLink.computeIfAbsent(
                   linked.link(),
                   link -> readsAny(shard, response, OppositeTopics.names(image, link)))) {
-            partition.setCommittedOffset(0).setCommittedLeaderEpoch(-1).setMetadata("");
+            long start = MirrorStarts.get(image, linked.link(), linked.topicId(), id.partition());
+            partition
+                .setCommittedOffset(Math.min(start, partition.committedOffset()))
+                .setCommittedLeaderEpoch(-1)
+                .setMetadata("");
           }
         }
       }

@@ -11,6 +11,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LongValues;
+import io.millrace.metadata.link.MirrorStarts;
 import io.millrace.metadata.link.OppositeTopics;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,6 +224,7 @@ public record Ledger(MetadataImage image, Link link) {
             Gaps.STARTED,
             HELD_OFFSETS,
             VIEWS,
+            MirrorStarts.TABLE,
             OppositeTopics.TABLE,
             SourceFacts.TABLE,
             RemoteCommit.TABLE)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Ledger;
@@ -14,6 +15,7 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.link.MirrorStarts;
 import io.millrace.metadata.link.OppositeTopics;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -108,7 +111,9 @@ public record TwoWayLink(LinkHost host, Link link) {
     CompletableFuture<?> cleared =
         opposite.isEmpty()
             ? CompletableFuture.allOf(
-                views().replaceAll(Map.of()), new HeldOffsets(host, link).clear())
+                views().replaceAll(Map.of()),
+                starts().replaceAll(Map.of()),
+                new HeldOffsets(host, link).clear())
             : completedFuture(null);
     return cleared.thenCompose(_ ->
         host.update(link, List.of(OppositeTopics.replace(host.image(), link.name(), opposite))));
@@ -143,7 +148,7 @@ public record TwoWayLink(LinkHost host, Link link) {
     return startedHere != host.ledger(link).startedAsSource();
   }
 
-  /// Also records the views.
+  /// Also records the views, and the offsets at which a new one starts.
   public CompletableFuture<Groups> classify(Set<String> atSource, GroupSurvey survey) {
     return isEnabled()
         ? new GroupOwners(host, link)
@@ -185,7 +190,30 @@ public record TwoWayLink(LinkHost host, Link link) {
         groups.canSkip.add(id);
       }
     }
-    return views().replaceAll(views).thenApply(_ -> groups);
+    return views().replaceAll(views).thenCompose(_ -> storeStarts()).thenApply(_ -> groups);
+  }
+
+  /// Offset 0 may be out of range, which would let a new view reset to the end.
+  private CompletableFuture<?> storeStarts() {
+    if (!link.prefix().isEmpty() || link.isFormerPrimary(host.image())) {
+      return completedFuture(null);
+    }
+    return host.brokers()
+        .partitions(link)
+        .thenCompose(logs -> {
+          Map<String, String> rows = new TreeMap<>();
+          for (TopicIdPartition id : link.partitions(host.image())) {
+            long start =
+                logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
+                        && log.startOffset() instanceof Long reported
+                    ? reported
+                    : MirrorStarts.get(host.image(), link.name(), id.topicId(), id.partition());
+            if (start > 0) {
+              rows.put(MirrorStarts.key(id.topicId(), id.partition()), Long.toString(start));
+            }
+          }
+          return starts().replaceAll(rows);
+        });
   }
 
   public boolean isView(String group) {
@@ -214,6 +242,10 @@ public record TwoWayLink(LinkHost host, Link link) {
         .filter(it -> topics.getOrDefault(it.group(), List.of()).contains(it.partition().topic()))
         .map(it -> it.resetTo(-1))
         .toList();
+  }
+
+  private LedgerRows starts() {
+    return new LedgerRows(host, link, MirrorStarts.TABLE);
   }
 
   private LedgerRows views() {

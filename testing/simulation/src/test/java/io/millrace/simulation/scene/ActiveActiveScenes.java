@@ -114,8 +114,11 @@ public final class ActiveActiveScenes {
     assertThat(it.startOffset(us, "search", eu)).as("a standby's consumer").isEqualTo(3);
     assertThat(it.startOffset(us, "search", eu, us)).as("a view").isZero();
 
-    it.admin(eu).commit("search", orders(us), 3);
     it.admin(eu).deleteRecords(orders(eu), 1);
+    it.runSeconds(6);
+    assertThat(it.startOffset(us, "search", eu, us)).as("0 is out of range").isOne();
+
+    it.admin(eu).commit("search", orders(us), 3);
     it.runSeconds(6);
     assertThat(it.committed(us, "search", eu)).isEqualTo(-1);
     assertThat(it.links(us).getFirst().problems()).isEmpty();
