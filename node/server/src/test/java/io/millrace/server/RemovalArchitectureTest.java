@@ -16,6 +16,7 @@ class RemovalArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.millrace");
 
   /// The metadata log belongs to Raft. `DirectoryMove` and `Staging` change copies that are not
