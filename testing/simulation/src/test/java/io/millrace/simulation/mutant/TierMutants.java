@@ -109,7 +109,7 @@ final class TierMutants {
             step 0 at 4.612 east restore-cluster node=1 other=2 for=5.229 detail=154056
             """,
             25,
-            "KafkaStorageException",
+            "Progress: the final read fails: org.apache.kafka.common.errors.KafkaStorageException",
             in("tiering.catalog.CatalogRecovery", "begin").doesNotStore("damagedEpoch")),
         of(
             "counts twice what is both local and remote",
