@@ -90,7 +90,7 @@ final class Removals {
             .filter(it -> it.configures(topic) && it.isAt(cluster) && it.acceptedNanos > sinceNanos)
             .toList();
     // The trash treats the most generous recent setting as routine, also if it is set again.
-    return later.stream().anyMatch(it -> it.has("set", key + "=" + value))
+    return later.stream().anyMatch(it -> setsAgain(it, key, value))
         ? Write.NEVER
         : later.stream()
             .filter(it -> it.isAccepted() && it.sentNanos > sinceNanos)
@@ -98,5 +98,13 @@ final class Removals {
             .mapToLong(operator::doneNanos)
             .min()
             .orElse(Write.NEVER);
+  }
+
+  /// The policies `compact` and `compact,delete` enable the same compaction.
+  private static boolean setsAgain(Attempt command, String key, String value) {
+    return command.settingKey().equals(key)
+        && (key.equals("cleanup.policy")
+            ? command.settingValue().contains("compact")
+            : command.settingValue().equals(value));
   }
 }

@@ -146,6 +146,16 @@ final class ExcuseMutants {
             "client idempotent events\n",
             DROPS_LATEST_VALUE),
         of(
+            "a changed policy, compaction drops the latest value",
+            "KeptOrReported",
+            "seconds=8",
+            COMPACTED,
+            """
+            client idempotent events
+            step 0 at 0.1 east incremental-alter-configs topic=events set=cleanup.policy=compact
+            """,
+            DROPS_LATEST_VALUE),
+        of(
             "restored metadata, an unlisted log is deleted",
             "KeptOrReported",
             "seconds=12 faults=restore-metadata,kill",
