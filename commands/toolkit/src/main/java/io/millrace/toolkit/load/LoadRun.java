@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +89,7 @@ public final class LoadRun implements AutoCloseable {
   /// @param settings of the topic
   /// @return the replication factor
   public int createTopic(@Nullable Integer replicas, Map<String, String> settings) {
-    String servers = String.valueOf(config.get("bootstrap.servers"));
-    int brokers = Failures.await(servers, admin.describeCluster().nodes()).size();
+    int brokers = countBrokers();
     int factor = replicas == null ? Math.clamp(brokers, 1, DEFAULT_REPLICAS) : replicas;
     if (factor > brokers) {
       throw CommandFailure.failed(
@@ -109,6 +109,23 @@ public final class LoadRun implements AutoCloseable {
     progress = "creating topic " + topic.name();
     topic.create(shape.partitions(), factor, settings);
     return factor;
+  }
+
+  /// Includes stopped brokers, unless only one runs. The spread over racks puts replicas on them,
+  /// so a topic with only two replicas would have too few in sync.
+  private int countBrokers() {
+    String servers = String.valueOf(config.get("bootstrap.servers"));
+    int running = Failures.await(servers, admin.describeCluster().nodes()).size();
+    if (running < 2) {
+      return running;
+    }
+    try {
+      var options = new DescribeClusterOptions().includeFencedBrokers(true);
+      return Failures.await(servers, admin.describeCluster(options).nodes()).size();
+    } catch (CommandFailure _) {
+      // Kafka 3.9 cannot list fenced brokers.
+      return running;
+    }
   }
 
   /// Returns when all clients are connected, all groups have formed, and all leaders serve fetches.
