@@ -209,6 +209,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     } finally {
       // Closing commits nothing more, and an unresponsive broker must not delay it.
       commits.onPartitionsLost(consumer.assignment());
+      // An expired deadline has interrupted this thread, which closing would log as an error.
+      var _ = Thread.interrupted();
       long leftMs = deadline.remaining().map(Duration::toMillis).orElse(CLOSE_TIMEOUT_MS);
       consumer.close(
           CloseOptions.timeout(Duration.ofMillis(Math.clamp(leftMs, 0, CLOSE_TIMEOUT_MS))));

@@ -3,6 +3,7 @@ package io.millrace.cli.records;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.records.OffsetRange.Mark;
 import io.millrace.cli.records.text.RecordPrinter;
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
 import java.io.IOException;
@@ -60,12 +61,25 @@ final class ConsumeRun {
             .flatMap(topic -> consumer.partitionsFor(topic).stream())
             .map(info -> new TopicPartition(info.topic(), info.partition()))
             .toList();
+    reportMissing(topics, partitions);
     if (extent.fromBeginning) {
       listener.commitBeginnings(partitions);
     }
     listener.noteDeleted(partitions);
     deadline.extend(joinAllowance);
     consumer.subscribe(topics, listener);
+  }
+
+  /// A group also reads topics that are created later. Without any, it would never reach an end.
+  private void reportMissing(List<String> topics, List<TopicPartition> partitions) {
+    List<String> missing = new ArrayList<>(topics);
+    partitions.forEach(it -> missing.remove(it.topic()));
+    missing.replaceAll(topic -> "topic " + topic + " does not exist");
+    if (extent.exitAtEnd && partitions.isEmpty()) {
+      throw CommandFailure.failed(
+          String.join("; ", missing), "list the topics: millrace topic list");
+    }
+    missing.forEach(it -> console.note(it + " yet"));
   }
 
   /// Reads the topics alone, without a group.

@@ -48,6 +48,23 @@ class ConsumeTopicsTest {
   }
 
   @Test
+  void aGroupNamesAMissingTopic() throws Exception {
+    try (var node = new ManagedNode(directory)) {
+      node.createTopic("orders", 1);
+      node.produce("orders", 0, 1, Duration.ZERO);
+      String consume = CONSUME + "-g readers --from-beginning -e ";
+
+      var alone = node.run(consume + "refnuds");
+      assertThat(alone.status()).isEqualTo(ExitCode.FAILED);
+      assertThat(alone.err()).contains("topic refnuds does not exist");
+
+      var withAnother = node.run(consume + "orders refnuds");
+      assertThat(withAnother.out().lines()).containsExactly("orders");
+      assertThat(withAnother.err()).contains("topic refnuds does not exist yet");
+    }
+  }
+
+  @Test
   void aDeletedMatchDoesNotFailTheCommand() throws Exception {
     try (var node = new ManagedNode(directory)) {
       node.createTopic("eu.orders", 1);
