@@ -87,7 +87,7 @@ final class BackgroundFlush {
     roundRequested = true;
   }
 
-  /// The time until the next slot. Avoiding a sync of the volume must not lengthen the round.
+  /// The time until the next slot. Slots begin at a fixed rate, unless one takes longer than that.
   long delayMs() {
     return Math.max(0, slotMs - lastSlotMs);
   }
@@ -95,10 +95,10 @@ final class BackgroundFlush {
   /// Runs the next slot. On a worker.
   void runSlot(Runnable done) {
     long startNanos = world.clock().nanos();
-    boolean timed = avoidsVolumeSync && !roundRequested;
+    boolean mayFallBack = avoidsVolumeSync && !roundRequested;
     flushSlot(() -> {
-      lastSlotMs = timed ? TimeUnit.NANOSECONDS.toMillis(world.clock().nanos() - startNanos) : 0;
-      if (lastSlotMs > slotMs / 2) {
+      lastSlotMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanos() - startNanos);
+      if (mayFallBack && lastSlotMs > slotMs / 2) {
         slowUntilRound = round + SLOW_DEVICE_ROUNDS;
         requestRound();
       }

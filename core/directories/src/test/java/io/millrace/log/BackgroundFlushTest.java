@@ -89,6 +89,19 @@ class BackgroundFlushTest {
   }
 
   @Test
+  void slowSyncsDoNotLengthenTheRound() {
+    start();
+    write(all, 25, RECORDS);
+    on.disk().faults().syncNanos(100_000_000);
+    List<Path> synced = on.watchSyncs();
+
+    write(all, 6 * ROUND_SECONDS, RECORDS);
+
+    assertThat(synced.stream().filter(path -> path.toString().endsWith(".log")))
+        .hasSizeGreaterThanOrEqualTo(6 * LOGS - LOGS / ROUND_SECONDS);
+  }
+
+  @Test
   void newLogsShareTheSyncOfTheirDirectory() {
     start();
     write(all, 1, RECORDS);
