@@ -12,6 +12,7 @@ import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.rewrite.BusyStreams;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
 import io.millrace.simulation.scenario.Topology;
@@ -74,6 +75,7 @@ final class ProgramRun {
     CoverageMarks.begin();
     var run = new ProgramRun(seed, source);
     try {
+      BusyStreams.setEnabled(seed % 5 == 4);
       run.run();
       return run.report(null);
     } catch (AssertionError | RuntimeException e) {
@@ -82,6 +84,8 @@ final class ProgramRun {
           run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
       FailureStory.tell(e, nodes, run.timeline);
       return run.report(e);
+    } finally {
+      BusyStreams.setEnabled(false);
     }
   }
 

@@ -117,8 +117,8 @@ public final class SimulatedCluster {
       node.syncNanos(SLOW_SYNC_NANOS);
     }
     if (world.seed() % 7 == 0) {
-      // As on a node with thousands of logs.
-      node.machine().disk().faults().syncsVolumeFrom(3);
+      // As on a node with thousands of logs, or with hundreds, which spreads its syncs if it can.
+      node.machine().disk().faults().syncsVolumeFrom(world.seed() % 2 == 0 ? 3 : 12);
     }
     return node;
   }
