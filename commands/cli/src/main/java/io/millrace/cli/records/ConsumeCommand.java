@@ -84,7 +84,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       description =
           "Instead of TOPIC: all topics whose whole name matches, except those that begin with __."
               + " A topic that appears later is read from its beginning.")
-  @Nullable Pattern pattern;
+  @Nullable String regex;
 
   @Option(
       names = {"-g", "--group"},
@@ -146,6 +146,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
+  private @Nullable Pattern pattern;
   private @Nullable Template template;
   private boolean groupStartsAtEnd;
 
@@ -298,6 +299,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private void requireOptions() {
+    pattern = Selection.compile("--pattern", regex);
     if (topics.isEmpty() == (pattern == null)) {
       throw CommandFailure.usage("give either TOPIC or --pattern", "see millrace consume --help");
     }

@@ -26,11 +26,16 @@ final class Selection {
   /// @throws CommandFailure if the expression is none
   void resolve() {
     keyBytes = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
+    pattern = compile("--grep", grep);
+  }
+
+  /// Null if the option is not given.
+  static @Nullable Pattern compile(String option, @Nullable String regex) {
     try {
-      pattern = grep == null ? null : Pattern.compile(grep);
+      return regex == null ? null : Pattern.compile(regex);
     } catch (PatternSyntaxException e) {
       throw CommandFailure.usage(
-          "--grep " + grep + " is not a valid regular expression: " + e.getDescription(),
+          option + " " + regex + " is not a valid regular expression: " + e.getDescription(),
           "escape special characters with \\");
     }
   }

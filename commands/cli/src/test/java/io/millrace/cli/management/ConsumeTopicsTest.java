@@ -28,6 +28,7 @@ class ConsumeTopicsTest {
             .containsExactlyInAnyOrder("eu.orders", "us.orders");
       }
       assertThat(node.run(CONSUME + "--pattern orders").err()).contains("no topic matches");
+      assertThat(node.run(CONSUME + "--pattern *").err()).contains("not a valid regular");
       assertThat(node.run(CONSUME).status()).isEqualTo(ExitCode.USAGE);
 
       var later =
