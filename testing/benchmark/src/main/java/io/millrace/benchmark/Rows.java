@@ -93,7 +93,7 @@ public final class Rows {
             .titled(
                 "2,000 records/s of 100 B, one a request: from due to its arrival at the consumer"
                     + " (a request is one record, produced and consumed)"),
-        row("million", new Million(), ALONE, SEQUENTIAL)
+        row("million", new Million(), ALONE, SEQUENTIAL, FLOOR)
             .on(Nodes.THREE)
             .titled(
                 "three nodes, 6 partitions x 3 replicas, acks=all: 1,000,000 records/s in batches of 1,000, from the due time to a consumer; 100 B unless stated"));

@@ -31,7 +31,7 @@ public final class FloorBroker {
     return List.of(
         Launcher.java(),
         "-Xmx512m",
-        "-Xmn32m",
+        "-Xmn256m",
         "-XX:+UseSerialGC",
         "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow",
