@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// With default timers, leadership leaves an impaired broker and returns, without further changes.
 @Tag("slow")
@@ -82,9 +84,11 @@ class ImpairmentTest {
     assertThat(leaderChangesUntilReturn()).isEqualTo(2);
   }
 
-  @Test
-  void nothingMovesIfAllDisksAreSlow() {
-    start(1);
+  /// The disks recover together, and their brokers notice it at different times.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void nothingMovesIfAllDisksAreSlow(int seed) {
+    start(seed);
     cluster.nodes().forEach(ImpairmentTest::slowDown);
     run(20);
     cluster.nodes().forEach(node -> faults(node).calm());

@@ -42,15 +42,20 @@ public final class ClusterConditions {
       return directory.slow();
     }
     long factor = directory.slow() ? STILL_SLOW_FACTOR : SLOW_FACTOR;
+    // A sustained latency outlasts its cause, so it can keep a directory slow but not make it slow.
+    long ownMs =
+        directory.slow()
+            ? directory.sustainedMs()
+            : Math.min(directory.sustainedMs(), directory.recentMs());
     long faster =
         peers.stream()
             .filter(peer ->
                 of(peer).stream()
                     .allMatch(it ->
                         factor * Math.max(it.sustainedMs(), directory.slow() ? 0 : it.recentMs())
-                            <= directory.sustainedMs()))
+                            <= ownMs))
             .count();
-    return 2 * faster > peers.size();
+    return ownMs > 0 && 2 * faster > peers.size();
   }
 
   public synchronized boolean isImpaired(int broker, Uuid directory) {
