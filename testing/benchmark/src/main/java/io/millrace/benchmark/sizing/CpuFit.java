@@ -11,8 +11,10 @@ import java.util.stream.Stream;
 final class CpuFit {
   private static final int SWEEPS = 20_000;
 
-  /// Sending keeps its cost from the row `fetch`: in these loads it is smaller than the noise.
-  private static final Set<CpuTerm> FITTED = EnumSet.complementOf(EnumSet.of(CpuTerm.GB_SENT));
+  /// Sending and encrypting keep their costs from the rows `fetch` and `secure-fetch`: in these
+  /// loads they are smaller than the noise.
+  private static final Set<CpuTerm> FITTED =
+      EnumSet.complementOf(EnumSet.of(CpuTerm.GB_SENT, CpuTerm.GB_OF_TLS));
 
   private final double[] costs =
       Stream.of(CpuTerm.values()).mapToDouble(CpuTerm::cpuSeconds).toArray();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class SizingReportTest {
   private static final double[] COSTS = {
-    30e-6, 5e-6, 2e-6, 1.1, CpuTerm.GB_SENT.cpuSeconds(), 20e-6, 1.5
+    30e-6, 5e-6, 2e-6, 1.1, CpuTerm.GB_SENT.cpuSeconds(), 20e-6, CpuTerm.GB_OF_TLS.cpuSeconds()
   };
 
   @Test
@@ -29,7 +29,6 @@ class SizingReportTest {
             "cost.read.us=2.00",
             "cost.write.s.per.gb=1.10",
             "cost.tls.request.us=20.00",
-            "cost.tls.s.per.gb=1.50",
             "error.size-check-production=-50%")
         .containsPattern("size-check-production.* -50 %");
   }
@@ -39,10 +38,10 @@ class SizingReportTest {
     String text =
         report(
             Stream.of(SizingLoad.values())
-                .map(load -> row(load, load == SizingLoad.FIT_FOLLOWER_TLS ? 0.2 : 1)));
+                .map(load -> row(load, load.tls ? 0.2 : 1)));
 
     assertThat(text.substring(text.indexOf("A new fit")))
-        .contains("cost.tls.s.per.gb=0.00")
+        .contains("cost.tls.request.us=0.00")
         .doesNotContainPattern("cost.*=-");
   }
 
