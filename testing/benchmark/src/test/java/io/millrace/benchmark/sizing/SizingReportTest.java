@@ -35,10 +35,7 @@ class SizingReportTest {
 
   @Test
   void noCostIsNegative() {
-    String text =
-        report(
-            Stream.of(SizingLoad.values())
-                .map(load -> row(load, load.tls ? 0.2 : 1)));
+    String text = report(Stream.of(SizingLoad.values()).map(load -> row(load, load.tls ? 0.2 : 1)));
 
     assertThat(text.substring(text.indexOf("A new fit")))
         .contains("cost.tls.request.us=0.00")
