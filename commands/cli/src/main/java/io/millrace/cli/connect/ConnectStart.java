@@ -14,8 +14,8 @@ import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Poll;
+import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.DeadlineAdmin;
-import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,12 +129,7 @@ final class ConnectStart extends WorkerCommand {
 
   private static int registeredBrokers(Map<String, Object> config) {
     try (Admin admin = DeadlineAdmin.create(config)) {
-      return Failures.await(
-              "cluster",
-              admin
-                  .describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                  .nodes())
-          .size();
+      return Brokers.registered("cluster", admin).size();
     }
   }
 }

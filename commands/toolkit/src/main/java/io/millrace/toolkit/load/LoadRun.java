@@ -4,6 +4,7 @@ import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.text.Counts;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.load.client.Fleet;
 import io.millrace.toolkit.load.client.LoadShape;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.jspecify.annotations.Nullable;
 
@@ -114,18 +114,9 @@ public final class LoadRun implements AutoCloseable {
   /// Includes stopped brokers, unless only one runs. The spread over racks puts replicas on them,
   /// so a topic with only two replicas would have too few in sync.
   private int countBrokers() {
-    String servers = String.valueOf(config.get("bootstrap.servers"));
-    int running = Failures.await(servers, admin.describeCluster().nodes()).size();
-    if (running < 2) {
-      return running;
-    }
-    try {
-      var options = new DescribeClusterOptions().includeFencedBrokers(true);
-      return Failures.await(servers, admin.describeCluster(options).nodes()).size();
-    } catch (CommandFailure _) {
-      // Kafka 3.9 cannot list fenced brokers.
-      return running;
-    }
+    var brokers = Brokers.registered(String.valueOf(config.get("bootstrap.servers")), admin);
+    int running = (int) brokers.stream().filter(broker -> !broker.isFenced()).count();
+    return running < 2 ? running : brokers.size();
   }
 
   /// Returns when all clients are connected, all groups have formed, and all leaders serve fetches.

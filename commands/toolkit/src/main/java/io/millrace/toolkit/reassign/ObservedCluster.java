@@ -8,6 +8,7 @@ import io.millrace.metadata.balance.Layout.Role;
 import io.millrace.metadata.balance.TrafficMeter;
 import io.millrace.metadata.balance.Volume;
 import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -31,7 +31,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// The brokers and partitions of a cluster as its admin APIs show them at one moment.
 ///
@@ -99,18 +98,7 @@ public record ObservedCluster(
 
   private static SortedMap<Integer, Node> brokers(Admin admin) {
     SortedMap<Integer, Node> brokers = new TreeMap<>();
-    var options = new DescribeClusterOptions().includeFencedBrokers(true);
-    Collection<Node> nodes;
-    try {
-      nodes = Failures.await("brokers", admin.describeCluster(options).nodes());
-    } catch (CommandFailure e) {
-      if (!(e.getCause() instanceof UnsupportedVersionException)) {
-        throw e;
-      }
-      // Kafka 3.9 cannot list fenced brokers.
-      nodes = Failures.await("brokers", admin.describeCluster().nodes());
-    }
-    for (Node node : nodes) {
+    for (Node node : Brokers.registered("brokers", admin)) {
       brokers.put(node.id(), node);
     }
     return brokers;
