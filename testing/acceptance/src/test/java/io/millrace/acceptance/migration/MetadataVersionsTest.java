@@ -57,29 +57,27 @@ class MetadataVersionsTest {
       node.stop();
       DumpLog.readsEverythingIn(node.logDirs());
       List<Path> snapshots = DumpLog.files(metadata, ".checkpoint");
-      assertThat(shell(snapshots.getLast(), "cat", "/image/cluster/brokers/1"))
-          .contains("incarnationId");
-      assertThat(shell(snapshots.getLast(), "ls", "/image/topics/byName")).contains("first");
-      assertThat(shell(DumpLog.files(metadata, ".log").getLast(), "ls", "/image"))
-          .contains("topics");
+      assertShellPrints("incarnationId", snapshots.getLast(), "cat", "/image/cluster/brokers/1");
+      assertShellPrints("first", snapshots.getLast(), "ls", "/image/topics/byName");
+      assertShellPrints("topics", DumpLog.files(metadata, ".log").getLast(), "ls", "/image");
     }
   }
 
-  /// Asks Kafka's metadata shell. Seen now and then: it reads the whole file before its own
-  /// publisher is installed, and then waits for ever for something to publish; or it prints
-  /// nothing. So it is a process with a deadline, and asked again about the same file.
-  private static String shell(Path file, String... command) {
+  /// Runs Kafka's metadata shell, which has two races. It can run the command after the file is
+  /// loaded but before the image is published, and then prints the result for an empty image. It
+  /// can also wait forever for the image. So it has a deadline, and is retried. The file does not
+  /// change: if it lacks the expected content, every attempt fails.
+  private static void assertShellPrints(String expected, Path file, String... command) {
     String[] arguments =
         Stream.concat(Stream.of("--snapshot", file.toString()), Stream.of(command))
             .toArray(String[]::new);
     AssertionError last = null;
-    for (int attempt = 0; attempt < 5; attempt++) {
+    for (int attempt = 0; attempt < 10; attempt++) {
       try (Program.Running shell =
           Program.ofJava(Suite.classPath(), "org.apache.kafka.shell.MetadataShell", arguments)
               .start()) {
-        String output = shell.awaitEnd(Duration.ofSeconds(30)).expectSuccess().out();
-        assertThat(output).isNotBlank();
-        return output;
+        assertThat(shell.awaitEnd(Duration.ofSeconds(30)).expectSuccess().out()).contains(expected);
+        return;
       } catch (AssertionError e) {
         last = e;
       }
