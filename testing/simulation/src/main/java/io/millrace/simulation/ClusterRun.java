@@ -176,6 +176,7 @@ final class ClusterRun {
     this.synced = new SyncedSurvives(injector::hasFlippedBit);
     this.redundancy = new OneFailureIsSurvivable(injector::couldKeepUp, !scenario.spansRegions());
     var model = new Model(Presets.of(world.seed(), scenario), world::nanos);
+    model.faults.addReplicaRestores(Topology.ORIGIN, cluster.faultLog());
     var soon = new AnsweredSoon(world::nanos, probe::committedSinceNanos, this::isQuick);
     var rules =
         new ReadRules(

@@ -36,9 +36,26 @@ public final class FaultHistory {
           FaultKind.EMPTY_VOTERS);
 
   private final Map<String, FaultLog> logs = new TreeMap<>();
+  private final Map<String, FaultLog> replicaRestores = new TreeMap<>();
 
   public void add(String cluster, FaultLog log) {
     logs.put(cluster, log);
+    addReplicaRestores(cluster, log);
+  }
+
+  /// For a model in which no other fault excuses anything.
+  public void addReplicaRestores(String cluster, FaultLog log) {
+    replicaRestores.put(cluster, log);
+  }
+
+  /// Whether a replica may have returned to a backup from before the accepted command.
+  boolean restoresReplicaDuring(String cluster, Attempt command) {
+    return replicaRestores.get(cluster) instanceof FaultLog log
+        && log.injections().stream()
+            .filter(it ->
+                it.kind() == FaultKind.RESTORE_NODE || it.kind() == FaultKind.RESTORE_DIRECTORY)
+            .anyMatch(it ->
+                it.fromNanos() < command.acceptedNanos && it.untilNanos() > command.sentNanos);
   }
 
   Stream<Injection> all() {

@@ -76,6 +76,22 @@ final class ExcuseMutants {
             """,
             TRIMS_EVERYTHING),
         of(
+            "restored nodes, a kill undoes a trim between them",
+            "ReadsAgree",
+            "nodes=3 seconds=20 faults=restore-node,kill",
+            "",
+            """
+            client idempotent events
+            step 0 at 0 east restore-node node=1 other=2 for=0.1 detail=0
+            step 1 at 9 east alter-partition-reassignments topic=events partition=1 replicas=1
+            step 2 at 11 east delete-records topic=events partition=1 offset=1
+            step 3 at 11.1 east kill node=1 other=2 for=0.1 detail=0
+            step 4 at 19 east restore-node node=2 other=1 for=0.1 detail=0
+            """,
+            in("replication.partition.LogStart", "durable").takes("min", Long.MAX_VALUE),
+            in("replication.partition.LogStart", "isDurable").returns(true),
+            in("replication.partition.Effects", "storeLogStart").isEmpty()),
+        of(
             "a new side topic, a former primary drops its tail",
             "KeptOrReported",
             "seconds=4 topology=pair",
