@@ -4,6 +4,7 @@ import static io.millrace.metadata.json.PlainJson.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.plot.TimePlot;
+import io.millrace.admin.text.Counts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,11 @@ public final class Publication {
 
   private static final String KAFKA = "kafka";
 
-  /// The conditions that may differ between the rows of one publication.
-  private static final Set<String> PER_ROW = Set.of("warm_up", "runs");
+  /// The conditions that may differ between the rows of one publication, and their text if they do.
+  private static final Map<String, String> PER_ROW =
+      Map.of(
+          "warm_up", "until JIT compilation settles, or a time limit that differs between rows",
+          "runs", "quiet ones, in turns; each workload has their number");
 
   private final Report report;
   private final List<String> columns;
@@ -66,7 +69,7 @@ public final class Publication {
         before.size() == conditions.size()
             && conditions.keySet().stream()
                 .allMatch(it ->
-                    PER_ROW.contains(it) || before.path(it).asText().equals(conditions.get(it)));
+                    PER_ROW.containsKey(it) || before.path(it).asText().equals(conditions.get(it)));
     for (JsonNode row : earlier.path("rows")) {
       if (isComparable
           && all.stream().noneMatch(it -> it.name().equals(row.path("name").asText()))) {
@@ -74,13 +77,10 @@ public final class Publication {
       }
     }
     if (all.size() > report.rows().size()) {
-      conditions.replaceAll((name, now) -> either(before.path(name).asText(), now));
+      conditions.replaceAll((name, now) ->
+          before.path(name).asText().equals(now) ? now : PER_ROW.getOrDefault(name, now));
     }
     new Publication(new Report(conditions, report.brokers(), all)).write(directory);
-  }
-
-  private static String either(String earlier, String now) {
-    return earlier.contains(now) ? earlier : earlier + "; in some rows " + now;
   }
 
   /// Also writes all runs of all rows as JSON.
@@ -115,7 +115,8 @@ public final class Publication {
   }
 
   private void describe(Report.Row row, StringBuilder page) {
-    page.append("- `%s`: %s\n".formatted(row.name(), row.title()));
+    String runs = Counts.of(row.logs().getFirst().quiet().size(), "run");
+    page.append("- `%s`, %s: %s\n".formatted(row.name(), runs, row.title()));
     for (String column : columns) {
       if (log(row, column) instanceof RunLog log
           && log.isResult()

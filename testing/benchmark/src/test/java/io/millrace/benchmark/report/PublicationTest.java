@@ -86,6 +86,18 @@ class PublicationTest {
     assertThat(page).content().contains("`fleet`").doesNotContain("paced-1k");
   }
 
+  @Test
+  void eachRowStatesItsRuns(@TempDir Path directory) throws IOException {
+    for (String row : List.of("paced-1k", "fleet", "fetch")) {
+      Report one = latencies("a", row, 2);
+      Publication.update(directory, new Report(Map.of("runs", row), one.brokers(), one.rows()));
+    }
+    assertThat(directory.resolve("benchmark-results.md"))
+        .content()
+        .contains("- runs: quiet ones, in turns; each workload has their number\n")
+        .contains("- `paced-1k`, 1 run:", "- `fetch`, 1 run:");
+  }
+
   private static Report latencies(String build, String row, double jitPercent) {
     List<RunLog> logs = List.of(new RunLog(0.1), new RunLog(0.1));
     var run = new Measurement(Map.of(Metric.JIT_PERCENT, jitPercent), 0, "");
