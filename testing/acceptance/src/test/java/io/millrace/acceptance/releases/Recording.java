@@ -223,6 +223,13 @@ class Recording {
   }
 
   @Test
+  void mesh() throws IOException {
+    try (var clusters = new MeshedClusters()) {
+      clusters.record(release);
+    }
+  }
+
+  @Test
   void regionalQueue() throws IOException {
     try (Cluster cluster = RegionalQueue.cluster("eu", "us", "ap").asNew().start()) {
       RegionalQueue.write(cluster);

@@ -32,7 +32,7 @@ record Release(Path files) {
   }
 
   static Release latest() {
-    return of("98f1fa0e");
+    return of("bb7fcfab7");
   }
 
   /// All but the latest.
