@@ -31,6 +31,7 @@ import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
 import io.millrace.simulation.generator.Presets;
 import io.millrace.simulation.model.Explanations;
+import io.millrace.simulation.model.FaultHistory;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.program.Program;
@@ -255,6 +256,11 @@ final class ClusterRun {
     @Override
     public boolean mayBeIsolated(String host, long sinceNanos) {
       return stalls.hasStalledSince(host, sinceNanos);
+    }
+
+    @Override
+    public boolean mayLackLease(long nanos) {
+      return FaultHistory.anyAffects(cluster.faultLog(), nanos);
     }
 
     @Override

@@ -47,6 +47,11 @@ public final class EveryRequestAnswered {
       return false;
     }
 
+    /// Whether a fault at any node may have delayed heartbeats or replication at that moment.
+    default boolean mayLackLease(long nanos) {
+      return false;
+    }
+
     /// Whether nothing happens to any node or link, as far as the run knows.
     default boolean isCalm() {
       return false;
@@ -208,7 +213,7 @@ public final class EveryRequestAnswered {
       if (first != null) {
         long waited = waitedNanos(first);
         long allowed = allowedNanos(first);
-        if (allowed != Long.MAX_VALUE && waited >= allowed + SLACK_NANOS) {
+        if (allowed != Long.MAX_VALUE && waited >= allowed + SLACK_NANOS && !mayAwaitLease(first)) {
           judge(first, first.sentNanos, "has not answered for " + waited / NANOS_PER_MS + " ms");
         }
       }
@@ -217,20 +222,35 @@ public final class EveryRequestAnswered {
       mayBeClosed = true;
     }
 
+    /// An `acks=1` write has no timeout, and waits for followers while its leader lacks the lease.
+    private boolean mayAwaitLease(Asked asked) {
+      return asked.request instanceof ProduceRequestData produce
+          && produce.acks() == 1
+          && reach.mayLackLease(asked.sentNanos);
+    }
+
     /// The connection has ended. Where the client has not ended it, its node has, unless anything
     /// happened to the node or the connection since that was there.
-    public void closed() {
+    ///
+    /// @return whether an isolated node has closed it, and no fault
+    public boolean closed() {
       Asked first = open.peek();
-      if (first != null
-          && !mayBeClosed
-          && !reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
+      open.clear();
+      if (first == null || mayBeClosed) {
+        return false;
+      }
+      if (!reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
         judge(first, calledNanos, "has closed the connection instead of answering");
       }
-      open.clear();
+      return isUndisturbed(first, calledNanos);
+    }
+
+    private boolean isUndisturbed(Asked first, long sinceNanos) {
+      return first.interruptions == interruptions.getAsInt() && reach.isSound(host, sinceNanos);
     }
 
     private void judge(Asked first, long soundSinceNanos, String what) {
-      if (first.interruptions == interruptions.getAsInt() && reach.isSound(host, soundSinceNanos)) {
+      if (isUndisturbed(first, soundSinceNanos)) {
         throw new InvariantBroken(
             EveryRequestAnswered.class,
             String.format("%s %s %s: %s %s", host, what, client, first.api, first.request));

@@ -59,6 +59,7 @@ public final class WireClient implements ConnectionHandler {
   private int correlation;
 
   private long waitedNanos;
+  private boolean closedByBroker;
 
   private record Pending(
       RequestHeader header,
@@ -155,6 +156,11 @@ public final class WireClient implements ConnectionHandler {
   /// the other.
   public long waitedNanos() {
     return waitedNanos;
+  }
+
+  /// Whether the last connection ended by a decision of the broker, and not by a fault or timeout.
+  public boolean wasClosedByBroker() {
+    return closedByBroker;
   }
 
   /// A machine without power says nothing, so silence has to end a connection.
@@ -277,7 +283,7 @@ public final class WireClient implements ConnectionHandler {
 
   @Override
   public void onClose(@Nullable Throwable cause) {
-    conversation.closed();
+    closedByBroker = conversation.closed();
     connection = null;
     connecting = false;
     quietUntilNanos = 0;

@@ -60,7 +60,7 @@ public final class Presets {
           List.of(new Program.Client(ClientKind.PLAIN, ORDERS, Variant.PIPELINED));
       case UNSAFE ->
           List.of(
-              new Program.Client(ClientKind.PLAIN, ORDERS, Variant.ACKS_ONE),
+              new Program.Client(ClientKind.PLAIN, ORDERS, Variant.ACKS_ONE_RETRIED),
               new Program.Client(ClientKind.PLAIN, ORDERS, Variant.ACKS_ZERO));
       case QUOTAS -> List.of(new Program.Client(ClientKind.IDEMPOTENT, ORDERS, Variant.LIMITED));
       case CLASSIC_GROUP ->

@@ -133,6 +133,16 @@ public final class ClientHistory {
     return List.of(write.producer.name(), write.cluster);
   }
 
+  /// One more request has carried this write.
+  public void sent(Write write) {
+    write.requests++;
+  }
+
+  /// One of its requests has failed without a fault that explains it.
+  public void failedNeedlessly(Write write) {
+    write.needlessFailures++;
+  }
+
   /// The partitions have acknowledged all records of this write.
   public void stored(Write write) {
     write.storedNanos = nanos.getAsLong();

@@ -139,6 +139,12 @@ public final class FaultHistory {
     return led;
   }
 
+  /// Whether the cluster may not have recovered from all its faults at this time, or has had one
+  /// since.
+  public static boolean anyAffects(FaultLog log, long nanos) {
+    return log.injections().stream().anyMatch(it -> nanos < recoveredNanos(it));
+  }
+
   static long recoveredNanos(Injection injection) {
     return plus(injection.untilNanos(), RECOVERY_NANOS);
   }

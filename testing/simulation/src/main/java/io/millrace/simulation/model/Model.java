@@ -123,6 +123,7 @@ public final class Model {
   /// Checks what must hold in every read. Waiting would only let retention remove the evidence.
   public void checkSafety(ClusterView view) {
     KeptOrReported.checkLogs(new FinalState(this, Map.of(view.name(), view)), view);
+    DuplicatesAreExplained.check(clients, view);
   }
 
   /// Checks the state after the faults and the producers have stopped. It can be repeated while the

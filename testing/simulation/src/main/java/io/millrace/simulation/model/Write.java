@@ -97,6 +97,11 @@ public final class Write {
 
   boolean aborted;
 
+  /// Counted only by pipelined producers.
+  int requests;
+
+  int needlessFailures;
+
   Write(Program.Client producer, String cluster, long beganNanos) {
     this.producer = producer;
     this.cluster = cluster;

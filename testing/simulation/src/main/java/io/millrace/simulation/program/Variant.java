@@ -14,6 +14,8 @@ public enum Variant {
   ACKS_ONE(ClientKind.PLAIN),
   /// The same with `acks=0`.
   ACKS_ZERO(ClientKind.PLAIN),
+  /// `acks=1` with retries, which may store records twice.
+  ACKS_ONE_RETRIED(ClientKind.PLAIN),
   /// Two processes that fence each other, freeze, crash, and abandon their transactional id.
   CRASHING(ClientKind.TRANSACTIONAL, ClientKind.OLD_TRANSACTIONAL),
   /// Three members that share all partitions, and leave, freeze and crash.
@@ -33,6 +35,14 @@ public enum Variant {
 
   /// Whether its acknowledgements survive a crash.
   public boolean isAcknowledged() {
+    return acks() == -1;
+  }
+
+  public short acks() {
+    return (short) (this == ACKS_ZERO ? 0 : this == ACKS_ONE || this == ACKS_ONE_RETRIED ? 1 : -1);
+  }
+
+  public boolean retries() {
     return this != ACKS_ONE && this != ACKS_ZERO;
   }
 

@@ -55,13 +55,18 @@ final class ControlMutants {
                 "nodes=3 seconds=12 workloads=idempotent,unsafe faults=pause",
                 in("replication.lease.LeaderLease", "isHeld").returns(true))
             .caught(1, Set.of("ReplacedLeadersLoseNothing")),
+        Mutant.of(
+                "an isolated leader disconnects producers without idempotence",
+                "nodes=3 seconds=20 workloads=at-least-once,unsafe faults=pause,cut",
+                in("server.api.data.ProduceCursor", "traffic").says("IDEMPOTENT", "PLAIN_WRITES"))
+            .caught(1, Set.of("DuplicatesAreExplained")),
         SceneMutants.of(
             "a leader takes a firewall for stopped followers",
             "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",
             in("replication.lease.FirewallCheck", "explains").returns(false)),
         SceneMutants.of(
             "a cut-off leader keeps its lease",
-            "LeaderLeaseScenes.anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients",
+            "LeaderLeaseScenes.anIsolatedLeaderStopsAcknowledging",
             in("replication.BrokerServices", "holdsLease").returns(true)),
         SceneMutants.of(
             "a short pause causes an unclean election",

@@ -33,9 +33,10 @@ final class PipelinedWriter extends Application {
   }
 
   private void begin(BatchWriter.Identity identity) {
-    int acks =
-        client.variant() == Variant.ACKS_ZERO ? 0 : client.variant() == Variant.ACKS_ONE ? 1 : -1;
-    var begun = new ProducerClient(cluster, topic, identity, (short) acks, this::restart);
+    Variant variant = client.variant();
+    var begun =
+        new ProducerClient(
+            cluster, topic, identity, variant.acks(), variant.retries(), this::restart);
     producer = begun;
     write(begun);
   }
@@ -70,6 +71,12 @@ final class PipelinedWriter extends Application {
           @Override
           public void onSent() {
             placement.onSent();
+            history.sent(write);
+          }
+
+          @Override
+          public void onNeedlessFailure() {
+            history.failedNeedlessly(write);
           }
 
           @Override

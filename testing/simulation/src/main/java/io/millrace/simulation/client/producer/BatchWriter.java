@@ -43,6 +43,9 @@ public final class BatchWriter {
 
     default void onSent() {}
 
+    /// The last request has failed in a way that Kafka's would not have.
+    default void onNeedlessFailure() {}
+
     /// @param topicId zero in protocol versions that name topics
     /// @param baseOffset -1 if the response has none
     default void onStored(Uuid topicId, long baseOffset) {}

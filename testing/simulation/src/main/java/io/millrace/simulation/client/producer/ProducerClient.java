@@ -3,6 +3,7 @@ package io.millrace.simulation.client.producer;
 import io.millrace.simulation.audit.EveryRequestAnswered;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.WireClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Sends batches to all partitions of a topic, with up to five requests in flight per broker. With
-/// `acks=all`, it retries in the order of their sequences, as the Java client does.
+/// Sends batches to all partitions of a topic, with up to five requests in flight per broker. Its
+/// retries keep the order of their sequences, as the Java client's do.
 public final class ProducerClient {
   private static final int MAX_IN_FLIGHT = 5;
   private static final int REQUEST_TIMEOUT_MS = 2_000;
@@ -28,6 +29,7 @@ public final class ProducerClient {
   private final String topic;
   private final BatchWriter.Identity identity;
   private final short acks;
+  private final boolean retries;
   private final Runnable onFailure;
   private final List<PartitionQueue> queues = new ArrayList<>();
   private final Map<Integer, Integer> inFlight = new TreeMap<>();
@@ -42,11 +44,13 @@ public final class ProducerClient {
       String topic,
       BatchWriter.Identity identity,
       short acks,
+      boolean retries,
       Runnable onFailure) {
     this.cluster = cluster;
     this.topic = topic;
     this.identity = identity;
     this.acks = acks;
+    this.retries = retries;
     this.onFailure = onFailure;
     for (int i = 0; i < cluster.partitions(topic); i++) {
       queues.add(new PartitionQueue(new TopicPartition(topic, i), isIdempotent()));
@@ -160,15 +164,17 @@ public final class ProducerClient {
       return;
     }
     inFlight.merge(broker, 1, Integer::sum);
-    cluster
-        .broker(broker)
-        .send(
-            ApiKeys.PRODUCE,
-            request,
-            answer -> {
-              inFlight.merge(broker, -1, Integer::sum);
-              onAnswer(broker, batches, answer instanceof ProduceResponseData data ? data : null);
-            });
+    WireClient connection = cluster.broker(broker);
+    connection.send(
+        ApiKeys.PRODUCE,
+        request,
+        answer -> {
+          inFlight.merge(broker, -1, Integer::sum);
+          if (answer == null && connection.wasClosedByBroker()) {
+            batches.forEach(batch -> batch.receipt().onNeedlessFailure());
+          }
+          onAnswer(broker, batches, answer instanceof ProduceResponseData data ? data : null);
+        });
   }
 
   private PartitionQueue queue(ProducerBatch batch) {
@@ -242,6 +248,9 @@ public final class ProducerClient {
         }
       }
       default -> {
+        if (error == Errors.REQUEST_TIMED_OUT && acks != ALL) {
+          batch.receipt().onNeedlessFailure();
+        }
         if (!(error.exception() instanceof RetriableException)) {
           if (!cluster.expected().allowsRefusal()) {
             throw EveryRequestAnswered.refused(cluster.name(), last);
@@ -262,7 +271,7 @@ public final class ProducerClient {
 
   /// Whether it is to be sent again.
   private boolean failed(ProducerBatch batch, @Nullable Errors error) {
-    if (acks == ALL) {
+    if (retries) {
       queue(batch).again(batch);
       return true;
     }
