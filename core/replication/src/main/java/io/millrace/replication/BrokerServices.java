@@ -227,6 +227,17 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
   }
 
   @Override
+  public boolean isReplaced(TopicPartition partition, int leaderEpoch) {
+    return lease.isReplaced(partition, leaderEpoch);
+  }
+
+  @Override
+  public boolean isShuttingDown() {
+    return cluster.broker(brokerId) instanceof BrokerRegistration self
+        && self.inControlledShutdown();
+  }
+
+  @Override
   public World world() {
     return environment.world();
   }

@@ -19,6 +19,7 @@ import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
+import io.millrace.simulation.scene.SilentPeerScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
@@ -72,7 +73,8 @@ class ClusterScenesTest {
 
   @TestFactory
   Stream<DynamicTest> failureDetection() {
-    return SharedLoader.scenes(LeaderLeaseScenes.class, BusyLoopScenes.class);
+    return SharedLoader.scenes(
+        LeaderLeaseScenes.class, SilentPeerScenes.class, BusyLoopScenes.class);
   }
 
   @TestFactory

@@ -6,14 +6,15 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.runtime.EventLoop;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Asks another broker whether its metadata still lists this one. Time is counted in ticks, so a
-/// pause of this process does not count as the peer's silence.
+/// Asks another broker whether its metadata still lists this one, and if not, for the [Successors].
+/// Time is counted in ticks, so a pause of this process does not count as the peer's silence.
 final class FencingProbe {
 
   enum Result {
@@ -28,13 +29,19 @@ final class FencingProbe {
   private static final int TIMEOUT_MS = 5_000;
   private static final int SILENT_TICKS = 1_500 / LeaderLease.TICK_MS;
 
+  /// The metadata of all topics can be large.
+  private static final int SUCCESSOR_TICKS = 2_000 / LeaderLease.TICK_MS;
+
   private final int brokerId;
+  private final Consumer<Successors> onSuccessors;
   private final @Nullable PeerConnection connection;
   private Result result = Result.PENDING;
   private int ticksSinceResult;
+  private int ticksUntilSuccessors;
   private boolean inFlight;
 
-  FencingProbe(FetcherHost host, EventLoop loop, int peer) {
+  FencingProbe(FetcherHost host, EventLoop loop, int peer, Consumer<Successors> onSuccessors) {
+    this.onSuccessors = onSuccessors;
     this.brokerId = host.brokerId();
     this.connection = host.connectionTo(peer, loop, "fencing-probe-", 1);
   }
@@ -43,12 +50,19 @@ final class FencingProbe {
     return ticksSinceResult > SILENT_TICKS ? Result.SILENT : result;
   }
 
-  void onTick() {
+  /// @param wantsSuccessors true for at most one probe
+  void onTick(boolean wantsSuccessors) {
     ticksSinceResult++;
+    ticksUntilSuccessors--;
     if (connection != null && !inFlight) {
       inFlight = true;
+      var request = new MetadataRequestData();
+      if (wantsSuccessors && ticksUntilSuccessors <= 0) {
+        ticksUntilSuccessors = SUCCESSOR_TICKS;
+        request.setTopics(null);
+      }
       connection.send(
-          PeerRequest.of(new MetadataRequestData()),
+          PeerRequest.of(request),
           TIMEOUT_MS,
           ResponseHandler.parsed(ApiKeys.METADATA, this::onResponse, this::onFailure));
     }
@@ -56,8 +70,11 @@ final class FencingProbe {
 
   private void onResponse(ApiMessage response) {
     inFlight = false;
-    boolean listed = ((MetadataResponseData) response).brokers().find(brokerId) != null;
-    onResult(listed ? Result.LISTED : Result.FENCED);
+    var metadata = (MetadataResponseData) response;
+    onResult(metadata.brokers().find(brokerId) != null ? Result.LISTED : Result.FENCED);
+    if (!metadata.topics().isEmpty()) {
+      onSuccessors.accept(Successors.of(brokerId, metadata));
+    }
   }
 
   private void onFailure(PeerFailure failure) {

@@ -11,6 +11,7 @@ import io.millrace.runtime.PeriodicTask;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
@@ -19,7 +20,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 ///
 /// Without the lease, an `acks=1` write waits for each in-sync follower that [#mayHaveTakenOver].
 /// That stops no writes if only the quorum is down. Meanwhile the broker probes the other brokers,
-/// and their responses decide on its [Isolation].
+/// and their responses decide on its [Isolation], and tell where it [#isReplaced].
 ///
 /// Changes on the control loop. Queries may come from any thread, also under a partition's guard.
 public final class LeaderLease {
@@ -51,6 +52,7 @@ public final class LeaderLease {
   private long lostForMs;
   private boolean closed;
   private volatile Evidence evidence = Evidence.NONE;
+  private volatile Successors successors = Successors.NONE;
 
   /// @param recheckAcks runs when waiting writes may have become acknowledgeable
   public LeaderLease(
@@ -76,6 +78,11 @@ public final class LeaderLease {
     Evidence known = evidence;
     return !known.down().contains(follower)
         && !(known.quorumDown() && lagNanos > QUORUM_DOWN_MS * 1_000_000);
+  }
+
+  /// Whether another broker is known to lead the partition in a later epoch.
+  public boolean isReplaced(TopicPartition partition, int leaderEpoch) {
+    return successors.hasReplaced(partition, leaderEpoch);
   }
 
   /// Any thread.
@@ -120,10 +127,13 @@ public final class LeaderLease {
   }
 
   private void probePeers() {
+    List<Integer> fencing = peersWith(Result.FENCED);
+    boolean fenced = !fencing.isEmpty();
     for (int peer : peers) {
-      probes.computeIfAbsent(peer, _ -> new FencingProbe(host, loop, peer)).onTick();
+      probes
+          .computeIfAbsent(peer, _ -> new FencingProbe(host, loop, peer, this::onSuccessors))
+          .onTick(fenced && peer == fencing.getFirst());
     }
-    boolean fenced = !peersWith(Result.FENCED).isEmpty();
     boolean quorumDown = lostForMs >= QUORUM_DOWN_MS && !peersWith(Result.LISTED).isEmpty();
     // Limited in time, because a host that has rebooted looks the same.
     boolean rejected = lostForMs < QUORUM_DOWN_MS && firewall.explains(peersWith(Result.DOWN));
@@ -135,6 +145,13 @@ public final class LeaderLease {
       recheckAcks.run();
     }
     links.isolation().onTick(isolation(fenced, rejected));
+  }
+
+  private void onSuccessors(Successors next) {
+    if (!next.equals(successors)) {
+      successors = next;
+      recheckAcks.run();
+    }
   }
 
   /// Stale metadata alone is no evidence: the quorum may be down for all brokers. The brokers of
@@ -165,5 +182,6 @@ public final class LeaderLease {
     probes.values().forEach(FencingProbe::close);
     probes.clear();
     evidence = Evidence.NONE;
+    successors = Successors.NONE;
   }
 }

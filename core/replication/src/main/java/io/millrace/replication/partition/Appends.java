@@ -82,6 +82,9 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
   /// Returns null if the batch goes on to the log, which validates it.
   private @Nullable Refusal admit(
       ByteBuffer bytes, int position, int length, short requiredAcks, AppendOrigin origin) {
+    if (origin.isClient() && replica.isReplaced()) {
+      return new Refusal(Errors.NOT_LEADER_OR_FOLLOWER, null);
+    }
     PartitionPolicy policy = replica.policy();
     Refusal refusal = policy.fence(replica.view(), origin);
     if (refusal != null) {

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// Every method may be called from any thread. None waits longer than for a copy to the page cache.
 public final class Partition implements LogOwner, TrafficBook.Source {
 
+  /// The limit of [#maySoonLeadAgain]: longer than Kafka's heartbeat interval.
+  public static final long REELECTION_NANOS = 3_000_000_000L;
+
   private final Guard guard;
   private final Replica replica;
   private final RoleTransitions transitions;
@@ -143,6 +146,11 @@ public final class Partition implements LogOwner, TrafficBook.Source {
   /// it is in sync, and has not led of late, which is what a client may have missed.
   public boolean maySoonLead() {
     return guard.inspect(replica -> replica.roles().maySoonLead());
+  }
+
+  /// Whether this broker has just been fenced, without a successor. Its next heartbeat ends that.
+  public boolean maySoonLeadAgain() {
+    return guard.inspect(replica -> replica.roles().maySoonLeadAgain());
   }
 
   @Override

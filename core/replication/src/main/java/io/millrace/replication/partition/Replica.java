@@ -421,7 +421,15 @@ final class Replica {
       failForbiddenAcks();
       acks.takeReached(
           highWatermark, acks.hasAcksOne() ? acksOneEnd() : -1, effects.completedAcks());
+      if (isReplaced()) {
+        failAcks(Errors.NOT_LEADER_OR_FOLLOWER);
+      }
     }
+  }
+
+  /// Whether this leader has learned of its successor from a peer, ahead of its own metadata.
+  boolean isReplaced() {
+    return host.isReplaced(id.topicPartition(), state.leaderEpoch());
   }
 
   /// Fails the pending acknowledgements if the policy permits none now.

@@ -10,6 +10,7 @@ import io.millrace.replication.state.Reachability;
 import io.millrace.replication.state.RoleChange;
 import java.io.IOException;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// What a [Partition] asks of whoever hosts it. Called outside of the partition's guard, except
@@ -53,6 +54,16 @@ public interface ReplicaHost {
   /// Whether an in-sync follower may lead by now, without the lease. May be called under a guard.
   default boolean mayHaveTakenOver(int follower, long lagNanos) {
     return true;
+  }
+
+  /// Whether a peer has reported a leader in a later epoch. May be called under a guard.
+  default boolean isReplaced(TopicPartition partition, int leaderEpoch) {
+    return false;
+  }
+
+  /// Whether the metadata has this broker in controlled shutdown. May be called under a guard.
+  default boolean isShuttingDown() {
+    return false;
   }
 
   /// A broker's region, or null. May be called under a guard.

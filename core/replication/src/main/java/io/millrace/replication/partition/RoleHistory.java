@@ -81,6 +81,13 @@ final class RoleHistory {
         && !(hasLed && replica.host().nanos() - ledUntilNanos < REMEMBERED_AS_LEADER_NANOS);
   }
 
+  boolean maySoonLeadAgain() {
+    return hasLed
+        && replica.host().nanos() - ledUntilNanos < Partition.REELECTION_NANOS
+        && replica.state().leader() < 0
+        && !replica.host().isShuttingDown();
+  }
+
   /// The last partition epoch in which this leader proposed to remove a lagging follower.
   int laggedInEpoch() {
     return laggedInEpoch;

@@ -1,15 +1,14 @@
 package io.millrace.replication.region;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Moves clients away from a broker that the rest of the cluster has left behind.
 ///
-/// Such a broker cannot learn the new leaders, so no response can name them. It disconnects its
-/// clients instead, which makes them request metadata and coordinators from another broker. It
-/// still serves those that reconnect, because there may be no other broker.
+/// Such a broker cannot name the new leaders. It disconnects the clients whose retries are harmless
+/// instead, which makes them request metadata and coordinators from another broker. It still serves
+/// those that reconnect, because there may be no other broker.
 public final class Isolation {
   private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
 
@@ -18,8 +17,8 @@ public final class Isolation {
 
   private static final int SHORT_INTERVAL_TICKS = 1_000 / TICK_MS;
 
-  /// Longer than a broker session: after this time, the other brokers have new leaders or are down.
-  private static final int LONG_INTERVAL_TICKS = 10_000 / TICK_MS;
+  /// Longer than librdkafka's `reconnect.backoff.max.ms`.
+  private static final int LONG_INTERVAL_TICKS = 16_000 / TICK_MS;
 
   public enum State {
     NONE,
@@ -30,8 +29,14 @@ public final class Isolation {
     FENCED
   }
 
+  @FunctionalInterface
+  public interface Clients {
+    /// @param stillNeeded for the disconnects that are deferred
+    void disconnect(BooleanSupplier stillNeeded, boolean fenced);
+  }
+
   private volatile State state = State.NONE;
-  private volatile Consumer<BooleanSupplier> disconnectClients = _ -> {};
+  private volatile Clients clients = (_, _) -> {};
   private long ticksInState;
 
   /// Any thread.
@@ -43,9 +48,8 @@ public final class Isolation {
     return state != State.NONE;
   }
 
-  /// @param action gets [#isIsolated], for the disconnects that it defers
-  public void disconnectClientsWith(Consumer<BooleanSupplier> action) {
-    disconnectClients = action;
+  public void disconnectClientsWith(Clients action) {
+    clients = action;
   }
 
   public void onTick(State observed) {
@@ -54,15 +58,23 @@ public final class Isolation {
       state = observed;
       ticksInState = 0;
     }
-    boolean backOff = observed == State.SUSPECTED && ticksInState >= LONG_INTERVAL_TICKS;
-    int interval = backOff ? LONG_INTERVAL_TICKS : SHORT_INTERVAL_TICKS;
-    if (observed != State.NONE && ticksInState++ % interval == 0) {
-      disconnectClients.accept(this::isIsolated);
+    if (observed != State.NONE && ticksInState % intervalTicks() == 0) {
+      clients.disconnect(this::isIsolated, observed == State.FENCED);
     }
+    ticksInState++;
+  }
+
+  /// After the first seconds, a broker that may still lead doubles the interval, as clients double
+  /// their reconnect backoff. Otherwise they would stay away long after the others have returned.
+  private long intervalTicks() {
+    return state == State.FENCED || ticksInState < 4 * SHORT_INTERVAL_TICKS
+        ? SHORT_INTERVAL_TICKS
+        : Math.min(Long.highestOneBit(ticksInState), LONG_INTERVAL_TICKS);
   }
 
   private static void log(State next) {
-    String message = "This broker receives no metadata and {}. It disconnects clients periodically";
+    String message =
+        "This broker receives no metadata and {}. It disconnects clients that can retry safely";
     switch (next) {
       case NONE -> LOG.info("This broker has stopped disconnecting clients");
       case SUSPECTED -> LOG.warn(message, "cannot reach the rest of the cluster");

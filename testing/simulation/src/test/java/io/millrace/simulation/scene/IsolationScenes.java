@@ -88,7 +88,7 @@ public final class IsolationScenes {
     scene.followers().forEach(node -> node.machine().pause(60 * SECOND));
     int early = scene.failedFetches(80);
     int late = scene.failedFetches(40);
-    check(early > 0 && early <= 11 && late <= 1, "failed fetches: " + early + ", then " + late);
+    check(early > 0 && early <= 7 && late <= 1, "failed fetches: " + early + ", then " + late);
   }
 
   public static void anOvertakenMarkerIsRejected() {

@@ -46,10 +46,23 @@ public final class LeaderLeaseScenes {
     scene.expect(true, 1, 4_500);
   }
 
-  /// Until its lease ends, it cannot tell the cut from slow followers.
-  public static void anIsolatedLeaderStopsAcknowledgingAndDisconnectsItsClients() {
+  /// Until its lease ends, it cannot tell the cut from slow followers. It can never tell it from a
+  /// pause of the others, so a producer without idempotence waits for the end of the cut.
+  public static void anIsolatedLeaderStopsAcknowledging() {
     var scene = new LeaderLeaseScenes(Map.of());
     scene.others.forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
+    scene.run(8);
+    scene.stage.world.network().heal();
+    scene.run(9);
+    scene.expect(true, 100, 10_000);
+  }
+
+  public static void aLeaderThatLearnsOfItsSuccessorFromAPeerSendsItsProducerThere() {
+    var scene = new LeaderLeaseScenes(5, Map.of());
+    List<SimulatedNode> voters = scene.stage.cluster.nodes().subList(0, 3);
+    scene.others.stream()
+        .filter(voters::contains)
+        .forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
     scene.run(9);
     scene.expect(true, 100, 5_000);
   }
@@ -61,7 +74,7 @@ public final class LeaderLeaseScenes {
     scene.run(8);
     scene.stage.world.network().heal();
     scene.run(9);
-    scene.expect(true, 120, 5_000);
+    scene.expect(true, 120, 10_000);
   }
 
   public static void theLastBrokerAcceptsWritesWhenTheOthersCrash() {

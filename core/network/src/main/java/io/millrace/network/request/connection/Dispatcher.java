@@ -146,6 +146,7 @@ final class Dispatcher {
     short apiId = row.api().id;
     connection.account().usage().onRequest(size, connection.activity().lastNanos());
     connection.responses().onRequest(apiId);
+    connection.isolation().onRequest(row.api());
     SaslSession sasl = connection.sasl();
     if (sasl != null && !sasl.admits(row.api(), connection.activity().lastNanos())) {
       // Larger requests of an unauthenticated client are not worth decoding.

@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// Confined to the connection's loop.
 final class MetadataWait {
 
-  /// A Java client that is refused waits for `retry.backoff.ms`, 100 by default.
-  private static final long TIMEOUT_NANOS = 100_000_000L;
-
   private static final long COOLDOWN_NANOS = 1_000_000_000L;
 
   private final WireConnection connection;
@@ -27,12 +24,12 @@ final class MetadataWait {
   }
 
   /// @return whether the current request may wait
-  boolean tryBegin() {
+  boolean tryBegin(long timeoutNanos) {
     if (context.nanos() - allowedFromNanos < 0) {
       return false;
     }
     if (timeout == null) {
-      timeout = context.loop().schedule(TIMEOUT_NANOS, this::onTimeout);
+      timeout = context.loop().schedule(timeoutNanos, this::onTimeout);
       context.metadataWaits().add(this);
     }
     return true;

@@ -92,8 +92,8 @@ public final class ReadPauses {
   /// Suspends the current request of a [WireHandler] until the next metadata image or a timeout.
   ///
   /// @return false if the request has waited long enough
-  public boolean awaitMetadata() {
-    if (!metadata.tryBegin()) {
+  public boolean awaitMetadata(long timeoutNanos) {
+    if (!metadata.tryBegin(timeoutNanos)) {
       return false;
     }
     hold(Pause.METADATA);

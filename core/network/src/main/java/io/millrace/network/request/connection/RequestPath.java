@@ -157,12 +157,14 @@ public final class RequestPath {
     });
   }
 
-  /// Disconnects the broker's clients, each with a request in flight: after losing an idle
-  /// connection, a client may just reconnect without looking for another broker. Any thread.
+  /// Disconnects the clients that [IsolationDisconnect] permits, each with a request in flight:
+  /// after losing an idle connection, a client may just reconnect without looking for another
+  /// broker. Any thread.
   ///
   /// @param stillNeeded checked when an idle connection receives its next request
-  public void disconnectClients(BooleanSupplier stillNeeded) {
-    forEachConnection(connection -> connection.disconnectClient(stillNeeded));
+  /// @param fenced whether the broker knows that it is fenced
+  public void disconnectClients(BooleanSupplier stillNeeded, boolean fenced) {
+    forEachConnection(connection -> connection.isolation().request(stillNeeded, fenced));
   }
 
   /// Takes effect with each connection's next request. Any thread.

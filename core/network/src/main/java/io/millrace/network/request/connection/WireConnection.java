@@ -17,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -62,14 +61,13 @@ public final class WireConnection implements ClientConnection {
   private final LoopContext context;
   private final ClientAccount account;
   private final ConnectionTurns turns;
+  private final IsolationDisconnect isolation = new IsolationDisconnect(this);
   private final String id;
 
   private @Nullable ClientIdentity identity;
   private @Nullable SaslSession sasl;
   private boolean closed;
   private @Nullable Timer drainTimeout;
-  private boolean replica;
-  private @Nullable BooleanSupplier closeOnReceive;
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
@@ -130,7 +128,7 @@ public final class WireConnection implements ClientConnection {
     context.enter();
     turns.beginReceive(in.readableBytes());
     try {
-      if (closeOnReceive != null && closeOnReceive.getAsBoolean()) {
+      if (isolation.closesOnReceive()) {
         close();
         return 0;
       }
@@ -365,18 +363,8 @@ public final class WireConnection implements ClientConnection {
     attachment = kept;
   }
 
-  /// Exempts a follower's connection from [RequestPath#disconnectClients].
-  public void markReplica() {
-    replica = true;
-  }
-
-  void disconnectClient(BooleanSupplier stillNeeded) {
-    if (listener.role() == ListenerRole.BROKER && !replica) {
-      closeOnReceive = stillNeeded;
-      if (!responses.isEmpty() || !pauses.reasons().isEmpty()) {
-        close();
-      }
-    }
+  public IsolationDisconnect isolation() {
+    return isolation;
   }
 
   public boolean isClosed() {

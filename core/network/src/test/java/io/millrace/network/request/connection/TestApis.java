@@ -78,7 +78,7 @@ final class TestApis {
 
   private void produce(WireConnection connection, WireHeader header, WireReader body) {
     looks++;
-    if (early != 0 && connection.pauses().awaitMetadata()) {
+    if (early != 0 && connection.pauses().awaitMetadata(100_000_000L)) {
       early--;
       return;
     }

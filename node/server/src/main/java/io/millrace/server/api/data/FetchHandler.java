@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.limits.HeapShares;
+import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
@@ -68,11 +69,13 @@ public final class FetchHandler implements WireHandler {
       request.mayFollow =
           authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION);
       header.markFollowerFetch(request.mayFollow);
+      if (request.mayFollow) {
+        connection.isolation().onTraffic(Traffic.EXEMPT);
+      }
       if (request.mayFollow && topics.regionLinks().isActive()) {
         boolean heartbeat =
             request.sessionId() == 0 && !request.hasPartitions() && request.framesPosition < 0;
         topics.regionLinks().onFetch(request.replicaId(), heartbeat);
-        connection.markReplica();
       }
       if (request.framesPosition >= 0) {
         frames(connection, request).onRequest(header, request, in.bytes());

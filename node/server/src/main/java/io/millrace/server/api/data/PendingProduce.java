@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///  reading  --no append waits, or all are acknowledged already-->   ready
 ///  reading  --all partitions have a result-->                       waiting
 ///  waiting  --the countdown reaches zero-->                         ready
-///  waiting  --timeout.ms passes-->                                  ready, with errors
+///  waiting  --acks=all, and timeout.ms passes-->                    ready, with errors
 ///  ready    --encoded without errors-->                             back in the ProducePool
 /// ```
 ///
@@ -208,9 +208,12 @@ final class PendingProduce extends Answer {
       cancelAcks();
     } else {
       waiting = true;
-      long nowNanos = connection.context().nanos();
-      deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
-      owner().await(this, nowNanos);
+      // As in Kafka, acks=1 has no timeout: the retry would store the records again.
+      if (acks == -1) {
+        long nowNanos = connection.context().nanos();
+        deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
+        owner().await(this, nowNanos);
+      }
     }
   }
 
@@ -261,9 +264,9 @@ final class PendingProduce extends Answer {
   private void respond(boolean delayed) {
     WireConnection connection = owner().connection();
     if (takeOutcomes() && owner().topics().regionLinks().isolation().isIsolated()) {
-      // The producer need not wait for the periodic disconnect of an isolated broker.
+      // Otherwise the producer would ask this broker for the new leader.
       connection.responses().ready(this);
-      connection.close();
+      connection.isolation().onFailedWrite();
     } else if (delayed) {
       connection.responses().readyInTurn(this);
     } else {

@@ -1,5 +1,7 @@
 package io.millrace.server.api.data;
 
+import io.millrace.log.format.BatchHeader;
+import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
 import io.millrace.network.request.connection.WireConnection;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.WireReader;
@@ -28,6 +30,9 @@ final class ProduceCursor {
   private static final int MAX_BATCHES = 128;
 
   private static final int MAX_BYTES = 4 << 20;
+
+  /// A Java client that is refused waits for `retry.backoff.ms`, 100 by default.
+  private static final long EARLY_WAIT_NANOS = 100_000_000L;
 
   private enum Stage {
     PARSE,
@@ -122,6 +127,7 @@ final class ProduceCursor {
         continue;
       }
       int length = entry.length();
+      connection.isolation().onTraffic(traffic(request, bytes, body + entry.position(), length));
       AppendResult result =
           appender.append(
               partition,
@@ -130,8 +136,7 @@ final class ProduceCursor {
               length,
               transaction,
               request.resultFor(entry));
-      if (result == null
-          || (next == 0 && isEarly(partition, result) && connection.pauses().awaitMetadata())) {
+      if (result == null || awaitsElection(partition, result)) {
         return;
       }
       if (transaction != null) {
@@ -148,9 +153,30 @@ final class ProduceCursor {
     request.finish();
   }
 
-  /// Whether the former leader seems to have sent the client here before this broker knows that it
-  /// leads. After an error, the client's backoff would take much longer than the metadata.
-  private static boolean isEarly(Partition partition, AppendResult result) {
-    return result.error() == Errors.NOT_LEADER_OR_FOLLOWER && partition.maySoonLead();
+  private static Traffic traffic(PendingProduce request, ByteBuffer bytes, int at, int length) {
+    if (request.acks() == 0) {
+      return Traffic.EXEMPT;
+    }
+    return length >= BatchHeader.SIZE && BatchHeader.producerId(bytes, at) >= 0
+        ? Traffic.IDEMPOTENT
+        : Traffic.PLAIN_WRITES;
+  }
+
+  /// Suspends the request if this broker is about to lead, in two cases:
+  ///
+  /// - The former leader has sent the client here before this broker knows that it leads. After an
+  ///   error, the client's backoff would take much longer than the metadata.
+  /// - This broker was fenced for a moment, and nobody took over. An error would drop the writes
+  ///   with `acks=0` that Kafka, with its longer session, stores.
+  private boolean awaitsElection(Partition partition, AppendResult result) {
+    if (result.error() != Errors.NOT_LEADER_OR_FOLLOWER) {
+      return false;
+    }
+    if (partition.maySoonLeadAgain()) {
+      return connection.pauses().awaitMetadata(Partition.REELECTION_NANOS);
+    }
+    return next == 0
+        && partition.maySoonLead()
+        && connection.pauses().awaitMetadata(EARLY_WAIT_NANOS);
   }
 }

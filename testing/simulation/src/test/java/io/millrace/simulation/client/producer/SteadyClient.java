@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,6 +43,7 @@ public final class SteadyClient {
   private int inFlight;
   private int made;
   private boolean refreshing;
+  private boolean stopped;
   private long lastAckNanos;
   private long longestNanos;
   private long lastOffset = -1;
@@ -64,6 +66,18 @@ public final class SteadyClient {
 
   public void acksOne() {
     acks = 1;
+  }
+
+  public void acksZero() {
+    acks = 0;
+  }
+
+  /// Makes no further records.
+  ///
+  /// @return how many it has made
+  public int stop() {
+    stopped = true;
+    return made;
   }
 
   public void start() {
@@ -102,7 +116,9 @@ public final class SteadyClient {
   }
 
   private void tick() {
-    waiting.add(made++);
+    if (!stopped) {
+      waiting.add(made++);
+    }
     drain();
     loop.schedule(EVERY_NANOS, this::tick);
   }
@@ -114,8 +130,26 @@ public final class SteadyClient {
       return;
     }
     while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
-      send(leader, waiting.remove());
+      if (acks != 0) {
+        send(leader, waiting.remove());
+      } else if (cluster
+          .broker(leader)
+          .sendUnanswered(ApiKeys.PRODUCE, request(waiting.element()))) {
+        waiting.remove();
+      } else {
+        // Any request opens a connection.
+        cluster
+            .broker(leader)
+            .send(ApiKeys.METADATA, Requests.metadata(partition.topic()), _ -> {});
+        return;
+      }
     }
+  }
+
+  private ProduceRequestData request(int number) {
+    return Requests.produce(cluster, partition, record(number))
+        .setAcks(acks)
+        .setTimeoutMs(timeoutMs);
   }
 
   private void send(int leader, int number) {
@@ -124,9 +158,7 @@ public final class SteadyClient {
         .broker(leader)
         .send(
             ApiKeys.PRODUCE,
-            Requests.produce(cluster, partition, record(number))
-                .setAcks(acks)
-                .setTimeoutMs(timeoutMs),
+            request(number),
             answer -> {
               inFlight--;
               onAnswer(leader, number, answer instanceof ProduceResponseData data ? data : null);

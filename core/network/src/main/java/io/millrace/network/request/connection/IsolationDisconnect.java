@@ -1,0 +1,104 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.message.ReadOnlyApis;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a broker that has lost its cluster may close a connection, so that the client
+/// looks for another broker. The broker may still be the leader, so the client's retries must be
+/// harmless. Belongs to the connection's loop.
+public final class IsolationDisconnect {
+
+  /// What a connection has carried. The last one that applies counts.
+  public enum Traffic {
+    /// Only handshakes and queries. The next request could be a write with `acks=0`.
+    UNKNOWN,
+    /// Requests whose repetition has no further effect.
+    IDEMPOTENT,
+    /// Administrative changes, or the locks of a share session.
+    STATEFUL,
+    /// Writes without sequence numbers, which a retry stores again.
+    PLAIN_WRITES,
+    /// Writes with `acks=0`, which nobody retries, or the fetches of a follower.
+    EXEMPT
+  }
+
+  private final WireConnection connection;
+  private Traffic traffic = Traffic.UNKNOWN;
+  private @Nullable BooleanSupplier closeOnReceive;
+
+  IsolationDisconnect(WireConnection connection) {
+    this.connection = connection;
+  }
+
+  void onRequest(ApiKeys api) {
+    onTraffic(trafficOf(api));
+  }
+
+  /// For the handlers of Produce and Fetch, whose bodies decide.
+  public void onTraffic(Traffic seen) {
+    if (seen.compareTo(traffic) > 0) {
+      traffic = seen;
+      closeOnReceive = null;
+    }
+  }
+
+  private static Traffic trafficOf(ApiKeys api) {
+    return switch (api) {
+      case PRODUCE,
+          API_VERSIONS,
+          SASL_HANDSHAKE,
+          SASL_AUTHENTICATE,
+          GET_TELEMETRY_SUBSCRIPTIONS,
+          PUSH_TELEMETRY ->
+          Traffic.UNKNOWN;
+      case FETCH,
+          FIND_COORDINATOR,
+          JOIN_GROUP,
+          SYNC_GROUP,
+          HEARTBEAT,
+          LEAVE_GROUP,
+          CONSUMER_GROUP_HEARTBEAT,
+          SHARE_GROUP_HEARTBEAT,
+          STREAMS_GROUP_HEARTBEAT,
+          OFFSET_COMMIT,
+          INIT_PRODUCER_ID,
+          ADD_PARTITIONS_TO_TXN,
+          ADD_OFFSETS_TO_TXN,
+          TXN_OFFSET_COMMIT,
+          END_TXN,
+          WRITE_TXN_MARKERS ->
+          Traffic.IDEMPOTENT;
+      default -> ReadOnlyApis.contains(api) ? Traffic.UNKNOWN : Traffic.STATEFUL;
+    };
+  }
+
+  /// See [RequestPath#disconnectClients].
+  void request(BooleanSupplier stillNeeded, boolean fenced) {
+    boolean harmless = traffic == Traffic.IDEMPOTENT || (fenced && traffic == Traffic.STATEFUL);
+    if (harmless && connection.listener().role() == ListenerRole.BROKER) {
+      closeOnReceive = stillNeeded;
+      if (hasRequests()) {
+        connection.close();
+      }
+    }
+  }
+
+  boolean closesOnReceive() {
+    return closeOnReceive != null && closeOnReceive.getAsBoolean();
+  }
+
+  /// The isolated broker has responded to a write with an error. A producer without idempotence is
+  /// disconnected only if it has the responses to everything that was appended.
+  public void onFailedWrite() {
+    if (traffic == Traffic.IDEMPOTENT || (traffic != Traffic.EXEMPT && !hasRequests())) {
+      connection.close();
+    }
+  }
+
+  private boolean hasRequests() {
+    return !connection.responses().isEmpty() || !connection.pauses().isEmpty();
+  }
+}
