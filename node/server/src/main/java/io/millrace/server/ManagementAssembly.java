@@ -54,6 +54,7 @@ import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.RequestPath;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
@@ -69,11 +70,9 @@ import io.millrace.spi.management.OperationRegistry;
 import io.millrace.spi.management.ReadAdapter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.MetadataImage;
 
 /// Assembles a broker's management API and registers the built-in operations.
@@ -277,16 +276,15 @@ final class ManagementAssembly {
     var aliases = new LegacyAliases(dispatcher, nodeId);
     BrokerFanOut coordinators = fanOut(REPORT_TIMEOUT_MS);
     return table
-        .around(
-            Set.of(ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS),
+        .intercept(
+            Interceptor.DEAD_LETTER_SOURCE,
             regular ->
                 new DeadLetterSourceCheck(regular, access.authorization(), coordinators, image))
-        .around(
-            Set.of(ApiKeys.DESCRIBE_CONFIGS),
+        .intercept(
+            Interceptor.MANAGEMENT_READ,
             regular -> new ReadAdapter(regular, dispatcher, aliases::resolve))
-        .around(
-            Set.of(ApiKeys.INCREMENTAL_ALTER_CONFIGS),
-            regular -> new ChangeAdapter(regular, dispatcher));
+        .intercept(
+            Interceptor.MANAGEMENT_CHANGE, regular -> new ChangeAdapter(regular, dispatcher));
   }
 
   OperationDispatcher dispatcher() {

@@ -45,7 +45,6 @@ import io.millrace.server.api.transaction.Transactions;
 import io.millrace.spi.FeatureInstance;
 import io.millrace.spi.TopicGrowth;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -131,7 +130,7 @@ final class NodeApis {
 
   /// Goes outside all other handlers of a table.
   ApiTable offloaded(ApiTable table) {
-    return table.around(Set.copyOf(table.apis()), offload::around);
+    return table.aroundAll(offload::around);
   }
 
   /// Those of the broker's readers.

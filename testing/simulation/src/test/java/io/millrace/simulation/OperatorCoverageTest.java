@@ -4,14 +4,17 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation;
-import io.millrace.management.audit.UnreviewedChanges;
-import io.millrace.management.review.ConsentCheck;
+import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import io.millrace.simulation.operator.Command;
 import io.millrace.simulation.scenario.Words;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /// A new changing operation needs a [Command].
@@ -32,7 +35,11 @@ public class OperatorCoverageTest {
             site.cluster.nodes().getFirst().assembly().operations().registry().operations().stream()
                 .filter(it -> it.kind() == Operation.Kind.CHANGE)
                 .map(Operation::name),
-            Stream.concat(ConsentCheck.APIS.stream(), UnreviewedChanges.APIS.stream())
+            Stream.of(ApiKeys.values())
+                .filter(api ->
+                    !Collections.disjoint(
+                        ApiDescriptor.of(api).interceptors(),
+                        Set.of(Interceptor.REVIEW, Interceptor.AUDIT)))
                 .map(api -> Words.of(api.name())))
         .toArray(String[]::new);
   }

@@ -43,14 +43,6 @@ import org.apache.kafka.image.TopicsImage;
 /// Reads a group's offsets before and after each request that resets or deletes them, and saves
 /// those that have changed. Thread-safe.
 final class OffsetRecorder {
-  static final List<ApiKeys> APIS =
-      List.of(
-          ApiKeys.OFFSET_COMMIT,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
-
   private static final int READ_TIMEOUT_MS = 5_000;
   private static final long QUIET_NANOS = 600_000_000_000L;
   private static final int MAX_TRACKED_CLIENTS = 10_000;

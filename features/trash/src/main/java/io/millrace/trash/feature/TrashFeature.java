@@ -5,6 +5,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSource;
@@ -107,8 +108,7 @@ public final class TrashFeature implements Feature {
     @Override
     public void registerHandlers(ApiTable.Builder apis) {
       if (retentionMs > 0) {
-        OffsetRecorder recorder = new OffsetRecorder(broker, offsets);
-        OffsetRecorder.APIS.forEach(api -> apis.wrap(api, recorder::around));
+        apis.intercept(Interceptor.OFFSET_TRASH, new OffsetRecorder(broker, offsets)::around);
       }
     }
 

@@ -3,7 +3,6 @@ package io.millrace.management.audit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -21,7 +20,6 @@ import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.UnregisterControllerRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -29,20 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes the requests that are audited but never reviewed. Omits passwords and tokens.
 public final class UnreviewedChanges {
-
-  public static final Set<ApiKeys> APIS =
-      Set.of(
-          ApiKeys.ADD_RAFT_VOTER,
-          ApiKeys.ALTER_CLIENT_QUOTAS,
-          ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-          ApiKeys.CREATE_ACLS,
-          ApiKeys.CREATE_DELEGATION_TOKEN,
-          ApiKeys.CREATE_TOPICS,
-          ApiKeys.DELETE_ACLS,
-          ApiKeys.EXPIRE_DELEGATION_TOKEN,
-          ApiKeys.REMOVE_RAFT_VOTER,
-          ApiKeys.RENEW_DELEGATION_TOKEN,
-          ApiKeys.UNREGISTER_CONTROLLER);
 
   private UnreviewedChanges() {}
 

@@ -1,15 +1,14 @@
 package io.millrace.management.review;
 
 import io.millrace.management.audit.AuditLog;
-import io.millrace.management.audit.UnreviewedChanges;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.Interceptor;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -23,11 +22,10 @@ public record ChangeInterceptor(
 
   /// @param audit null if the node has no audit log
   public static ApiTable around(ApiTable table, ConsentCheck consent, @Nullable AuditLog audit) {
-    Set<ApiKeys> apis = EnumSet.copyOf(ConsentCheck.APIS);
-    if (audit != null) {
-      apis.addAll(UnreviewedChanges.APIS);
-    }
-    return table.around(apis, regular -> new ChangeInterceptor(regular, consent, audit));
+    UnaryOperator<ApiHandler<ApiMessage>> outer =
+        regular -> new ChangeInterceptor(regular, consent, audit);
+    ApiTable reviewed = table.intercept(Interceptor.REVIEW, outer);
+    return audit == null ? reviewed : reviewed.intercept(Interceptor.AUDIT, outer);
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
+import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.security.Authorization;
 import io.millrace.spi.management.OperationContext;
 import java.util.List;
@@ -22,7 +24,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,23 +33,6 @@ import org.slf4j.LoggerFactory;
 /// Kafka's error codes.
 public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
 
-  public static final Set<ApiKeys> APIS =
-      Set.of(
-          ApiKeys.ALTER_CONFIGS,
-          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-          ApiKeys.CREATE_PARTITIONS,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.DELETE_RECORDS,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-          ApiKeys.DELETE_TOPICS,
-          ApiKeys.ELECT_LEADERS,
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          ApiKeys.OFFSET_COMMIT,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.UPDATE_FEATURES);
-
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.server.review.ConsentCheck");
 
@@ -57,7 +41,7 @@ public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
 
   boolean appliesTo(Request request, ApiMessage body) {
     return !isConsumerCommit(request, body)
-        && APIS.contains(request.api())
+        && ApiDescriptor.of(request.api()).interceptors().contains(Interceptor.REVIEW)
         && !isFromBroker(request, body);
   }
 

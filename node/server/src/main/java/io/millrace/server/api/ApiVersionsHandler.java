@@ -4,6 +4,7 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.ApiDescriptor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -103,7 +104,9 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
     if (known.isEmpty()) {
       known = new ApiVersionCollection();
       for (ApiKeys api : apis.get().apis()) {
-        api.toApiVersionForApiResponse(false, listener).ifPresent(known::mustAdd);
+        api.toApiVersionForApiResponse(false, listener)
+            .map(range -> range.setMaxVersion(ApiDescriptor.of(api).maxVersion()))
+            .ifPresent(known::mustAdd);
       }
       served = known;
     }

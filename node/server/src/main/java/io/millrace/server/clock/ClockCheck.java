@@ -5,6 +5,7 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.ClusterPeers;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataDelta;
@@ -79,8 +79,8 @@ public final class ClockCheck implements ImageListener {
   /// could get too early a time, because it would expire too early.
   public ApiTable serve(ApiTable table) {
     return ClockTag.serve(table, clock, this::onPeerTime)
-        .around(
-            Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT),
+        .intercept(
+            Interceptor.CLOCK_CHECK,
             regular ->
                 (request, body, out) -> {
                   if (clock.mayBeBehind()) {

@@ -4,9 +4,9 @@ import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.Interceptor;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,8 +38,8 @@ final class ClockTag {
   }
 
   static ApiTable serve(ApiTable table, VerifiedClock clock, LongConsumer onPeerTime) {
-    return table.around(
-        Set.of(ApiKeys.API_VERSIONS),
+    return table.intercept(
+        Interceptor.CLOCK_TAG,
         regular ->
             (request, body, out) -> {
               OptionalLong peerMs = timeMs(body);

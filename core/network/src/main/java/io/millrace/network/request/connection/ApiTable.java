@@ -1,12 +1,12 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.ApiHandler;
+import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.message.Interceptor;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -20,12 +20,41 @@ public final class ApiTable {
   ///
   /// @param message set for an API that goes through Kafka's message classes
   /// @param wire set for an API that is decoded by hand
+  /// @param pending the API's interceptors that may still be put around `message`
   record Row(
       ApiKeys api,
       short minVersion,
       short maxVersion,
       @Nullable ApiHandler<ApiMessage> message,
-      @Nullable WireHandler wire) {
+      @Nullable WireHandler wire,
+      List<Interceptor> pending) {
+
+    Row(ApiKeys api, @Nullable ApiHandler<ApiMessage> message, @Nullable WireHandler wire) {
+      this(
+          api,
+          api.oldestVersion(),
+          ApiDescriptor.of(api).maxVersion(),
+          message,
+          wire,
+          ApiDescriptor.of(api).interceptors());
+    }
+
+    Row around(UnaryOperator<ApiHandler<ApiMessage>> outer, List<Interceptor> stillPending) {
+      return message == null
+          ? this
+          : new Row(api, minVersion, maxVersion, outer.apply(message), null, stillPending);
+    }
+
+    Row intercept(Interceptor interceptor, UnaryOperator<ApiHandler<ApiMessage>> outer) {
+      if (!ApiDescriptor.of(api).interceptors().contains(interceptor)) {
+        return this;
+      }
+      int index = pending.indexOf(interceptor);
+      if (index < 0) {
+        throw new IllegalStateException(interceptor + " is out of order for " + api);
+      }
+      return around(outer, pending.subList(0, index));
+    }
 
     boolean supports(short version) {
       return version >= minVersion && version <= maxVersion;
@@ -53,17 +82,25 @@ public final class ApiTable {
     return row == null ? null : row.message();
   }
 
-  /// The same table, with another handler around those of some APIs.
-  public ApiTable around(Set<ApiKeys> apis, UnaryOperator<ApiHandler<ApiMessage>> handler) {
+  /// The same table, with `outer` around the handlers of the APIs whose [ApiDescriptor] lists the
+  /// interceptor.
+  ///
+  /// @throws IllegalStateException unless the interceptors of an API are added from last to first
+  public ApiTable intercept(Interceptor interceptor, UnaryOperator<ApiHandler<ApiMessage>> outer) {
+    return map(row -> row.intercept(interceptor, outer));
+  }
+
+  /// The same table, with `outer` around all handlers and their interceptors. The APIs that are
+  /// decoded by hand are left out.
+  public ApiTable aroundAll(UnaryOperator<ApiHandler<ApiMessage>> outer) {
+    return map(row -> row.around(outer, List.of()));
+  }
+
+  private ApiTable map(UnaryOperator<Row> change) {
     Map<ApiKeys, Row> changed = new EnumMap<>(ApiKeys.class);
     for (Row row : rows) {
       if (row != null) {
-        ApiHandler<ApiMessage> inner = row.message();
-        changed.put(
-            row.api(),
-            inner != null && apis.contains(row.api())
-                ? new Row(row.api(), row.minVersion(), row.maxVersion(), handler.apply(inner), null)
-                : row);
+        changed.put(row.api(), change.apply(row));
       }
     }
     return new ApiTable(changed);
@@ -88,31 +125,26 @@ public final class ApiTable {
   public static final class Builder {
 
     private final EnumMap<ApiKeys, Row> byApi = new EnumMap<>(ApiKeys.class);
+    private UnaryOperator<ApiTable> intercepted = table -> table;
 
     private Builder() {}
 
-    /// Serves `api` in all its stable versions.
+    /// Serves `api` up to the version in its [ApiDescriptor].
     @SuppressWarnings("unchecked")
     public <Q extends ApiMessage> Builder serve(ApiKeys api, ApiHandler<Q> handler) {
-      return put(
-          new Row(
-              api,
-              api.oldestVersion(),
-              api.latestVersion(false),
-              (ApiHandler<ApiMessage>) handler,
-              null));
+      return put(new Row(api, (ApiHandler<ApiMessage>) handler, null));
     }
 
-    /// Serves `api` in all its stable versions, decoded by hand.
+    /// The same for an API that is decoded by hand.
     public Builder serveWire(ApiKeys api, WireHandler handler) {
-      return put(new Row(api, api.oldestVersion(), api.latestVersion(false), null, handler));
+      return put(new Row(api, null, handler));
     }
 
-    /// Puts another handler around that of an API which is served already.
-    public Builder wrap(ApiKeys api, UnaryOperator<ApiHandler<ApiMessage>> outer) {
-      return serve(
-          api,
-          outer.apply(Objects.requireNonNull(Objects.requireNonNull(byApi.remove(api)).message())));
+    /// Calls [ApiTable#intercept] once all handlers are known.
+    public Builder intercept(Interceptor interceptor, UnaryOperator<ApiHandler<ApiMessage>> outer) {
+      UnaryOperator<ApiTable> earlier = intercepted;
+      intercepted = table -> earlier.apply(table).intercept(interceptor, outer);
+      return this;
     }
 
     private Builder put(Row row) {
@@ -123,7 +155,7 @@ public final class ApiTable {
     }
 
     public ApiTable build() {
-      return new ApiTable(byApi);
+      return intercepted.apply(new ApiTable(byApi));
     }
   }
 }

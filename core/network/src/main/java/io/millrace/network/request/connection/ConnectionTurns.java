@@ -1,6 +1,6 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.message.WorkClasses;
+import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.scheduling.LoopScheduler;
@@ -80,7 +80,7 @@ final class ConnectionTurns {
   ///
   /// @param bufferedBytes of this request and those behind it
   boolean tryStart(ApiKeys api, int bufferedBytes) {
-    workClass = account.isNode() ? WorkClass.CLUSTER : WorkClasses.of(api);
+    workClass = account.isNode() ? WorkClass.CLUSTER : ApiDescriptor.of(api).workClass();
     onCredit = !scheduler.mayRun(workClass);
     if (onCredit && !mayRunOnCredit(api, bufferedBytes)) {
       awaitTurn();

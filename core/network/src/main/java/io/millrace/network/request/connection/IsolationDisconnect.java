@@ -1,7 +1,7 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.Request.ListenerRole;
-import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.ApiDescriptor;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class IsolationDisconnect {
           END_TXN,
           WRITE_TXN_MARKERS ->
           Traffic.IDEMPOTENT;
-      default -> ReadOnlyApis.contains(api) ? Traffic.UNKNOWN : Traffic.STATEFUL;
+      default -> ApiDescriptor.of(api).readOnly() ? Traffic.UNKNOWN : Traffic.STATEFUL;
     };
   }
 

@@ -6,7 +6,7 @@ import io.millrace.network.request.PreparedResponse;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.message.AnswerErrors;
-import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.network.request.message.SliceRecords;
 import io.millrace.network.request.message.ThrottleTimes;
 import io.millrace.network.request.traffic.LoopTraffic;
@@ -257,7 +257,7 @@ final class MessageAnswer extends Answer implements Responder {
   /// it is cheaper to ask again.
   @Override
   protected void postpone() {
-    if (handler != null && ReadOnlyApis.contains(request.api())) {
+    if (handler != null && ApiDescriptor.of(request.api()).readOnly()) {
       reset();
       response = null;
       answered = false;

@@ -1,7 +1,7 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.memory.RequestSizes;
-import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.network.request.wire.ForeignProtocol;
 import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.runtime.ReceiveBuffer;
@@ -160,7 +160,7 @@ final class RequestReader {
   private boolean isAbandoned(short api) {
     return connection.isDraining()
         && (api == ApiKeys.FETCH.id
-            || (ApiKeys.hasId(api) && ReadOnlyApis.contains(ApiKeys.forId(api))));
+            || (ApiKeys.hasId(api) && ApiDescriptor.of(ApiKeys.forId(api)).readOnly()));
   }
 
   private void onInvalidSize(ReceiveBuffer in, int size, String problem) {

@@ -1,5 +1,6 @@
 package io.millrace.network.request.message;
 
+import java.util.BitSet;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Which requests start while earlier ones of their connection wait for their answer. All others
@@ -7,40 +8,35 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// request before.
 public final class Overlap {
 
+  /// The ids of the requests that brokers send to coordinators, partitions and the controller. One
+  /// connection carries them for many clients, and their receiver keeps them in order. Each
+  /// response waits for a commit, so a heartbeat behind one could let its broker's session expire.
+  private static final BitSet PIPELINED = new BitSet();
+
+  static {
+    for (ApiKeys api : ApiKeys.values()) {
+      ApiDescriptor descriptor = ApiDescriptor.of(api);
+      PIPELINED.set(
+          api.id,
+          descriptor.placement() == Placement.PIPELINED
+              || (descriptor.placement() == Placement.IMMEDIATE && api.clusterAction));
+    }
+  }
+
   private Overlap() {}
 
   /// @param api of the request that has arrived
   /// @param behind the API of the last request that is not answered yet
   public static boolean mayStart(short api, short behind) {
-    return (api == ApiKeys.PRODUCE.id && behind == ApiKeys.PRODUCE.id)
-        || isOrderedByController(api)
-        || isOrderedByShard(api);
+    return (api == ApiKeys.PRODUCE.id && behind == ApiKeys.PRODUCE.id) || isPipelined(api);
   }
 
   /// Whether clients send requests that may start behind one of this API.
   public static boolean isPossible(short behind) {
-    return behind == ApiKeys.PRODUCE.id
-        || isOrderedByController(behind)
-        || isOrderedByShard(behind);
+    return behind == ApiKeys.PRODUCE.id || isPipelined(behind);
   }
 
-  /// What brokers ask of transaction and share coordinators and tell partitions, for many clients
-  /// over one connection. Each waits for a commit; a shard and a partition take what comes in its
-  /// order.
-  private static boolean isOrderedByShard(short api) {
-    return api == ApiKeys.ADD_PARTITIONS_TO_TXN.id
-        || api == ApiKeys.WRITE_TXN_MARKERS.id
-        || (api >= ApiKeys.INITIALIZE_SHARE_GROUP_STATE.id
-            && api <= ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY.id);
-  }
-
-  /// What brokers tell the controller, which has a queue of its own. Answers wait for commits, and
-  /// so for the leader's disk; were requests to wait for answers, a broker that tells again and
-  /// again that it lives would count as silent.
-  private static boolean isOrderedByController(short api) {
-    return api == ApiKeys.BROKER_HEARTBEAT.id
-        || api == ApiKeys.ALTER_PARTITION.id
-        || api == ApiKeys.ASSIGN_REPLICAS_TO_DIRS.id
-        || api == ApiKeys.ALLOCATE_PRODUCER_IDS.id;
+  private static boolean isPipelined(short api) {
+    return api >= 0 && PIPELINED.get(api);
   }
 }

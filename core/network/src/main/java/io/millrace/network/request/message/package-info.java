@@ -1,5 +1,5 @@
 /// What the request path must know of each API, and Kafka's message classes do not tell in one way:
-/// errors, throttle times, and which requests may overlap.
+/// the table in [ApiDescriptor], errors, throttle times, and which requests may overlap.
 @NullMarked
 package io.millrace.network.request.message;
 

@@ -4,14 +4,14 @@ import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
-import io.millrace.network.request.message.ReadOnlyApis;
+import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.message.Placement;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -93,7 +93,7 @@ public final class RequestOffload {
   /// On the connection's loop.
   private void submit(Placement placement, Request request, Runnable work) {
     switch (placement) {
-      case INLINE, CONNECTION -> work.run();
+      case IMMEDIATE, INLINE, CONNECTION -> work.run();
       case QUEUED -> enqueue(queued, request, work);
       case COORDINATOR_SCAN -> enqueue(scans, request, work);
       case BLOCKING -> enqueue(blocking, request, work);
@@ -113,7 +113,7 @@ public final class RequestOffload {
 
   private void enqueue(RequestQueue queue, Request request, Runnable work) {
     RequestQueue.Ticket ticket = queue.add(request.application(), work);
-    boolean isWrite = !ReadOnlyApis.contains(request.api());
+    boolean isWrite = !ApiDescriptor.of(request.api()).readOnly();
     request.connection().whenClosed(this, () -> queue.abandon(ticket, isWrite));
   }
 
@@ -137,14 +137,17 @@ public final class RequestOffload {
 
     @Override
     public @Nullable Executor largeRequests(Request request) {
-      Placement placement =
-          Objects.requireNonNullElse(Placement.fixed(request.api()), Placement.QUEUED);
-      return placement == Placement.INLINE ? null : work -> submit(placement, request, work);
+      return switch (ApiDescriptor.of(request.api()).placement()) {
+        case IMMEDIATE -> null;
+        case PIPELINED -> pipelineOf(request);
+        case INLINE, CONNECTION, QUEUED, COORDINATOR_SCAN, BLOCKING ->
+            work -> enqueue(queued, request, work);
+      };
     }
 
     @Override
     public void handle(Request request, ApiMessage body, Responder out) {
-      Placement placement = Placement.of(body, image.get().topics());
+      Placement placement = RequestPlacement.of(body, image.get().topics());
       EventLoop origin = request.connection().loop();
       if (origin.inLoop()) {
         dispatch(placement, request, body, out);
@@ -152,14 +155,16 @@ public final class RequestOffload {
       }
       // A large request has been decoded on a service loop.
       switch (placement) {
-        case INLINE, QUEUED, PIPELINED -> call(moved(request), body, out);
+        case IMMEDIATE, INLINE, QUEUED, PIPELINED -> call(moved(request), body, out);
         case CONNECTION, COORDINATOR_SCAN, BLOCKING ->
             origin.execute(() -> dispatch(placement, request, body, out));
       }
     }
 
     private void dispatch(Placement placement, Request request, ApiMessage body, Responder out) {
-      if (placement == Placement.INLINE || placement == Placement.CONNECTION) {
+      if (placement == Placement.IMMEDIATE
+          || placement == Placement.INLINE
+          || placement == Placement.CONNECTION) {
         call(request, body, out);
       } else {
         submit(

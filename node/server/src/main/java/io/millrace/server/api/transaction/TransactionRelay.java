@@ -6,12 +6,12 @@ import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
+import io.millrace.network.request.message.Interceptor;
 import io.millrace.replication.region.RouteTag;
 import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.Authorization;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.NetworkException;
@@ -42,9 +42,8 @@ public final class TransactionRelay {
   }
 
   public ApiTable around(ApiTable table) {
-    return table.around(
-        Set.of(ApiKeys.ADD_PARTITIONS_TO_TXN, ApiKeys.WRITE_TXN_MARKERS),
-        local -> (request, body, out) -> handle(local, request, body, out));
+    return table.intercept(
+        Interceptor.RELAY, local -> (request, body, out) -> handle(local, request, body, out));
   }
 
   private void handle(

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
+import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.network.request.message.Overlap;
+import io.millrace.network.request.message.Placement;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.ClientIdentity;
 import io.millrace.virtual.VirtualNode;
@@ -130,7 +132,8 @@ class RequestOffloadTest {
     assertThat(ApiKeys.values())
         .filteredOn(api -> Overlap.mayStart(api.id, ApiKeys.METADATA.id))
         .isNotEmpty()
-        .allMatch(api -> Placement.fixed(api) != null);
+        .extracting(api -> ApiDescriptor.of(api).placement())
+        .containsOnly(Placement.IMMEDIATE, Placement.PIPELINED);
   }
 
   @Test
@@ -148,7 +151,8 @@ class RequestOffloadTest {
             .setPartitions(
                 Collections.nCopies(
                     partitions, new ListOffsetsPartition().setTimestamp(timestamp)));
-    return Placement.of(new ListOffsetsRequestData().setTopics(List.of(topic)), TopicsImage.EMPTY);
+    return RequestPlacement.of(
+        new ListOffsetsRequestData().setTopics(List.of(topic)), TopicsImage.EMPTY);
   }
 
   private void run(Runnable step) {
