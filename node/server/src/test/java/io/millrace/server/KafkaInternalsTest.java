@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,6 +27,9 @@ class KafkaInternalsTest {
   /// Source text by qualified class name.
   private static final Map<String, String> SOURCES = new TreeMap<>();
 
+  /// The packages below `org.apache.kafka` that each product module imports.
+  private static final Map<String, Set<String>> IMPORTS = new TreeMap<>();
+
   @BeforeAll
   static void readSources() throws IOException {
     try (Stream<Path> modules = Files.walk(ROOT, 2)) {
@@ -35,7 +42,14 @@ class KafkaInternalsTest {
         try (Stream<Path> files = Files.walk(root)) {
           for (Path file : files.filter(Files::isRegularFile).toList()) {
             String name = root.relativize(file).toString().replace(File.separatorChar, '.');
-            SOURCES.put(name.replaceFirst("\\.java$", ""), Files.readString(file));
+            String text = Files.readString(file);
+            SOURCES.put(name.replaceFirst("\\.java$", ""), text);
+            Path module = ROOT.relativize(root).subpath(0, 2);
+            if (!module.startsWith("testing")) {
+              for (String it : matches("(?m)^import (?:static )?org.apache.kafka.(\\w+)", text)) {
+                IMPORTS.computeIfAbsent(module.toString(), _ -> new TreeSet<>()).add(it);
+              }
+            }
           }
         }
       }
@@ -49,17 +63,40 @@ class KafkaInternalsTest {
   }
 
   @Test
-  void reflectionIsListedWithEachFieldName() throws IOException {
+  void reflectionIsListed() throws IOException {
     List<String> classes =
         using("setAccessible(", "privateLookupIn(", "getDeclaredField", "getDeclaredMethod");
 
     assertThat(classes).containsExactlyInAnyOrderElementsOf(listed("Reflection"));
-    assertThat(section("Reflection"))
-        .contains(
-            classes.stream()
-                .flatMap(
-                    name -> matches("getDeclaredField\\(\"(\\w+)\"", SOURCES.get(name)).stream())
+  }
+
+  @Test
+  void everyPrivateFieldThatIsNamedExists() throws Exception {
+    Map<String, Set<String>> fields = table("Private fields");
+    for (var row : fields.entrySet()) {
+      Class<?> owner =
+          Class.forName("org.apache.kafka." + row.getKey(), false, getClass().getClassLoader());
+      assertThat(owner.getDeclaredFields()).extracting(Field::getName).containsAll(row.getValue());
+    }
+
+    String lookup =
+        "(?:getDeclaredField\\(|\\b(?:field|part)\\([^\";]*|(?<=\"\\)), )\"(\\w+)\"[,)]";
+    assertThat(fields.values().stream().flatMap(Set::stream))
+        .hasSameElementsAs(
+            SOURCES.entrySet().stream()
+                .filter(source -> source.getKey().startsWith("org.apache.kafka."))
+                .flatMap(source -> matches(lookup, source.getValue()).stream())
                 .toList());
+  }
+
+  @Test
+  void modulesImportOnlyTheirListedPackages() throws IOException {
+    Map<String, Set<String>> allowed = table("Packages by module");
+
+    assertThat(IMPORTS)
+        .isNotEmpty()
+        .allSatisfy((module, packages) ->
+            assertThat(allowed.getOrDefault(module, Set.of())).as(module).containsAll(packages));
   }
 
   @Test
@@ -78,6 +115,14 @@ class KafkaInternalsTest {
   /// The section's list, or the first column of its table.
   private static List<String> listed(String heading) throws IOException {
     return matches("(?m)^[|-] `([\\w.]+)`", section(heading));
+  }
+
+  /// The second column's words by the first column.
+  private static Map<String, Set<String>> table(String heading) throws IOException {
+    return Pattern.compile("(?m)^\\| `(.+)` \\| (.+) \\|$")
+        .matcher(section(heading))
+        .results()
+        .collect(Collectors.toMap(row -> row.group(1), row -> Set.of(row.group(2).split(", "))));
   }
 
   private static String section(String heading) throws IOException {
