@@ -25,9 +25,6 @@ record Billing(Config config) implements Service {
   public void run() {
     Properties settings = config.section("kafka");
     settings.put("transactional.id", GROUP + "-" + config.get("instance.id"));
-    // A write to a topic that has moved away must not delay the other topics for long.
-    settings.put("request.timeout.ms", "5000");
-    settings.put("delivery.timeout.ms", "10000");
     var text = new StringSerializer();
     try (var consumer = config.worker(GROUP);
         var producer = new KafkaProducer<>(settings, text, text)) {

@@ -25,8 +25,10 @@ import io.millrace.linking.operation.PeerHandler;
 import io.millrace.linking.operation.ReportReader;
 import io.millrace.linking.operation.StatusReader;
 import io.millrace.linking.operation.WayBackCheck;
+import io.millrace.linking.owner.ClientFence;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.GroupSurvey;
+import io.millrace.linking.owner.MeshWorkers;
 import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.peer.MirrorRegistry;
 import io.millrace.linking.peer.RestoreDetector;
@@ -146,6 +148,9 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
                     .filter(group -> context.sees(ResourceType.GROUP, group))
                     .toList()));
     read(GroupSurvey.READ, (_, request) -> GroupSurvey.read(host, request));
+    read(MeshWorkers.READ, (_, query) -> MeshWorkers.read(host, query));
+    read(ClientFence.ABORT, (_, producers) -> ClientFence.abort(host, producers));
+    read(ClientFence.REMOVE_MEMBERS, (_, request) -> ClientFence.removeMembers(host, request));
     read(
         GroupOwners.ADOPT,
         (_, request) -> new OffsetImporter(host).adopt(request).thenApply(_ -> true));

@@ -1,7 +1,6 @@
 package io.millrace.linking;
 
 import io.millrace.admin.link.LinkGap;
-import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.linking.atomicity.MirrorLeaders;
 import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
@@ -12,6 +11,7 @@ import io.millrace.linking.lease.LeaseRenewer;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.mirror.LinkMirror;
 import io.millrace.linking.mirror.SwitchRecorder;
+import io.millrace.linking.owner.ClientFence;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.linking.remote.Requests;
@@ -24,12 +24,10 @@ import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
-import io.millrace.runtime.Application;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.management.OperationRegistry;
@@ -37,15 +35,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +55,7 @@ public final class Links {
   private final LeaseRenewer leases;
   private final MirrorCompaction compaction;
   private final SwitchRecorder switches;
+  private final ClientFence fence;
   private final LinkMetrics metrics = new LinkMetrics();
   private final AtomicBoolean updateRequested = new AtomicBoolean();
   private Map<String, LinkMirror> mirrors = new TreeMap<>();
@@ -73,9 +66,6 @@ public final class Links {
   private List<Link> links = List.of();
   private Map<String, List<Partition>> hosted = Map.of();
   private final Map<String, List<Partition>> led = new TreeMap<>();
-
-  /// The links whose topics were fenced at the last tick.
-  private Set<String> fenced = Set.of();
 
   /// @param sharedLoop used instead of a thread if no remote is configured
   public Links(LocalBroker broker, LinkSettings settings, EventLoop sharedLoop) {
@@ -89,6 +79,7 @@ public final class Links {
     leases = new LeaseRenewer(host);
     compaction = new MirrorCompaction(host);
     switches = new SwitchRecorder(host);
+    fence = new ClientFence(host);
   }
 
   public void register(OperationRegistry registry) {
@@ -174,6 +165,7 @@ public final class Links {
     mirrors.values().forEach(LinkMirror::close);
     mirrors = next;
     host.brokers().retain(next.keySet());
+    fence.onUpdate(links);
     runPeriodicWork();
   }
 
@@ -229,37 +221,7 @@ public final class Links {
     }
     led.values().forEach(partitions -> partitions.forEach(tails::resume));
     switches.onTick(led.values().stream().flatMap(List::stream));
-    if (!fenced.isEmpty()) {
-      abortTransactions(fenced);
-    }
-    fenced =
-        mirrors.values().stream()
-            .map(LinkMirror::link)
-            .filter(link -> link.state().hasYielded())
-            .map(Link::name)
-            .collect(Collectors.toSet());
-  }
-
-  /// A transaction on a fenced topic has one tick to end. It would delay the switch until its
-  /// timeout.
-  private void abortTransactions(Set<String> names) {
-    TransactionCoordinator transactions = host.broker().transactions();
-    Predicate<TopicPartition> isFenced =
-        id ->
-            LinkedTopic.of(host.image(), id.topic()) instanceof LinkedTopic topic
-                && topic.mode() == Mode.FENCED
-                && names.contains(topic.link());
-    transactions
-        .list(it ->
-            it.state() == TransactionState.ONGOING && it.partitions().stream().anyMatch(isFenced))
-        .thenAccept(open ->
-            open.forEach(it ->
-                transactions.begin(
-                    Application.UNKNOWN,
-                    it.transactionalId(),
-                    it.timeoutMs(),
-                    RecordBatch.NO_PRODUCER_ID,
-                    RecordBatch.NO_PRODUCER_EPOCH)));
+    fence.onTick(links);
   }
 
   /// Any thread.

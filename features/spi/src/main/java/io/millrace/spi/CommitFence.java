@@ -10,4 +10,8 @@ public interface CommitFence {
   boolean isActive(MetadataImage image);
 
   boolean fences(MetadataImage image, String topic);
+
+  /// Whether another cluster keeps the group's offsets in this topic. A transaction cannot commit
+  /// them here, and must abort.
+  boolean hasMoved(MetadataImage image, String group, String topic);
 }

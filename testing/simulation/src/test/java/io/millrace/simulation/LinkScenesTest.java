@@ -22,6 +22,7 @@ import io.millrace.simulation.scene.TailScenes;
 import io.millrace.simulation.scene.ThirdClusterScenes;
 import io.millrace.simulation.scene.UndoneHealingScenes;
 import io.millrace.simulation.scene.UnreadableSegmentScenes;
+import io.millrace.simulation.scene.WorkerScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ class LinkScenesTest {
   Stream<DynamicTest> scenes() {
     return SharedLoader.scenes(
         ActiveActiveScenes.class,
+        WorkerScenes.class,
         ClosedCutScenes.class,
         LeaseScenes.class,
         LedgerScenes.class,

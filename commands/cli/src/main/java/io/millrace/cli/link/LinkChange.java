@@ -16,11 +16,13 @@ import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.TerminalText;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -119,6 +121,10 @@ abstract class LinkChange<Q> extends LinkCommand {
       return null;
     }
     progress = "waiting for the status";
+    long startNs = System.nanoTime();
+    // Otherwise the source accepts writes throughout.
+    boolean fencesSource =
+        plan.remoteSupportsLinks() && Objects.toString(plan.link().prefix(), "").isEmpty();
     Deadline.current()
         .explain(() ->
             new CommandFailure(
@@ -151,8 +157,48 @@ abstract class LinkChange<Q> extends LinkCommand {
                   || (plan.entry() instanceof LedgerEntry entry
                       && status.history().stream()
                           .anyMatch(it -> it.sequence() >= entry.sequence()));
+          if (target.isSwitching()
+              && fencesSource
+              && status.state() == target
+              && Duration.ofNanos(System.nanoTime() - startNs).toSeconds()
+                  >= client.timeoutSeconds()) {
+            cancel(links);
+          }
           return started && isComplete(plan, target, status);
         });
+  }
+
+  /// Gives the topics back to the source. Returns only if the switch has completed meanwhile.
+  private void cancel(LinkClient links) {
+    String timedOut =
+        "link "
+            + name
+            + " has not completed the change in "
+            + client.timeoutSeconds()
+            + " s: "
+            + progress;
+    progress = "cancelling the switch";
+    try {
+      links.apply(LinkOperations.RESUME, new LinkOperations.LinkName(name));
+    } catch (InvalidRequestException _) {
+      return;
+    }
+    Deadline.current()
+        .explain(() ->
+            new CommandFailure(
+                ExitCode.UNREACHABLE,
+                timedOut
+                    + ". It is cancelled, but the source has not confirmed that, and may still refuse writes",
+                "it accepts them again as soon as this cluster reaches it. Writing here instead could lose records: "
+                    + new ShellCommand("link failover", name)));
+    links.await(
+        name,
+        ChronoUnit.FOREVER.getDuration(),
+        it -> !it.state().isSwitching() && it.state() != LinkState.CANCELLING);
+    throw new CommandFailure(
+        ExitCode.UNREACHABLE,
+        timedOut + ". It is cancelled, and the source accepts writes again",
+        "remove the cause, or raise --timeout, and repeat this command");
   }
 
   private boolean isComplete(LinkPlan plan, LinkState target, LinkStatus status) {

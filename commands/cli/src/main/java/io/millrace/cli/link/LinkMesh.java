@@ -5,6 +5,7 @@ import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Counts;
 import io.millrace.cli.command.AcceptOption;
@@ -40,7 +41,7 @@ final class LinkMesh extends MeshCommand {
       split = ",",
       paramLabel = "PATTERN",
       description =
-          "Groups whose offsets move with a topic's owner (default: unchanged). All others are views.")
+          "All groups whose offsets move with a topic's owner (default: unchanged). The others are views.")
   @Nullable List<String> workers;
 
   @Option(names = "--execute", description = "Apply the plan. Without it, nothing changes.")
@@ -50,6 +51,11 @@ final class LinkMesh extends MeshCommand {
 
   LinkMesh(Console console) {
     super(console);
+  }
+
+  @Override
+  List<String> accepted() {
+    return accept.names();
   }
 
   @Override
@@ -77,6 +83,10 @@ final class LinkMesh extends MeshCommand {
     }
     List<Change> due = changes.stream().filter(it -> it.plan.changesLink()).toList();
     if (execute) {
+      // No region changes unless all may.
+      accept.require(
+          Review.of(
+              due.stream().flatMap(it -> it.plan.review().risks().stream()).distinct().toList()));
       due.forEach(this::apply);
     }
     if (json.wanted()) {

@@ -22,7 +22,11 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.coordinator.group.Group;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the partitions that are assigned to a group's members. Runs on the shard's loop.
 final class Assignments {
@@ -79,6 +83,28 @@ final class Assignments {
               .toList();
       case UNKNOWN -> List.of();
     };
+  }
+
+  /// The topics that the members subscribe to. Unlike assignments, these remain during a rebalance.
+  static List<String> subscribedTopics(@Nullable Group group) {
+    Stream<String> topics =
+        switch (group) {
+          case ClassicGroup classic when classic.usesConsumerGroupProtocol() ->
+              classic.allMembers().stream()
+                  .flatMap(member -> member.supportedProtocols().stream().limit(1))
+                  .flatMap(protocol -> subscription(protocol.metadata()));
+          case ConsumerGroup consumer -> consumer.subscribedTopicNames().keySet().stream();
+          case null, default -> Stream.empty();
+        };
+    return topics.distinct().sorted().toList();
+  }
+
+  private static Stream<String> subscription(byte[] metadata) {
+    try {
+      return ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(metadata)).topics().stream();
+    } catch (SchemaException _) {
+      return Stream.empty();
+    }
   }
 
   /// A client wrote these bytes, so they may be malformed. They are empty during a rebalance.

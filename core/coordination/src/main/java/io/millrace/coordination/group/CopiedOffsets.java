@@ -23,7 +23,14 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
   private record Key(String group, String topic, int partition) {}
 
   /// @param laterCommit the last offset that a client has sent since; null for none
-  private record Copy(long offset, @Nullable Long laterCommit) {}
+  private record Copy(long offset, @Nullable Long laterCommit, Use use) {}
+
+  /// Whether a consumer knows a copy. That is not stored, so it is unknown for a loaded one.
+  enum Use {
+    UNFETCHED,
+    UNKNOWN,
+    FETCHED
+  }
 
   private final Map<Key, Copy> copies = new ConcurrentHashMap<>();
 
@@ -41,20 +48,35 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
         : -1;
   }
 
+  /// FETCHED unless the group's offset is a copy.
+  Use use(String group, TopicPartition id) {
+    return copies.get(new Key(group, id.topic(), id.partition())) instanceof Copy copy
+            && copy.laterCommit == null
+        ? copy.use
+        : Use.FETCHED;
+  }
+
+  void onFetched(String group, TopicPartition id, long offset) {
+    copies.computeIfPresent(
+        new Key(group, id.topic(), id.partition()),
+        (_, copy) ->
+            copy.offset == offset ? new Copy(offset, copy.laterCommit, Use.FETCHED) : copy);
+  }
+
   @Override
   public byte[] serializeKey(CoordinatorRecord record) {
-    track(record);
+    track(record, Use.UNFETCHED);
     return super.serializeKey(record);
   }
 
   @Override
   public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
     CoordinatorRecord record = super.deserialize(key, value);
-    track(record);
+    track(record, Use.UNKNOWN);
     return record;
   }
 
-  private void track(CoordinatorRecord record) {
+  private void track(CoordinatorRecord record, Use ofNewCopy) {
     if (!(record.key() instanceof OffsetCommitKey stored)) {
       return;
     }
@@ -66,9 +88,12 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
     var value = (OffsetCommitValue) record.value().message();
     List<RawTaggedField> fields = value.unknownTaggedFields();
     if (!fields.isEmpty() && fields.getLast().tag() == WireTags.COPIED_OFFSET) {
-      copies.put(key, new Copy(value.offset(), null));
+      copies.merge(
+          key,
+          new Copy(value.offset(), null, ofNewCopy),
+          (last, next) -> last.offset == next.offset && last.laterCommit == null ? last : next);
     } else if (copies.get(key) instanceof Copy copy) {
-      copies.put(key, new Copy(copy.offset, value.offset()));
+      copies.put(key, new Copy(copy.offset, value.offset(), copy.use));
     }
   }
 }

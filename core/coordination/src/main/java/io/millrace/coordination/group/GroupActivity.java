@@ -1,9 +1,11 @@
 package io.millrace.coordination.group;
 
+import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -20,6 +22,8 @@ import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 /// @param copies the other offsets; empty unless the group has members
 /// @param assignedTopics the topics that its members consume
 /// @param copiedTopics the topics of which it has copies
+/// @param subscribedTopics all that its members subscribe to or consume, even after [#within]
+/// @param workerMembers the members that have the client id of a worker
 public record GroupActivity(
     String id,
     String protocol,
@@ -28,12 +32,15 @@ public record GroupActivity(
     List<ClientCommit> commits,
     List<ClientCommit> copies,
     List<String> assignedTopics,
-    List<String> copiedTopics) {
+    List<String> copiedTopics,
+    List<String> subscribedTopics,
+    int workerMembers) {
 
   /// Earlier releases send no topics.
   public GroupActivity {
     assignedTopics = Objects.requireNonNullElse(assignedTopics, List.of());
     copiedTopics = Objects.requireNonNullElse(copiedTopics, List.of());
+    subscribedTopics = Objects.requireNonNullElse(subscribedTopics, List.of());
   }
 
   public static final String SHARE = "share";
@@ -53,7 +60,9 @@ public record GroupActivity(
         commits.stream().filter(it -> topics.contains(it.partition.topic())).toList(),
         copies.stream().filter(it -> topics.contains(it.partition.topic())).toList(),
         assignedTopics.stream().filter(topics::contains).toList(),
-        copiedTopics.stream().filter(topics::contains).toList());
+        copiedTopics.stream().filter(topics::contains).toList(),
+        subscribedTopics,
+        workerMembers);
   }
 
   /// After [#within]: disregards the present and past members that consume only other topics.
@@ -68,7 +77,9 @@ public record GroupActivity(
             commits,
             copies,
             assignedTopics,
-            copiedTopics);
+            copiedTopics,
+            subscribedTopics,
+            workerMembers);
   }
 
   /// On the shard's loop. Includes changes that are not replicated yet.
@@ -80,6 +91,12 @@ public record GroupActivity(
       var assignments = Assignments.of(shard, group, Long.MAX_VALUE);
       int members = assignments.size();
       List<ClientCommit> copied = share ? List.of() : commits(shard, id, copies, true);
+      List<String> assigned =
+          assignments.stream()
+              .flatMap(it -> it.assigned().stream())
+              .map(TopicPartition::topic)
+              .distinct()
+              .toList();
       groups.add(
           new GroupActivity(
               id,
@@ -93,12 +110,15 @@ public record GroupActivity(
                   : 0,
               share ? List.of() : commits(shard, id, copies, false),
               members == 0 ? List.of() : copied,
-              assignments.stream()
-                  .flatMap(it -> it.assigned().stream())
-                  .map(TopicPartition::topic)
+              assigned,
+              copied.stream().map(it -> it.partition.topic()).distinct().toList(),
+              Stream.concat(
+                      assigned.stream(),
+                      Assignments.subscribedTopics(GroupShardBridge.of(shard).findGroup(id))
+                          .stream())
                   .distinct()
                   .toList(),
-              copied.stream().map(it -> it.partition.topic()).distinct().toList()));
+              (int) assignments.stream().filter(it -> LinkedTopic.isWorker(it.client())).count()));
     }
     return groups;
   }

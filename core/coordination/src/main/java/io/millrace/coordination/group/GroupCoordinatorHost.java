@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -227,6 +228,14 @@ public final class GroupCoordinatorHost implements AutoCloseable {
         "group-activity",
         new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard),
         (state, _) -> GroupActivity.of(state, copies));
+  }
+
+  /// See [GroupShardBridge#pendingProducers]. For the loaded shards. Any thread.
+  public CompletableFuture<List<Long>> pendingProducers(BiPredicate<String, String> selected) {
+    return concat(
+        runtime.scheduleReadAllOperation(
+            "pending-producers",
+            (state, _) -> GroupShardBridge.of(state).pendingProducers(selected)));
   }
 
   /// The listener gets a deleted topic's id and one shard's offsets for it, on the shard's loop.

@@ -21,6 +21,9 @@ public final class LinkStore {
   /// The links of other clusters that have this cluster as their source, as JSON.
   public static final String MIRRORS_TABLE = "mirrors";
 
+  /// The link epoch of this cluster's last demotion, by link name.
+  public static final String DEMOTIONS_TABLE = "demotions";
+
   private static final String PREFIX = "/link/";
 
   private LinkStore() {}

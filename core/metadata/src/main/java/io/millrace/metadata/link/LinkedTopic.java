@@ -47,9 +47,12 @@ public record LinkedTopic(
             name -> of(image, name) instanceof LinkedTopic topic && topic.mode != Mode.WRITABLE);
   }
 
+  public static boolean isWorker(@Nullable String clientId) {
+    return clientId != null && clientId.startsWith(WORKER_CLIENT_ID);
+  }
+
   public static boolean isHiddenFrom(@Nullable String clientId, MetadataImage image, String topic) {
-    return clientId != null
-        && clientId.startsWith(WORKER_CLIENT_ID)
+    return isWorker(clientId)
         && of(image, topic) instanceof LinkedTopic linked
         && linked.mode != Mode.WRITABLE;
   }

@@ -118,6 +118,25 @@ public record LinkSpec(
         regions);
   }
 
+  /// With other values for the components that a mesh changes in place.
+  public LinkSpec withMesh(List<String> otherRegions, List<String> include, List<String> exclude) {
+    return new LinkSpec(
+        name,
+        remote,
+        topicsInclude,
+        topicsExclude,
+        include,
+        exclude,
+        settingsExclude,
+        prefix,
+        acls,
+        quotas,
+        replicationFactor,
+        witness,
+        leaseMs,
+        otherRegions);
+  }
+
   public LinkSpec withLease(String witnessRemote, int durationMs) {
     return new LinkSpec(
         name,

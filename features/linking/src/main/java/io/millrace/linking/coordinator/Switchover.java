@@ -3,6 +3,7 @@ package io.millrace.linking.coordinator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LedgerEntry;
+import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.link.SwitchOffsets;
@@ -15,6 +16,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.lease.LeaseCoordinator;
 import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.LinkEvent;
+import io.millrace.linking.owner.ClientFence;
 import io.millrace.linking.peer.MeshPeers;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
@@ -305,14 +307,20 @@ final class Switchover {
     return new SwitchOffsets(link.epoch(), link.state(), host.nowMs(), ends);
   }
 
+  /// An unavailable group coordinator must not delay a failover, so its members may remain.
   private CompletableFuture<Void> completePromotion(
       Map<TopicPartition, LinkedPartitionStatus> logs) {
-    return completeSwitch(
-        link,
-        logs,
-        log ->
-            new PartitionEnd(
-                log.id(), log.endOffset(), log.sourceEndOffset(), log.lastLeaderEpoch()));
+    CompletableFuture<?> removed =
+        link.isMesh() || link.isFormerPrimary(host.image())
+            ? host.brokers().collect(ClientFence.REMOVE_MEMBERS, new LinkName(link.name()))
+            : completedFuture(null);
+    return removed.thenCompose(_ ->
+        completeSwitch(
+            link,
+            logs,
+            log ->
+                new PartitionEnd(
+                    log.id(), log.endOffset(), log.sourceEndOffset(), log.lastLeaderEpoch())));
   }
 
   /// Changes the role of this cluster, and records the offsets at which it did.

@@ -1,5 +1,6 @@
 package io.millrace.linking.host;
 
+import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.spi.CommitFence;
@@ -35,5 +36,10 @@ public final class CommitLeases implements CommitFence {
     return isActive(image)
         && LinkConstraints.lease(image, topic) instanceof String lease
         && current.nanos.getAsLong() >= current.endNanos.getOrDefault(lease, Long.MIN_VALUE);
+  }
+
+  @Override
+  public boolean hasMoved(MetadataImage image, String group, String topic) {
+    return Link.hasMoved(image, group, topic);
   }
 }

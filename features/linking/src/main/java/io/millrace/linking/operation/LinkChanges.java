@@ -17,6 +17,7 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.RemoteCommit;
 import io.millrace.linking.owner.HeldOffsets;
+import io.millrace.linking.owner.MeshWorkers;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.SourceRole;
 import io.millrace.linking.sync.TopicSync;
@@ -40,12 +41,12 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     var access = new LinkAccess(context, spec);
     access.requireCopy();
     if (Link.find(host.image(), spec.name()) instanceof Link existing) {
+      LinkSpec edited =
+          existing.spec().withMesh(spec.regions(), spec.groupsInclude(), spec.groupsExclude());
       if (existing.isMesh()
           && spec.regions().size() > 1
-          && spec.equals(
-              LinkSpec.inMesh(spec.name(), spec.remote(), spec.regions(), spec.groupsInclude()))
-          && spec.topicsInclude().equals(existing.spec().topicsInclude())) {
-        return completedFuture(redefine(existing, spec.withRemote(existing.spec().remote())));
+          && spec.equals(edited.withRemote(spec.remote()))) {
+        return completedFuture(redefine(existing, edited));
       }
       require(
           existing.spec().equals(spec),
@@ -64,6 +65,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     var draft = new Draft(host, link.withSpec(spec));
     if (!spec.equals(link.spec())) {
       draft.decide(new LinkEvent.Redefine(), accepted);
+      draft.add(Review.of(MeshWorkers.removals(link.spec(), spec)));
       draft.step(
           "Set the regions to "
               + spec.regions()

@@ -2,6 +2,7 @@ package io.millrace.linking.owner;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
@@ -12,14 +13,19 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.image.MetadataImage;
 
 /// The selected groups in this cluster, with their clients' commits on a link's topics.
 ///
 /// @param shards the partitions of the offsets topic that were read
 public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
+  private static final int MAX_NAMES = 10;
+
   public static final Operation<LinkName, GroupSurvey> READ =
       Operation.internal("links/broker/groups", LinkName.class, new TypeReference<>() {});
 
@@ -32,6 +38,11 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
   /// This broker's part.
   public static CompletableFuture<GroupSurvey> read(LinkHost host, LinkName request) {
     Link link = Link.require(host.image(), request.name());
+    return read(host, link, group -> link.selectsGroup(group.id()));
+  }
+
+  static CompletableFuture<GroupSurvey> read(
+      LinkHost host, Link link, Predicate<GroupActivity> selected) {
     Set<String> topics = link.topics(host.image()).keySet();
     Map<Integer, Integer> led = Leaders.coordinators(host.image());
     led.values().removeIf(leader -> leader != host.broker().nodeId());
@@ -46,7 +57,7 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
                             new GroupSurvey(
                                 List.of(shard),
                                 groups.stream()
-                                    .filter(group -> link.selectsGroup(group.id()))
+                                    .filter(selected)
                                     .map(group -> group.within(topics))
                                     .toList()),
                         host.loop())
@@ -64,7 +75,19 @@ public record GroupSurvey(List<Integer> shards, List<GroupActivity> groups) {
     return shards.equals(List.copyOf(Leaders.coordinators(image).keySet()));
   }
 
-  private static GroupSurvey merge(Collection<GroupSurvey> parts) {
+  /// A problem that names some of the groups; empty if there are none.
+  public static Optional<String> describe(List<String> groups, String problem, String remedy) {
+    String end = (groups.size() > MAX_NAMES ? " and others. " : ". ") + remedy;
+    return groups.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            groups.stream()
+                .limit(MAX_NAMES)
+                .map(RequestParser::quote)
+                .collect(Collectors.joining(", ", problem, end)));
+  }
+
+  static GroupSurvey merge(Collection<GroupSurvey> parts) {
     return new GroupSurvey(
         parts.stream().flatMap(part -> part.shards.stream()).sorted().toList(),
         parts.stream()

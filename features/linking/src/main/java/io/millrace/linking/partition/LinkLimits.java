@@ -45,11 +45,7 @@ record LinkLimits(@Nullable LinkedTopic topic, LinkConstraints constraints) {
       return Errors.NONE;
     }
     return switch (topic.mode()) {
-      case MIRROR ->
-          topic.switching() || topic.isFormerPrimary()
-              ? Errors.NOT_ENOUGH_REPLICAS
-              : Errors.POLICY_VIOLATION;
-      case FENCED -> Errors.NOT_ENOUGH_REPLICAS;
+      case MIRROR, FENCED -> LinkedAppends.decideRefusal(topic, false, false);
       // A new partition waits for a leader epoch that the former primary cannot have used.
       case WRITABLE ->
           replica.leaderEpoch() < topic.sinceLeaderEpoch()

@@ -1,6 +1,7 @@
 package io.millrace.linking.partition;
 
 import io.millrace.log.append.AppendOrigin;
+import io.millrace.log.format.BatchHeader;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.replication.policy.AppendRules;
@@ -10,7 +11,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides on the appends of clients and coordinators in a linked cluster.
-record LinkedAppends(LinkLimits limits) implements AppendRules {
+///
+/// @param inMesh whether the topic is a former primary in a mesh
+record LinkedAppends(LinkLimits limits, boolean inMesh) implements AppendRules {
 
   private static final Refusal NO_LEASE =
       new Refusal(
@@ -67,15 +70,34 @@ record LinkedAppends(LinkLimits limits) implements AppendRules {
     if (!(limits.topic() instanceof LinkedTopic topic) || topic.mode() == Mode.WRITABLE) {
       return new Refusal(error, null);
     }
-    if (topic.mode() == Mode.FENCED) {
+    boolean transactional =
+        length >= BatchHeader.SIZE && BatchHeader.isTransactional(bytes, position);
+    Errors refusal = decideRefusal(topic, transactional, inMesh);
+    if (topic.mode() == Mode.FENCED && !transactional) {
       // A cancelled switch reopens the partition in the same leader epoch.
       replica.awaitRetry(bytes, position, length);
     }
     return new Refusal(
-        error,
+        refusal,
         "The topic is read-only in this cluster because of the cluster link '"
             + topic.link()
             + "'. Write to the primary cluster");
+  }
+
+  /// A retry could succeed when the topic returns, after the other cluster has done the same work.
+  /// So a cluster that has given up a topic lets only those producers retry that take their batches
+  /// to the new primary, which excludes transactions and the producers of a mesh.
+  static Errors decideRefusal(LinkedTopic topic, boolean transactional, boolean inMesh) {
+    if (topic.isMirror() && topic.switching()) {
+      return Errors.NOT_ENOUGH_REPLICAS;
+    }
+    if (topic.isMirror() && !topic.isFormerPrimary()) {
+      return Errors.POLICY_VIOLATION;
+    }
+    if (transactional) {
+      return Errors.TRANSACTION_ABORTABLE;
+    }
+    return inMesh && topic.isMirror() ? Errors.POLICY_VIOLATION : Errors.NOT_ENOUGH_REPLICAS;
   }
 
   /// Repeated on each tick, because a full disk can refuse the markers.

@@ -12,6 +12,7 @@ import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.RemoteCommit;
 import io.millrace.linking.ledger.SourceFacts;
+import io.millrace.linking.owner.MeshWorkers;
 import io.millrace.linking.peer.MirrorRegistry.SourceView;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
@@ -42,6 +43,7 @@ public final class LinkObserver {
   private final RestoreDetector restores;
   private SourceView source = SourceView.NONE;
   private List<String> thirdPrimaries = List.of();
+  private List<String> workerProblems = List.of();
   private long unmirroredOffsets;
   private int unknownSwitchOffsets;
   private long respondedNanos;
@@ -59,6 +61,9 @@ public final class LinkObserver {
     restores = previous == null ? new RestoreDetector(host) : previous.restores;
     repeat(0, this::observeSource);
     repeat(0, () -> restores.observe(link));
+    if (link.isMesh()) {
+      repeat(0, this::observeWorkers);
+    }
     if (!link.state().acceptsWrites()) {
       repeat(INTERVAL_MS, this::sampleRpo);
     }
@@ -100,6 +105,7 @@ public final class LinkObserver {
                           ? "In the region whose records must stay, repeat the failover with --accept loses-records."
                           : "Choose one history: in the other cluster, export the new records, and delete the link and its topics.")));
     }
+    problems.addAll(workerProblems);
     if (unmirroredOffsets > 0) {
       problems.add(
           "The source cannot be fenced, and has "
@@ -126,6 +132,12 @@ public final class LinkObserver {
                 .whenComplete((_, _) -> repeat(INTERVAL_MS, step));
           }
         });
+  }
+
+  private CompletableFuture<?> observeWorkers() {
+    return MeshWorkers.collect(host, link, false)
+        .thenAccept(workers ->
+            workerProblems = workers.problems(link.state(), host.nowMs() - link.stateSinceMs()));
   }
 
   /// Independent of the source, so that the history continues during an outage.

@@ -33,8 +33,7 @@ public record Link(
 
   public static final String TABLE = LinkStore.LINKS_TABLE;
 
-  /// The link epoch of this cluster's last demotion, by link name.
-  public static final String DEMOTIONS_TABLE = "demotions";
+  public static final String DEMOTIONS_TABLE = LinkStore.DEMOTIONS_TABLE;
 
   /// By topic id: a mirror's `sinceLeaderEpoch` when its source topic was found to be deleted.
   public static final String ORPHANS_TABLE = "orphans";
@@ -135,6 +134,16 @@ public record Link(
   public static boolean isOrphan(MetadataImage image, LinkedTopic topic) {
     return LinkStore.get(image, ORPHANS_TABLE, topic.topicId().toString()) instanceof String epoch
         && Integer.parseInt(epoch) == topic.sinceLeaderEpoch();
+  }
+
+  /// Whether the topic is read-only, and its link takes the group's offsets elsewhere. Outside a
+  /// mesh, a group may also consume a mirror with offsets of its own.
+  public static boolean hasMoved(MetadataImage image, String group, String topic) {
+    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+        && linked.mode() != LinkedTopic.Mode.WRITABLE
+        && find(image, linked.link()) instanceof Link link
+        && (link.isMesh() || link.state.hasYielded())
+        && link.selectsGroup(group);
   }
 
   /// Without orphans, which count for neither the lag nor a switch.

@@ -2,7 +2,6 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.coordination.group.GroupActivity;
@@ -12,31 +11,23 @@ import io.millrace.linking.owner.TwoWayLink;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
-/// Finds the groups that may skip or repeat records when several regions accept writes.
+/// Finds the groups that may skip records when two plain links let both regions accept writes.
 final class RegionalGroups {
-  /// Workers leave a topic within this time after a switch.
-  private static final long MOVE_NANOS = 30_000_000_000L;
-
   /// Longer than an update of all held offsets takes.
   private static final long OVERFLOW_NANOS = 120_000_000_000L;
 
-  private static final int MAX_NAMES = 10;
-
   private final LinkHost host;
-  private final Map<String, Long> onMirrorSinceNanos = new TreeMap<>();
+
   private final List<String> problems = new ArrayList<>();
   private long overflowEndNanos = Long.MIN_VALUE;
 
@@ -60,30 +51,20 @@ final class RegionalGroups {
           "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh.");
     }
 
-    if (link.isMesh()) {
-      List<String> onMirror = ids(survey, group -> !group.assignedTopics().isEmpty());
-      onMirrorSinceNanos.keySet().retainAll(Set.copyOf(onMirror));
-      onMirror.forEach(group -> onMirrorSinceNanos.putIfAbsent(group, host.nanos()));
-      report(
-          onMirror.stream()
-              .filter(
-                  group -> host.nanos() - onMirrorSinceNanos.getOrDefault(group, 0L) > MOVE_NANOS)
-              .toList(),
-          "These workers consume mirrors, so two regions process the same records: ",
-          "Subscribe by pattern, with a client.id that begins with "
-              + LinkedTopic.WORKER_CLIENT_ID
-              + ".");
-    } else if (new TwoWayLink(host, link).isEnabled()
+    if (!link.isMesh()
+        && new TwoWayLink(host, link).isEnabled()
         && link.state() == LinkState.MIRRORING
         && !link.isFormerPrimary(host.image())) {
-      report(
-          ids(
-              survey,
-              group ->
-                  !group.copiedTopics().isEmpty()
-                      && (!link.prefix().isEmpty() || canSkip.contains(group.id()))),
-          LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
-          "If they read the mirrors in this cluster, use link mesh, and delete those offsets.");
+      GroupSurvey.describe(
+              survey.groups().stream()
+                  .filter(group ->
+                      !group.copiedTopics().isEmpty()
+                          && (!link.prefix().isEmpty() || canSkip.contains(group.id())))
+                  .map(GroupActivity::id)
+                  .toList(),
+              LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
+              "If they read the mirrors in this cluster, use link mesh, and delete those offsets.")
+          .ifPresent(problems::add);
     }
   }
 
@@ -120,23 +101,5 @@ final class RegionalGroups {
               return certain.thenAccept(yes -> all.addAll(yes ? removals : List.of()));
             })
         .thenApply(_ -> all);
-  }
-
-  private static List<String> ids(GroupSurvey survey, Predicate<GroupActivity> condition) {
-    return survey.groups().stream().filter(condition).map(GroupActivity::id).toList();
-  }
-
-  private void report(List<String> groups, String problem, String remedy) {
-    if (!groups.isEmpty()) {
-      problems.add(
-          groups.stream()
-              .limit(MAX_NAMES)
-              .map(RequestParser::quote)
-              .collect(
-                  Collectors.joining(
-                      ", ",
-                      problem,
-                      (groups.size() > MAX_NAMES ? " and others. " : ". ") + remedy)));
-    }
   }
 }

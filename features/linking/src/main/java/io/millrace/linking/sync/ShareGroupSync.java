@@ -176,7 +176,9 @@ final class ShareGroupSync {
                         List.of(),
                         List.of(),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        List.of(),
+                        0);
                 var owners = new GroupOwners(host, link);
                 if (runsInBothClusters(activity, starts) && owners.get(group).isCopied()) {
                   return owners.put(group, owners.get(group).to(Owner.LOCAL));

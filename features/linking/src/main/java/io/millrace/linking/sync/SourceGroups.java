@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.MeshWorkers;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
@@ -130,7 +131,7 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
   }
 
   /// The groups that the link does not copy: those that it may not describe, and those outside its
-  /// filters that have offsets of its topics. In a mesh, the latter are views, which need no copy.
+  /// filters that have offsets of its topics. In a mesh, views need no copy.
   CompletableFuture<List<Risk>> missing() {
     Set<String> denied = new TreeSet<>();
     return committed(broker -> list(broker, _ -> true, _ -> true), Kind.COMMITTED, denied)
@@ -142,11 +143,18 @@ public record SourceGroups(LinkHost host, Link link, RemoteMetadata source) {
                             group -> missing(group, "the link lacks DESCRIBE on it at the source")),
                     offsets.stream()
                         .map(GroupOffset::group)
-                        .filter(group -> !link.isMesh() && !link.selectsGroup(group))
+                        .filter(group -> !link.selectsGroup(group))
                         .distinct()
                         .sorted()
-                        .map(group -> missing(group, "the link's filters exclude it")))
-                .toList());
+                        .map(group ->
+                            link.isMesh()
+                                ? MeshWorkers.unlisted(group)
+                                : missing(group, "the link's filters exclude it")))
+                .toList())
+        .thenCompose(risks ->
+            link.isMesh() && !risks.isEmpty()
+                ? MeshWorkers.collect(host, link, true).thenApply(it -> it.withoutViews(risks))
+                : completedFuture(risks));
   }
 
   private static Risk missing(String group, String reason) {

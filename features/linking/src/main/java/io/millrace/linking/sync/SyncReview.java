@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.owner.MeshWorkers;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
@@ -26,8 +27,7 @@ public record SyncReview(LinkHost host, Link link) {
   /// For `promote` and `reverse`.
   public CompletableFuture<List<Risk>> beforeSwitch(RemoteMetadata source) {
     var groups = new SourceGroups(host, link, source);
-    return all(
-        List.of(
+    return withWorkers(all(List.of(
             new TopicVisibility(host, link).check(),
             orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
             new GroupRisks(host, link).shareGroups(true),
@@ -35,20 +35,24 @@ public record SyncReview(LinkHost host, Link link) {
             orUnknown(new GroupSettingsSync(groups).read()),
             new SourceUsers(host, link).currentRisks(),
             completedFuture(deadLetters()),
-            completedFuture(deadLetterAuthors())));
+            completedFuture(deadLetterAuthors()))));
   }
 
   /// Does not contact the source.
   public CompletableFuture<List<Risk>> beforeFailover() {
     var groups = new GroupRisks(host, link);
-    return all(
-        List.of(
+    return withWorkers(all(List.of(
             groups.beforeFailover(),
             groups.shareGroups(false),
             completedFuture(new SourceChecks(host, link).findings()),
             completedFuture(new SourceUsers(host, link).recordedRisks()),
             completedFuture(deadLetters()),
-            completedFuture(deadLetterAuthors())));
+            completedFuture(deadLetterAuthors()))));
+  }
+
+  private CompletableFuture<List<Risk>> withWorkers(CompletableFuture<List<Risk>> risks) {
+    return link.isMesh()
+        ? MeshWorkers.collect(host, link, true).thenCombine(risks, MeshWorkers::beforeSwitch) : risks;
   }
 
   private List<Risk> deadLetters() {

@@ -117,4 +117,14 @@ public final class ClientClusterView implements ClusterView, ImageListener {
     }
     return false;
   }
+
+  @Override
+  public boolean hasMoved(String group, String topic) {
+    for (CommitFence fence : commitFences) {
+      if (fence.hasMoved(image(), group, topic)) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -19,6 +19,9 @@ public interface ClusterView {
 
   boolean fencesCommits(String topic);
 
+  /// See [io.millrace.spi.CommitFence#hasMoved].
+  boolean hasMoved(String group, String topic);
+
   /// The image behind Kafka's queries.
   KRaftMetadataCache cache();
 

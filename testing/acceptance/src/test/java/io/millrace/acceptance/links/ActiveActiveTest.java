@@ -101,7 +101,9 @@ class ActiveActiveTest {
       write(mesh, "eu", "eu");
       awaitProcessed();
       assertThat(mesh.await(command("link regions"))).contains("eu.orders  owner eu");
-      assertThat(mesh.run("link mesh eu us ap --workers= --execute").expectSuccess().out())
+      String removal = "link mesh eu us ap --workers= --execute";
+      assertThat(mesh.run(removal).err()).contains("billing", "--accept loses-offsets");
+      assertThat(mesh.run(removal + " --accept loses-offsets").expectSuccess().out())
           .contains("7 links changed");
     }
   }

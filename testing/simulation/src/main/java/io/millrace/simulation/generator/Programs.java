@@ -234,6 +234,9 @@ public final class Programs {
 
   private Variant variant(ClientKind kind, Program.SharedTopic topic) {
     var random = new Choices(seed, scenario, "members " + topic.name());
+    if (kind == ClientKind.COPIER && scenario.topology().isActiveActive()) {
+      return random.oneIn(3) ? Variant.SIMPLE : Variant.SLOW;
+    }
     if (kind != ClientKind.CONSUMER || scenario.hasDefaultTimers()) {
       return Variant.SIMPLE;
     }

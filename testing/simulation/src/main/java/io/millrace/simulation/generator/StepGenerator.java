@@ -2,6 +2,7 @@ package io.millrace.simulation.generator;
 
 import static io.millrace.simulation.program.Step.MS;
 
+import io.millrace.admin.link.LinkOperations;
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.operator.Command;
 import io.millrace.simulation.program.ClientKind;
@@ -119,6 +120,32 @@ final class StepGenerator {
         random.of(topology.clusters()),
         Step.STOP_CLIENT,
         "for=" + random.between(2, 8) + " group=" + view.name());
+    addWorkerSteps();
+  }
+
+  /// A worker is down during a switch, and the operator of a mesh changes the list of workers.
+  private void addWorkerSteps() {
+    var random = new Choices(program.seed(), scenario, "workers");
+    List<Step> switches = steps.stream().filter(it -> it.options().has("link")).toList();
+    if (switches.isEmpty()) {
+      return;
+    }
+    if (random.oneIn(3)) {
+      Step change = random.of(switches);
+      add(
+          (int) (change.atNanos() / MS) - 500,
+          change.cluster(),
+          Step.STOP_CLIENT,
+          "for=" + random.between(2, 6) + " group=" + resolve("GROUP", random));
+    }
+    if (topology == Topology.MESH && random.oneIn(2)) {
+      Step change = random.of(switches);
+      add(
+          (int) (change.atNanos() / MS) - random.between(200, 2_000),
+          change.cluster(),
+          LinkOperations.CREATE.name(),
+          change.options() + " workers=" + random.of(List.of("shipping", "shipping,*")));
+    }
   }
 
   private void addSwitches(Topology.Edge link) {

@@ -1,8 +1,11 @@
 package io.millrace.simulation.operator;
 
+import io.millrace.admin.link.LinkOperations;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.scenario.Words;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -46,7 +49,11 @@ public record Command(String name, int weight, Options parameters, Consumer<Call
 
   /// @throws IllegalArgumentException if an argument is missing, unknown or malformed
   public void validate(Options arguments) {
-    if (!arguments.values().keySet().equals(parameters.values().keySet())) {
+    Set<String> keys = new HashSet<>(arguments.values().keySet());
+    if (name.equals(LinkOperations.CREATE.name())) {
+      keys.remove(ManagementCommands.WORKERS);
+    }
+    if (!keys.equals(parameters.values().keySet())) {
       throw new IllegalArgumentException("expected arguments such as: " + parameters);
     }
     parameters

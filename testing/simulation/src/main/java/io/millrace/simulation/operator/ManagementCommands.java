@@ -15,6 +15,9 @@ import java.util.List;
 
 /// The changing operations of the management API.
 public final class ManagementCommands {
+  /// An optional argument of `links/create` in a mesh: the new list of workers.
+  static final String WORKERS = "workers";
+
   private static final int LEASE_MS = 3_000;
   private static final Options LINK = Options.parse("link=LINK");
 
@@ -29,17 +32,7 @@ public final class ManagementCommands {
         link(LinkOperations.RESUME, 3),
         link(LinkOperations.DELETE, 2),
         link(LinkOperations.DROP_LEASE, 2),
-        new Command(
-            LinkOperations.CREATE.name(),
-            3,
-            LINK,
-            call ->
-                call.apply(
-                    LinkOperations.CREATE,
-                    spec(
-                        call.program,
-                        call.program.topology().link(call.options.text("link")),
-                        call.step.cluster()))),
+        new Command(LinkOperations.CREATE.name(), 3, LINK, ManagementCommands::create),
         new Command(
             ScrubStatus.START.name(),
             1,
@@ -56,6 +49,19 @@ public final class ManagementCommands {
                 call.apply(
                     ReplicaPlan.OPERATION,
                     new ReplicaPlan.Request(call.topic(), call.options.integer("factor")))));
+  }
+
+  private static void create(Call call) {
+    Topology.Edge link = call.program.topology().link(call.options.text("link"));
+    LinkSpec spec = spec(call.program, link, call.step.cluster());
+    call.apply(
+        LinkOperations.CREATE,
+        call.options.has(WORKERS)
+            ? spec.withMesh(
+                spec.regions(),
+                List.of(call.options.text(WORKERS).split(",")),
+                spec.groupsExclude())
+            : spec);
   }
 
   private static Command link(Operation<LinkName, ?> operation, int weight) {

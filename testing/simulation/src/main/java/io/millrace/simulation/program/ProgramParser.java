@@ -141,8 +141,11 @@ public final class ProgramParser {
     var client = new Program.Client(kind, line.group(2), variant);
     require(variant.appliesTo(kind), "this kind of client has no such variant");
     require(
-        variant == Variant.SIMPLE || kind == ClientKind.CONSUMER || scenario().clusters() == 1,
-        "with linked clusters, only a consumer can have a variant");
+        variant == Variant.SIMPLE
+            || variant == Variant.SLOW
+            || kind == ClientKind.CONSUMER
+            || scenario().clusters() == 1,
+        "with linked clusters, only a consumer or a slow copier can have a variant");
     require(hasTopic(client.topic()), "there is no topic '" + client.topic() + "'");
     require(!clients.contains(client), "the client is repeated");
     clients.add(client);

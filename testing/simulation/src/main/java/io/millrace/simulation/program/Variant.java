@@ -18,6 +18,8 @@ public enum Variant {
   ACKS_ONE_RETRIED(ClientKind.PLAIN),
   /// Two processes that fence each other, freeze, crash, and abandon their transactional id.
   CRASHING(ClientKind.TRANSACTIONAL, ClientKind.OLD_TRANSACTIONAL),
+  /// Keeps running when its topic leaves the cluster, and holds its batch until the topic returns.
+  SLOW(ClientKind.COPIER),
   /// Three members that share all partitions, and leave, freeze and crash.
   CLASSIC_GROUP(ClientKind.CONSUMER, ClientKind.COPIER),
   /// The same with the protocol of KIP-848.

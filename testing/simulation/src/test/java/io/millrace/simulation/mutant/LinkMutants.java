@@ -255,6 +255,22 @@ final class LinkMutants {
                 WORKER_BACKLOG,
                 in("linking.sync.GroupSync", "within").takes("offset", Long.MAX_VALUE))
             .caught(1, Set.of("GroupsSkipNothing")),
+        scene(
+            "a transaction commits input from before a switch",
+            "WorkerScenes.aMeshRefusesWorkThatBeganBeforeASwitch",
+            in("coordination.group.CopiedOffsetFilter", "check").isEmpty()),
+        scene(
+            "a member keeps its position across two switches",
+            "WorkerScenes.aMemberThatHasMissedTwoSwitchesIsRemoved",
+            in("linking.owner.ClientFence", "removeMembers").takes("disjoint", true)),
+        scene(
+            "a switch waits for the timeout of pending offsets",
+            "WorkerScenes.openTransactionsDelayNoSwitchForThreeSeconds",
+            in("linking.state.Link", "hasMoved").returns(false)),
+        scene(
+            "a mesh drops a worker without consent",
+            "WorkerScenes.aWorkerIsRemovedOnlyWithConsent",
+            in("linking.owner.MeshWorkers", "removals").takes("selectsGroup", true)),
         seeded(
                 "a former primary drops its tail",
                 2,

@@ -111,6 +111,16 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "transactional",
               "!" + COMPACTED),
           linked("a mesh copies the offsets of a view", "topology=mesh"),
+          drill("a transaction commits input from before a switch", "slow", "east links/"),
+          drill(
+              "a switch waits for the timeout of pending offsets",
+              "slow",
+              "links/reverse link=east-mesh",
+              "!wan-"),
+          drill(
+              "a mesh drops a worker without consent",
+              "copier",
+              "link=east-mesh workers=shipping\n"),
           linked("a primary ignores its lease", "topology=lease", "wan-cut"),
           linked(
               "group offsets stay above a truncation",
@@ -166,6 +176,10 @@ record RandomSearch(String bug, String options, List<String> needs) {
         LinkMutants.PREFIX + bug,
         override("topology=pair nodes=1 seconds=10 faults=none workloads=mixed", options),
         List.of(needs));
+  }
+
+  private static RandomSearch drill(String bug, String... needs) {
+    return linked(bug, "topology=mesh seconds=16 workloads=idempotent,transactions", needs);
   }
 
   private static RandomSearch failover(String bug, String... needs) {

@@ -1,25 +1,37 @@
 package org.apache.kafka.coordinator.group;
 
 import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Makes Kafka's shard extensible from other packages, and reads its latest state.
 @NullMarked
 public abstract class GroupShardBridge extends GroupCoordinatorShard {
-  /// Changes the response to a request for named partitions, as consumers send it.
   public interface OffsetFilter {
+    /// Changes the response to a request for named partitions, as consumers send it.
     void apply(GroupShardBridge shard, OffsetFetchResponseGroup response);
+
+    /// Refuses a commit by throwing its error.
+    default void check(TxnOffsetCommitRequestData request) {}
   }
 
   private final OffsetMetadataManager offsets;
   private final Map<String, Group> groups;
   private final Map<String, Map<String, Map<Integer, OffsetAndMetadata>>> offsetsByGroup;
+  private final Map<Long, Object> pendingByProducer;
   private final ProvisionalOffsets provisional;
   private OffsetFilter filter = (_, _) -> {};
 
@@ -39,6 +51,7 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     offsets = offsetManager;
     groups = field(groupManager, "groups");
     offsetsByGroup = field(field(offsetManager, "offsets"), "offsetsByGroup");
+    pendingByProducer = field(offsetManager, "pendingTransactionalOffsets");
     provisional = new ProvisionalOffsets(groups, field(built, "time"));
   }
 
@@ -67,6 +80,29 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
       filter.apply(this, response);
     }
     return response;
+  }
+
+  @Override
+  public CoordinatorResult<TxnOffsetCommitResponseData, CoordinatorRecord>
+      commitTransactionalOffset(
+          AuthorizableRequestContext context, TxnOffsetCommitRequestData request) {
+    filter.check(request);
+    return super.commitTransactionalOffset(context, request);
+  }
+
+  /// The producers whose open transactions have an offset of a selected group and topic.
+  public final List<Long> pendingProducers(BiPredicate<String, String> selected) {
+    List<Long> producers = new ArrayList<>();
+    pendingByProducer.forEach((producerId, pending) -> {
+      Map<String, Map<String, ?>> byGroup = field(pending, "offsetsByGroup");
+      if (byGroup.entrySet().stream()
+          .anyMatch(group ->
+              group.getValue().keySet().stream()
+                  .anyMatch(topic -> selected.test(group.getKey(), topic)))) {
+        producers.add(producerId);
+      }
+    });
+    return producers;
   }
 
   /// False if it is unknown, where Kafka's classic group assumes a subscription.

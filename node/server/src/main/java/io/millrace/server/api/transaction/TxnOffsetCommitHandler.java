@@ -42,7 +42,7 @@ record TxnOffsetCommitHandler(Transactions transactions)
     TxnOffsetCommitResponse.Builder answers = TxnOffsetCommitResponse.newBuilder(byId);
     List<TxnOffsetCommitRequestTopic> accepted = new ArrayList<>();
     for (TxnOffsetCommitRequestTopic topic : body.topics()) {
-      TxnOffsetCommitRequestTopic rest = accept(request, topic, byId, answers);
+      TxnOffsetCommitRequestTopic rest = accept(request, body.groupId(), topic, byId, answers);
       if (!rest.partitions().isEmpty()) {
         accepted.add(rest);
       }
@@ -68,6 +68,7 @@ record TxnOffsetCommitHandler(Transactions transactions)
   /// rest is answered.
   private TxnOffsetCommitRequestTopic accept(
       Request request,
+      String group,
       TxnOffsetCommitRequestTopic topic,
       boolean byId,
       TxnOffsetCommitResponse.Builder answers) {
@@ -82,6 +83,7 @@ record TxnOffsetCommitHandler(Transactions transactions)
             || transactions
                 .authorization()
                 .allows(request.caller(), AclOperation.READ, ResourceType.TOPIC, name);
+    boolean moved = known != null && transactions.cluster().hasMoved(group, name);
     for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
       if (!allowed) {
         answers.addPartition(
@@ -95,6 +97,8 @@ record TxnOffsetCommitHandler(Transactions transactions)
       } else if (!known.partitions().containsKey(partition.partitionIndex())) {
         answers.addPartition(
             id, name, partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      } else if (moved) {
+        answers.addPartition(id, name, partition.partitionIndex(), Errors.ILLEGAL_GENERATION);
       } else if (transactions.cluster().fencesCommits(name)) {
         answers.addPartition(
             id, name, partition.partitionIndex(), Errors.COORDINATOR_NOT_AVAILABLE);

@@ -49,6 +49,10 @@ public abstract class Application {
   ClientProcess process;
   ClusterClient cluster;
   boolean stopping;
+
+  /// Whether the cluster has last reported that the client should run there.
+  boolean owner;
+
   private long startNanos;
   private boolean healed;
   private boolean running;
@@ -136,9 +140,10 @@ public abstract class Application {
     return client.kind();
   }
 
-  /// Starts or kills the process, unless it is in that state.
+  /// Starts or kills the process, unless it is in that state. A slow one is never killed.
   public final void setRunning(boolean wanted) {
-    if (running != wanted) {
+    owner = wanted;
+    if (running != wanted && (wanted || client.variant() != Variant.SLOW)) {
       running = wanted;
       context.machine().loops().getFirst().execute(this::restart);
     }

@@ -8,6 +8,7 @@ import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.model.GroupsKeepCommits;
 import io.millrace.simulation.model.Write;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Variant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,9 +35,35 @@ final class Copier extends GroupReader {
       var id = new FencedWritesNothing(index == 0 ? name : name + index);
       var producer =
           new TransactionalProducer(process.software(), cluster, id, topic, () -> fail(claim));
-      producer.initialize(
-          () -> consume(claim, (values, next, done) -> copy(producer, claim, values, next, done)));
+      producer.initialize(() ->
+          consume(claim, (values, next, done) -> process(producer, claim, values, next, done)));
     }
+  }
+
+  /// A slow copier holds a batch before its transaction, or with only its offset pending.
+  private void process(
+      TransactionalProducer producer,
+      Claim claim,
+      List<String> values,
+      long nextOffset,
+      Runnable done) {
+    producer.begin();
+    Runnable copy = () -> copy(producer, claim, values, nextOffset, done);
+    if (client.variant() != Variant.SLOW) {
+      copy.run();
+    } else if (cluster.random().nextBoolean()) {
+      hold(copy);
+    } else {
+      producer.commitOffsets(
+          offsets(claim),
+          claim.member,
+          Map.of(kind().input(), nextOffset),
+          error -> hold(error == Errors.NONE ? copy : () -> fail(claim)));
+    }
+  }
+
+  private void hold(Runnable then) {
+    pause(() -> pause(owner && cluster.random().nextBoolean() ? then : () -> hold(then)));
   }
 
   private void copy(
@@ -45,7 +72,6 @@ final class Copier extends GroupReader {
       List<String> values,
       long nextOffset,
       Runnable done) {
-    producer.begin();
     Write write = history.begin(client, context.cluster());
     int output = Program.SharedTopic.OUTPUT;
     SimpleRecord[] copies =
@@ -63,7 +89,7 @@ final class Copier extends GroupReader {
           } else if (member == null || cluster.random().nextInt(3) == 0) {
             end(producer, write, true, committed);
           } else if (cluster.random().nextInt(6) == 0) {
-            end(producer, write, false, () -> copy(producer, claim, values, nextOffset, done));
+            end(producer, write, false, () -> process(producer, claim, values, nextOffset, done));
           } else {
             lookAndCommit(producer, claim, write, committed);
           }

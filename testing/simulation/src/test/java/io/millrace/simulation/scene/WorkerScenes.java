@@ -1,0 +1,178 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.admin.link.LinkOperations.CREATE;
+import static io.millrace.admin.link.LinkOperations.FAILOVER;
+import static io.millrace.admin.link.LinkOperations.REVERSE;
+import static io.millrace.simulation.scene.ActiveRegions.orders;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A change of owner fences the workers of a topic.
+public final class WorkerScenes {
+  private WorkerScenes() {}
+
+  public static void aMeshRefusesWorkThatBeganBeforeASwitch() {
+    refusesEarlierWork(new ActiveRegions(2, "eu", "us").mesh(), Errors.POLICY_VIOLATION);
+  }
+
+  public static void aPlainLinkRefusesWorkThatBeganBeforeASwitch() {
+    var it = new ActiveRegions(2, "eu", "us");
+    it.clusters.site("us").apply(CREATE, LinkSpec.of("eu", "eu", List.of("eu.*")));
+    it.runSeconds(4);
+    refusesEarlierWork(it, Errors.NOT_ENOUGH_REPLICAS);
+  }
+
+  private static void refusesEarlierWork(ActiveRegions it, Errors ofPlainProducer) {
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.produce(orders(eu), "a", "b", "c");
+    it.admin(eu).commit("billing", orders(eu), 1);
+    var producer = it.admin(eu).initProducer("billing");
+
+    it.move(REVERSE, eu, us);
+    it.admin(us).commit("billing", orders(eu), 3);
+    it.await(() -> it.committed(eu, "billing", eu) == 3);
+
+    assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
+    assertThatThrownBy(() -> it.admin(eu).beginTransaction("other", orders(eu), "invoice"))
+        .isInstanceOf(InvalidProducerEpochException.class);
+    assertThat(eu.produce(orders(eu), "late")).isEqualTo(ofPlainProducer);
+    eu.createTopic("local", 1, Map.of());
+    assertThat(sendOffset(eu, producer, new TopicPartition("local", 0))).isEqualTo(Errors.NONE);
+
+    it.move(REVERSE, eu, eu);
+
+    assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
+    assertThat(it.startOffset(eu, "billing", eu)).isEqualTo(3);
+    assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.NONE);
+  }
+
+  public static void aMemberThatHasMissedTwoSwitchesIsRemoved() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    east.commit("billing", LinkPair.ORDERS, 0);
+    var member = SiteMember.join(pair.east, "billing", 0);
+
+    pair.reverseTo(pair.west);
+    new SiteAdmin(pair.clusters, pair.west).commit("billing", LinkPair.ORDERS, 1);
+    pair.await(() -> east.committed("billing") == 1);
+    pair.reverseTo(pair.east);
+
+    assertThat(member.commit()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(east.committed("billing")).isOne();
+  }
+
+  public static void openTransactionsDelayNoSwitchForThreeSeconds() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    it.admin(eu).commit("billing", orders(eu), 0);
+    for (int round = 0; round < 50; round++) {
+      Site from = round % 2 == 0 ? eu : us;
+      Site to = from == eu ? us : eu;
+      it.startOffset(from, "billing", eu);
+      var producer = it.admin(from).initProducer("billing");
+      it.await(() -> sendOffset(from, producer, orders(eu)) == Errors.NONE);
+      it.admin(from).beginTransaction("other", orders(eu), "never");
+
+      to.apply(REVERSE, new LinkName("eu"));
+      it.await(() -> !it.owns(from, eu));
+      long start = it.clusters.world.nanos();
+      it.write(to, eu, "order");
+
+      assertThat(it.clusters.world.nanos() - start).isLessThan(3 * LinkedClusters.SECOND);
+      assertThat(it.committed(to, "billing", eu)).isZero();
+      it.await(() ->
+          it.links(from).stream()
+              .anyMatch(link -> link.link().name().equals("eu") && link.lag() != null));
+    }
+  }
+
+  public static void aWorkerIsRemovedOnlyWithConsent() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site us = it.clusters.site("us");
+    List<String> regions = List.of("eu", "us");
+
+    assertThatThrownBy(
+            () -> us.apply(CREATE, LinkSpec.inMesh("eu", "eu", regions, List.of("shipping"))))
+        .hasMessageContainingAll("billing", "--accept loses-offsets");
+    us.apply(CREATE, LinkSpec.inMesh("eu", "eu", regions, List.of("billing", "shipping")));
+
+    assertThat(it.links(us).getFirst().link().groupsInclude())
+        .containsExactly("billing", "shipping");
+  }
+
+  public static void plansNameAnUnlistedGroupAndAWorkerThatIsDown() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.produce(orders(eu), "a");
+    List.of("billing", "shipping", "search")
+        .forEach(group -> it.admin(eu).commit(group, orders(eu), 1));
+    it.runSeconds(7);
+    it.admin(us).commit("search", orders(eu), 1);
+
+    for (var change : List.of(REVERSE, FAILOVER)) {
+      assertThat(us.read(change, new LinkName("eu")).warnings().toString())
+          .contains("Group shipping is not listed", "billing would not read eu.orders")
+          .doesNotContain("search");
+    }
+  }
+
+  public static void aWorkerMovesWithATopicAndToARegionThatWereAddedLater() {
+    var it = new ActiveRegions(2, "eu", "us", "ap");
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    Site ap = it.clusters.site("ap");
+    List<String> workers = List.of("billing");
+    us.apply(CREATE, LinkSpec.inMesh("eu", "eu", List.of("eu", "us"), workers));
+    it.runSeconds(3);
+    var returns = new TopicPartition("eu.returns", 0);
+    eu.createTopic(returns.topic(), 1, Map.of());
+    eu.produce(returns, "a", "b");
+    it.admin(eu).commit("billing", returns, 1);
+
+    for (Site site : List.of(us, ap)) {
+      site.apply(CREATE, LinkSpec.inMesh("eu", "eu", List.of("eu", "us", "ap"), workers));
+    }
+    it.runSeconds(4);
+    it.move(REVERSE, eu, ap);
+    it.await(() -> ap.produce(returns, "c") == Errors.NONE);
+
+    assertThat(it.admin(ap).committed("billing")).isOne();
+    it.await(() -> us.values(returns).equals(List.of("a", "b", "c")));
+  }
+
+  /// Adds an offset of `billing` to the producer's transaction, without a membership.
+  private static Errors sendOffset(
+      Site site, InitProducerIdResponseData producer, TopicPartition id) {
+    var topic =
+        new TxnOffsetCommitRequestTopic()
+            .setName(id.topic())
+            .setTopicId(site.topicId(id.topic()))
+            .setPartitions(List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(2)));
+    return Requests.error(
+        site.send(
+            new TxnOffsetCommitRequestData()
+                .setTransactionalId("billing")
+                .setGroupId("billing")
+                .setProducerId(producer.producerId())
+                .setProducerEpoch(producer.producerEpoch())
+                .setTopics(List.of(topic))));
+  }
+}
