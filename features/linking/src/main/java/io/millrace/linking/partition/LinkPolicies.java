@@ -25,7 +25,9 @@ public final class LinkPolicies implements PolicySource {
     LinkConstraints constraints = limits.constraints();
     if (constraints.clusterIsLinked() || constraints.lease() != null) {
       boolean gaveUpInMesh =
-          limits.topic() instanceof LinkedTopic linked && linked.isFormerPrimary() && Link.find(image, linked.link()) instanceof Link link
+          limits.topic() instanceof LinkedTopic linked
+              && linked.isFormerPrimary()
+              && Link.find(image, linked.link()) instanceof Link link
               && link.isMesh();
       policy = policy.withAppends(new LinkedAppends(limits, gaveUpInMesh));
     }

@@ -27,32 +27,37 @@ public record SyncReview(LinkHost host, Link link) {
   /// For `promote` and `reverse`.
   public CompletableFuture<List<Risk>> beforeSwitch(RemoteMetadata source) {
     var groups = new SourceGroups(host, link, source);
-    return withWorkers(all(List.of(
-            new TopicVisibility(host, link).check(),
-            orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
-            new GroupRisks(host, link).shareGroups(true),
-            orUnknown(groups.missing()),
-            orUnknown(new GroupSettingsSync(groups).read()),
-            new SourceUsers(host, link).currentRisks(),
-            completedFuture(deadLetters()),
-            completedFuture(deadLetterAuthors()))));
+    return withWorkers(
+        all(
+            List.of(
+                new TopicVisibility(host, link).check(),
+                orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
+                new GroupRisks(host, link).shareGroups(true),
+                orUnknown(groups.missing()),
+                orUnknown(new GroupSettingsSync(groups).read()),
+                new SourceUsers(host, link).currentRisks(),
+                completedFuture(deadLetters()),
+                completedFuture(deadLetterAuthors()))));
   }
 
   /// Does not contact the source.
   public CompletableFuture<List<Risk>> beforeFailover() {
     var groups = new GroupRisks(host, link);
-    return withWorkers(all(List.of(
-            groups.beforeFailover(),
-            groups.shareGroups(false),
-            completedFuture(new SourceChecks(host, link).findings()),
-            completedFuture(new SourceUsers(host, link).recordedRisks()),
-            completedFuture(deadLetters()),
-            completedFuture(deadLetterAuthors()))));
+    return withWorkers(
+        all(
+            List.of(
+                groups.beforeFailover(),
+                groups.shareGroups(false),
+                completedFuture(new SourceChecks(host, link).findings()),
+                completedFuture(new SourceUsers(host, link).recordedRisks()),
+                completedFuture(deadLetters()),
+                completedFuture(deadLetterAuthors()))));
   }
 
   private CompletableFuture<List<Risk>> withWorkers(CompletableFuture<List<Risk>> risks) {
     return link.isMesh()
-        ? MeshWorkers.collect(host, link, true).thenCombine(risks, MeshWorkers::beforeSwitch) : risks;
+        ? MeshWorkers.collect(host, link, true).thenCombine(risks, MeshWorkers::beforeSwitch)
+        : risks;
   }
 
   private List<Risk> deadLetters() {
