@@ -3,6 +3,8 @@ package io.millrace.metadata;
 import io.millrace.metadata.balance.AutomaticBalancer;
 import io.millrace.metadata.balance.BalancerSettings;
 import io.millrace.metadata.balance.LeaderRegions;
+import io.millrace.metadata.balance.RecentRestarts;
+import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.controller.BlockedElections;
@@ -17,6 +19,7 @@ import io.millrace.metadata.evidence.LeaderEvidence;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.peer.Peers;
 import io.millrace.metadata.recovery.FormerVoterFence;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.ArrayList;
@@ -81,13 +84,18 @@ record ControllerRole(
   }
 
   static LeaderRegions leaderRegions(
-      EventLoop metadataLoop, AbstractConfig config, NodeIdentity identity, ControllerHost host) {
+      Clock clock,
+      EventLoop metadataLoop,
+      AbstractConfig config,
+      NodeIdentity identity,
+      ControllerHost host) {
     return new LeaderRegions(
         metadataLoop,
         identity.nodeId(),
         BalancerSettings.of(config.originals()),
         config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
-        new ControllerOrders(host.controller(), host.reassignments()));
+        new ControllerOrders(host.controller(), host.reassignments()),
+        new RecentRestarts(clock, LeaderReturnDelay.nanos(config.originals())));
   }
 
   static @Nullable AutomaticBalancer balancer(

@@ -188,7 +188,8 @@ public final class QuorumNode {
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
                 new ThrottleExpiry(identity.nodeId(), metadataLoop, world.clock(), host),
-                ControllerRole.leaderRegions(metadataLoop, settings.config(), identity, host),
+                ControllerRole.leaderRegions(
+                    world.clock(), metadataLoop, settings.config(), identity, host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
                 new FormerVoterFence(controlLoop, raft, peers.controllers()),
                 ControllerRole.balancer(

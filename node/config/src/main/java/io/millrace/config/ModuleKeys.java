@@ -6,6 +6,7 @@ import io.millrace.coordination.log.SkippedBatches;
 import io.millrace.log.budget.BudgetSettings;
 import io.millrace.log.config.OwnProperties;
 import io.millrace.metadata.config.AddedTopicSettings;
+import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.http.UrlAuthority;
 import io.millrace.runtime.budget.Budgets;
@@ -124,6 +125,14 @@ public final class ModuleKeys {
         true,
         Importance.LOW,
         "Whether this broker's followers request pipelined fetches and replication in frames.");
+    all.define(
+        LeaderReturnDelay.KEY,
+        Type.INT,
+        LeaderReturnDelay.DEFAULT_MS,
+        Range.atLeast(0),
+        Importance.LOW,
+        "How long a restarted broker waits for its preferred leaderships, so that clients can"
+            + " learn its address. Failovers do not wait. Set it on brokers and controllers.");
     all.define(
         TopicGrowth.ENABLE,
         Type.BOOLEAN,

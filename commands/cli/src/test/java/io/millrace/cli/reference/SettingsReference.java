@@ -26,7 +26,9 @@ final class SettingsReference {
           new Section("Client state", "client.state", "limits.md#client-state"),
           new Section("Tiered storage", "tier", "operate/tiered-storage.md#stores"),
           new Section(
-              "Replication and regions", "min.insync|preferred|replica", "operate/regions.md"),
+              "Replication and regions",
+              "leader|min.insync|preferred|replica",
+              "operate/regions.md"),
           new Section("Cluster links", "link", "operate/links.md"),
           new Section("Moving clients", "rebootstrap", "operate/links.md#moving-clients"),
           new Section(

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicsImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// no timer unless the setting is in use. Runs on the `metadata` loop.
 ///
 /// A replica is elected only if two consecutive checks find it in sync, so a region that returns
-/// for a moment gets no leaders.
+/// for a moment gets no leaders. [RecentRestarts] wait longer.
 public final class LeaderRegions implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRegions.class);
   private static final long CHECK_INTERVAL_MS = 2_000;
@@ -31,6 +32,7 @@ public final class LeaderRegions implements ImageListener {
   private final BalancerSettings settings;
   private final boolean elects;
   private final BalanceOrders orders;
+  private final RecentRestarts restarts;
   private MetadataImage image = MetadataImage.EMPTY;
   private Set<TopicPartition> previousCandidates = Set.of();
   private boolean inUse;
@@ -40,12 +42,18 @@ public final class LeaderRegions implements ImageListener {
 
   /// @param elects `auto.leader.rebalance.enable`; without it, replicas are only reordered
   public LeaderRegions(
-      EventLoop loop, int nodeId, BalancerSettings settings, boolean elects, BalanceOrders orders) {
+      EventLoop loop,
+      int nodeId,
+      BalancerSettings settings,
+      boolean elects,
+      BalanceOrders orders,
+      RecentRestarts restarts) {
     this.loop = loop;
     this.nodeId = nodeId;
     this.settings = settings;
     this.elects = elects;
     this.orders = orders;
+    this.restarts = restarts;
     this.inUse = !settings.leaderRegion().isEmpty();
   }
 
@@ -58,6 +66,9 @@ public final class LeaderRegions implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage latest, LoaderManifest manifest) {
+    if (delta.clusterDelta() != null) {
+      restarts.onBrokers(image.cluster(), latest.cluster());
+    }
     image = latest;
     if (!inUse && delta.configsDelta() != null) {
       inUse =
@@ -92,6 +103,7 @@ public final class LeaderRegions implements ImageListener {
       List<TopicPartition> stable =
           plan.elections().stream()
               .filter(previousCandidates::contains)
+              .filter(partition -> !restarts.contains(preferredReplica(partition)))
               .limit(MAX_PARTITIONS_PER_CHECK)
               .toList();
       if (!stable.isEmpty()) {
@@ -102,6 +114,11 @@ public final class LeaderRegions implements ImageListener {
     }
     previousCandidates = new HashSet<>(plan.elections());
     plan.reorders().forEach(change -> previousCandidates.add(change.partition()));
+  }
+
+  private int preferredReplica(TopicPartition id) {
+    TopicsImage topics = image.topics();
+    return topics.getPartition(topics.getTopic(id.topic()).id(), id.partition()).preferredReplica();
   }
 
   /// Any thread.

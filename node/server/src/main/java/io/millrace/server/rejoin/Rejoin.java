@@ -1,5 +1,6 @@
 package io.millrace.server.rejoin;
 
+import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.replication.DeferredJoins;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
@@ -7,9 +8,7 @@ import io.millrace.server.rejoin.Ramp.Load;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.FeatureInstance;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicsImage;
@@ -24,8 +23,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// fenced  --unfenced-->                                  joining: releases DeferredJoins
-/// joining --none is deferred-->                          probing: waits for each ListenerProbe
-/// probing --all respond, or MAX_PROBE_NANOS-->           leading: claims preferred leaderships
+/// joining --none is deferred-->                          waiting
+/// waiting --the LeaderReturnDelay since the unfencing--> leading: claims preferred leaderships
 /// leading --it has led them all, or MAX_CLAIM_NANOS-->   done
 /// ```
 ///
@@ -43,10 +42,6 @@ public final class Rejoin implements FeatureInstance {
 
   private static final long MAX_LEAD_NANOS = 30_000 * MS;
 
-  /// A broker may be unable to reach an address that its clients reach. Kafka's periodic election
-  /// waits 150 s on average.
-  private static final long MAX_PROBE_NANOS = 120_000 * MS;
-
   /// A replica may never catch up, and a controller may ignore claims. The controller's periodic
   /// election handles what is left.
   private static final long MAX_CLAIM_NANOS = 120_000 * MS;
@@ -54,7 +49,7 @@ public final class Rejoin implements FeatureInstance {
   private final BrokerContext broker;
   private final Clock clock;
   private final DeferredJoins joins;
-  private final LoopDelay loopDelay;
+  private final long delayNanos;
 
   /// Replicas that may join their ISR, and have not yet.
   private final List<Partition> catchingUp = new ArrayList<>();
@@ -62,7 +57,7 @@ public final class Rejoin implements FeatureInstance {
   private TopicsImage topics = TopicsImage.EMPTY;
   private @Nullable LeadershipReturn leaderships;
   private List<TopicIdPartition> claims = List.of();
-  private volatile List<ListenerProbe> probes = List.of();
+  private volatile LoopDelay loopDelay;
   private long startNanos;
   private long claimingSinceNanos;
   private long records;
@@ -72,6 +67,7 @@ public final class Rejoin implements FeatureInstance {
     this.broker = broker;
     this.clock = broker.world().clock();
     this.joins = broker.partitions().deferredJoins();
+    this.delayNanos = LeaderReturnDelay.nanos(broker.properties());
     this.loopDelay = new LoopDelay(clock, broker.world().loops());
   }
 
@@ -84,7 +80,6 @@ public final class Rejoin implements FeatureInstance {
   public void stop() {
     stopped = true;
     loopDelay.stop();
-    probes.forEach(ListenerProbe::stop);
   }
 
   @Override
@@ -98,11 +93,11 @@ public final class Rejoin implements FeatureInstance {
     } else if (broker.partitions().isRegistered()
         && !image.cluster().broker(broker.nodeId()).fenced()) {
       leaderships = new LeadershipReturn(broker.nodeId(), topics);
-      begin(leaderships, image.cluster().broker(broker.nodeId()).listeners().values());
+      begin(leaderships);
     }
   }
 
-  private void begin(LeadershipReturn wanted, Collection<Endpoint> advertised) {
+  private void begin(LeadershipReturn wanted) {
     if (joins.size() == 0 && wanted.size() == 0) {
       stop();
       return;
@@ -117,10 +112,6 @@ public final class Rejoin implements FeatureInstance {
         .forEach(catchingUp::add);
     records = countRecords();
     loopDelay.start();
-    if (wanted.size() > 0) {
-      probes = advertised.stream().map(it -> new ListenerProbe(broker.world(), it)).toList();
-      probes.forEach(ListenerProbe::start);
-    }
     Ramp ramp = new Ramp(joins.size(), startNanos, MAX_JOIN_NANOS);
     afterStep(() -> join(ramp, wanted));
   }
@@ -130,20 +121,28 @@ public final class Rejoin implements FeatureInstance {
     if (joins.size() > 0) {
       afterStep(() -> join(ramp, wanted));
     } else {
-      afterStep(() -> awaitListeners(wanted));
+      afterStep(() -> awaitDelay(wanted));
     }
   }
 
-  private void awaitListeners(LeadershipReturn wanted) {
-    List<ListenerProbe> unreached = probes.stream().filter(it -> !it.isReached()).toList();
-    if (!unreached.isEmpty() && wanted.size() > 0) {
-      if (clock.nanos() - startNanos < MAX_PROBE_NANOS) {
-        afterStep(() -> awaitListeners(wanted));
-        return;
-      }
-      LOG.warn(
-          "This broker cannot reach itself at {}. It takes its leaderships back anyway", unreached);
+  private void awaitDelay(LeadershipReturn wanted) {
+    long leftNanos = startNanos + delayNanos - clock.nanos();
+    if (leftNanos <= 0 || wanted.size() == 0) {
+      beginClaims(wanted);
+      return;
     }
+    LOG.info("Preferred leaderships return in {} ms ({})", leftNanos / MS, LeaderReturnDelay.KEY);
+    loopDelay.stop();
+    after(
+        leftNanos,
+        () -> {
+          loopDelay = new LoopDelay(clock, broker.world().loops());
+          loopDelay.start();
+          afterStep(() -> beginClaims(wanted));
+        });
+  }
+
+  private void beginClaims(LeadershipReturn wanted) {
     claimingSinceNanos = clock.nanos();
     lead(new Ramp(wanted.size(), claimingSinceNanos, MAX_LEAD_NANOS), wanted);
   }
@@ -197,11 +196,15 @@ public final class Rejoin implements FeatureInstance {
   }
 
   private void afterStep(Runnable step) {
+    after(STEP_NANOS, step);
+  }
+
+  private void after(long nanos, Runnable step) {
     broker
         .quorum()
         .metadataLoop()
         .schedule(
-            STEP_NANOS,
+            nanos,
             () -> {
               if (!stopped) {
                 step.run();

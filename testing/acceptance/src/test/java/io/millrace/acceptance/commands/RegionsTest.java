@@ -42,7 +42,7 @@ class RegionsTest {
   void transactionsSurviveRegionFailuresWithoutClientRestarts() throws Exception {
     String started =
         cluster(
-            "start --regions eu,us,ap --delay 20ms --json --set preferred.leader.region=eu --set transaction.state.log.num.partitions=1");
+            "start --regions eu,us,ap --delay 20ms --json --set preferred.leader.region=eu --set leader.return.delay.ms=0 --set transaction.state.log.num.partitions=1");
     String bootstrap = new ObjectMapper().readTree(started).path("bootstrap").asText();
     try (Admin admin =
         Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 2_000))) {

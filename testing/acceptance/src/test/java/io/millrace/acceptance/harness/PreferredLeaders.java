@@ -7,11 +7,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.ElectionType;
 
-/// A restarted broker takes its leaderships back after it is in sync: at once if it is idle, and
-/// within 30 s on an overloaded machine.
+/// A restarted broker takes its leaderships back after a minute, and an overloaded one takes up to
+/// 30 s more.
 public final class PreferredLeaders {
   /// The node setting for tests that look a leader up, or that ask it only once.
   public static final String DISABLED = "auto.leader.rebalance.enable=false";
+
+  /// The node setting for tests that wait for a restarted broker to lead.
+  public static final String NO_DELAY = "leader.return.delay.ms=0";
 
   private PreferredLeaders() {}
 

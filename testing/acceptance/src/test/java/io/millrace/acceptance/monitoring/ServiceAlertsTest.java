@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -34,7 +35,9 @@ class ServiceAlertsTest {
   @RegisterExtension
   static final LocalCluster CLUSTER =
       new LocalCluster(
-          Suite.scratchDirectory("service").resolve("nodes"), "offsets.topic.num.partitions=3");
+          Suite.scratchDirectory("service").resolve("nodes"),
+          "offsets.topic.num.partitions=3",
+          PreferredLeaders.NO_DELAY);
 
   @AutoClose private static Program.Running probe;
   @AutoClose private static Prometheus prometheus;

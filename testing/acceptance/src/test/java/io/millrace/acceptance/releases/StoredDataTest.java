@@ -110,7 +110,8 @@ class StoredDataTest {
   @MethodSource("io.millrace.acceptance.releases.RegionalQueue#releases")
   void regionSettingsApplyAndOnlyUnfinishedJobsAreDelivered(Release release) throws IOException {
     // The preferred region is now that of another node.
-    try (Cluster cluster = RegionalQueue.cluster("eu", "ap", "us")) {
+    try (Cluster cluster =
+        RegionalQueue.cluster("eu", "ap", "us").with("leader.return.delay.ms", "0")) {
       cluster.open(release, RegionalQueue.NAME);
       RegionalQueue.awaitLeader(cluster, 3);
       cluster.run("topic send-back dlq.jobs --execute");

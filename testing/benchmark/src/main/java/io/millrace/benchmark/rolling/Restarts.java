@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Restarts each node as an operator does. It waits until the node is in sync, leaves the cluster
-/// some time to return its leaderships, and then elects the preferred leaders that remain.
+/// Restarts each node as an operator does. It waits until the node is in sync, lets it warm up, and
+/// then elects the preferred leaders.
 ///
 /// @param calm the wait before the first stop, and before each election
 record Restarts(BrokerCluster cluster, Topic topic, Duration calm, long originNanos)

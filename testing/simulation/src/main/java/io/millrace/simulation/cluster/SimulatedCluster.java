@@ -245,6 +245,7 @@ public final class SimulatedCluster {
       properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
       properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
       properties.put("log.cleaner.min.cleanable.ratio", "0.3");
+      properties.put("leader.return.delay.ms", "0");
       properties.put("group.initial.rebalance.delay.ms", "200");
       properties.put("group.min.session.timeout.ms", "1000");
       properties.put("group.consumer.min.session.timeout.ms", "1000");

@@ -15,10 +15,13 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/// Node 3 restarts, with default timers.
+/// Node 3 restarts. Its timers are the defaults, but most scenes have no `leader.return.delay.ms`.
 public final class RejoinScenes {
   private static final int PARTITIONS = 24;
   private static final int PREFERRED = PARTITIONS / 3;
+
+  /// Of node 3.
+  private static final String REGION = "region-2";
 
   private final SteadyCluster stage;
   private final SimulatedCluster cluster;
@@ -26,7 +29,11 @@ public final class RejoinScenes {
 
   /// Three replicas, of which two must be in sync.
   private RejoinScenes(Map<String, String> settings, boolean written) {
-    stage = new SteadyCluster(2, 3, settings).start();
+    this("nodes=3", settings, written);
+  }
+
+  private RejoinScenes(String layout, Map<String, String> settings, boolean written) {
+    stage = new SteadyCluster(2, layout, settings).start();
     cluster = stage.cluster;
     VirtualNode clients = stage.makeTopic(PARTITIONS);
     if (written) {
@@ -40,6 +47,11 @@ public final class RejoinScenes {
 
   private static RejoinScenes idle() {
     return new RejoinScenes(Map.of(), false);
+  }
+
+  /// The simulator shortens no timer for this workload.
+  private static RejoinScenes withDefaultDelay(String layout, Map<String, String> settings) {
+    return new RejoinScenes("nodes=3 workloads=background" + layout, settings, false);
   }
 
   public static void anIdleBrokerReturnsWithinASecond() {
@@ -112,22 +124,38 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == 0, "it leads");
   }
 
-  public static void leadershipWaitsForTheAdvertisedAddress() {
-    var scene = idle();
-    scene.startUnreachable();
-    scene.run(25);
+  public static void leadershipReturnsAfterAMinuteByDefault() {
+    var scene = withDefaultDelay("", Map.of());
+    scene.start();
+    scene.run(1);
     Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
-    Stage.check(scene.leads() == 0, "it leads although it is unreachable");
-    scene.dropProbes(false);
-    scene.run(5);
+    scene.run(58);
+    Stage.check(scene.leads() == 0, "it leads before clients can know its address");
+    scene.run(3);
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
   }
 
-  public static void theWaitForTheAdvertisedAddressIsBounded() {
-    var scene = idle();
-    scene.startUnreachable();
-    scene.run(122);
-    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  public static void aPreferredRegionWaitsForTheDelayToo() {
+    var scene = withDefaultDelay(" regions=3", Map.of("preferred.leader.region", REGION));
+    scene.start();
+    scene.run(58);
+    Stage.check(scene.leads() == 0, "it leads before clients can know its address");
+    scene.run(8);
+    Stage.check(scene.leads() == PARTITIONS, "it does not lead");
+  }
+
+  public static void aBrokerThatIsNeededLeadsDuringTheDelay() {
+    var scene = withDefaultDelay("", Map.of());
+    scene.start();
+    scene.run(1);
+
+    SimulatedNode next = scene.cluster.nodes().get(1);
+    next.stop();
+    scene.run(1);
+
+    Stage.check(!next.isUp(), "the next node of a rolling restart has not stopped");
+    Stage.check(scene.leads() > 0, "it has taken over nothing");
+    Stage.check(scene.partitions().stream().allMatch(it -> it.leader > 0), "a leader is missing");
   }
 
   public static void aConfiguredCheckIntervalIsHonoured() {
@@ -137,15 +165,6 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == 0, "it leads before the check");
     scene.run(20);
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
-  }
-
-  private void startUnreachable() {
-    dropProbes(true);
-    start();
-  }
-
-  private void dropProbes(boolean dropped) {
-    stage.world.network().link(node.name(), node.name()).dropConnects(dropped);
   }
 
   private void start() {
