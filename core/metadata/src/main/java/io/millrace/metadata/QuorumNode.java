@@ -188,12 +188,8 @@ public final class QuorumNode {
                 new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
                 new ThrottleExpiry(identity.nodeId(), metadataLoop, world.clock(), host),
-                ControllerRole.leaderRegions(
-                    world.clock(), metadataLoop, settings.config(), identity, host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
-                new FormerVoterFence(controlLoop, raft, peers.controllers()),
-                ControllerRole.balancer(
-                    world, metadataLoop, settings, identity, peers.brokers(), host));
+                new FormerVoterFence(controlLoop, raft, peers.controllers()));
     broker =
         settings.isBroker()
             ? brokerRole(world, config, identity, endpoints, previousBrokerEpoch)
@@ -327,7 +323,7 @@ public final class QuorumNode {
   }
 
   /// What a controller does about changes in the cluster: keeps itself registered, has dead nodes
-  /// replaced, moves replicas. Empty on a node that is only a broker.
+  /// replaced. Empty on a node that is only a broker.
   public List<ImageListener> controllerDuties() {
     return controller == null ? List.of() : controller.duties();
   }

@@ -2,7 +2,6 @@ package io.millrace.config;
 
 import io.millrace.directories.scrub.ScrubSettings;
 import io.millrace.log.journal.JournalSettings;
-import io.millrace.metadata.balance.BalancerSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

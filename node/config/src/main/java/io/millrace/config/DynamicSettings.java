@@ -68,6 +68,10 @@ final class DynamicSettings {
           proposed.keySet().stream().filter(AddedTopicSettings.KEYS::containsKey).toList()
               + " can be set for a topic or for all brokers, not for one broker");
     }
+    if (forThisBroker && BalancerSettings.DYNAMIC.stream().anyMatch(proposed::containsKey)) {
+      throw new ConfigException(
+          BalancerSettings.DYNAMIC + " can be set for all brokers, not for one broker");
+    }
     return ConfigView.asMap(resolved);
   }
 

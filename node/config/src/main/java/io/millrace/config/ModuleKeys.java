@@ -55,7 +55,9 @@ public final class ModuleKeys {
 
   /// Whether the setting may change while the node runs. None of these holds a secret.
   public static boolean isDynamic(String key) {
-    return RebootstrapSettings.KEYS.contains(key) || key.equals(MetadataRestores.CONFIRMED);
+    return RebootstrapSettings.KEYS.contains(key)
+        || key.equals(MetadataRestores.CONFIRMED)
+        || BalancerSettings.DYNAMIC.contains(key);
   }
 
   public static boolean initializesAddedPartitions(Map<String, String> properties) {

@@ -2,7 +2,6 @@ package io.millrace.config;
 
 import io.millrace.directories.scrub.ScrubSettings;
 import io.millrace.log.journal.JournalSettings;
-import io.millrace.metadata.balance.BalancerSettings;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
@@ -84,26 +83,32 @@ public final class SettingCatalog {
         BalancerSettings.MODE,
         Type.STRING,
         defaults.mode().name().toLowerCase(Locale.ROOT),
-        "`advise` logs proposed moves, and `automatic` executes them. Use the same value"
-            + " on all controllers.");
+        "`repair` replaces lost replicas, `automatic` also balances the cluster, and `advise` only logs"
+            + " the balancing moves. Set it on all controllers, or as the default for all brokers.");
+    add(
+        all,
+        BalancerSettings.REPAIR_AFTER,
+        Type.INT,
+        (int) defaults.repairAfterMs(),
+        "How long a broker or a log directory must be down before its replicas are replaced.");
     add(
         all,
         BalancerSettings.MOVES,
         Type.INT,
-        defaults.movesAtOnce(),
-        "The number of concurrent partition moves.");
+        defaults.movesPerBroker(),
+        "The number of replicas that a broker receives at a time, and the number that it sends.");
     add(
         all,
         BalancerSettings.BYTES,
         Type.LONG,
-        defaults.bytesAtOnce(),
-        "The total size of concurrent moves. A larger partition moves alone.");
+        ConfigDef.NO_DEFAULT_VALUE,
+        "A limit on the total size of those replicas. A larger one moves alone.");
     add(
         all,
         BalancerSettings.CALM,
         Type.INT,
         (int) defaults.calmMs(),
-        "How long the brokers must be stable before a move.");
+        "How long the brokers must be stable before a balancing move.");
     add(
         all,
         BalancerSettings.INTERVAL,

@@ -6,6 +6,7 @@ import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.MetadataStatus;
 import io.millrace.admin.report.MissingLog;
 import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.report.RepairStatus;
 import io.millrace.admin.report.ReplicaConflict;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
@@ -15,6 +16,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.repair.Unrepaired;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.replication.state.PartitionStatus;
+import io.millrace.runtime.Clock;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.apache.kafka.image.TopicsImage;
 /// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts`, `metadata-status`
 /// and `corrupt-records`.
 public record PartitionReports(
-    Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image) {
+    Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image, Clock clock) {
 
   public void register(OperationRegistry registry) {
     registry.perBrokerRows(
@@ -115,13 +117,18 @@ public record PartitionReports(
 
   private MetadataStatus metadataStatus(MetadataImage current) {
     Uuid incarnation = ClusterIncarnation.of(current);
+    RepairStatus repair = RepairStatus.of(current);
     return new MetadataStatus(
         ClusterIncarnation.isKnown(incarnation) ? incarnation.toString() : "",
         MetadataRestores.count(current),
         MetadataRestores.isUnconfirmed(current),
         partitions.directories().unlisted().list().entrySet().stream()
             .map(log -> new MetadataStatus.UnlistedLog(log.getValue(), log.getKey().toString()))
-            .toList());
+            .toList(),
+        repair,
+        repair == null || repair.startMs() < 0
+            ? -1
+            : Math.max(0, repair.startMs() - clock.wallMs()));
   }
 
   private List<MissingLog> missingLogs() {

@@ -38,6 +38,7 @@ final class ImageRoute {
       ImageListener rights,
       EnvelopeRoute envelopes,
       ChangeLines changes,
+      List<ImageListener> balancers,
       @Nullable BrokerAssembly broker,
       ClientClusterView clients,
       Runnable onReady) {
@@ -79,6 +80,7 @@ final class ImageRoute {
     quorum.addListener(quorum.snapshots());
     // A controller's own duties ask for further changes, once this node follows the last ones.
     quorum.controllerDuties().forEach(quorum::addListener);
+    balancers.forEach(quorum::addListener);
     if (broker != null) {
       // Last, because its heartbeats tell the controller how far this broker has come.
       quorum.addListener(quorum.lifecycle());

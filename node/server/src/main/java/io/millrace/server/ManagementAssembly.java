@@ -222,7 +222,7 @@ final class ManagementAssembly {
     health.register(registry);
     broker.growth().register(registry);
     access.register(registry);
-    new PartitionReports(partitions, sessions, image).register(registry);
+    new PartitionReports(partitions, sessions, image, world.clock()).register(registry);
     var groups = new GroupReports(nodeId, image, broker.coordinators().groups(), loop);
     groups.register(registry);
     var lagService =

@@ -38,6 +38,7 @@ import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
+import io.millrace.server.balancer.Balancers;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.clock.ClockCheck;
@@ -100,6 +101,7 @@ public final class NodeAssembly {
   private @Nullable LogDirectories directories;
   private @Nullable QuorumNode quorum;
   private @Nullable BrokerAssembly broker;
+  private @Nullable Balancers balancers;
   private @Nullable NodeApis apis;
   private @Nullable ClockCheck clockCheck;
   private @Nullable NodeAuthorizer authorizer;
@@ -342,6 +344,8 @@ public final class NodeAssembly {
       metrics.add(BorrowedMetrics.of(quorumNode.controllerHost().metrics()));
       figures = new ControllerFigures();
       metrics.add(figures);
+      balancers =
+          Balancers.of(world, quorumNode, config.nodeId(), config.values(), peers.brokers());
     }
     if (config.roles().broker()) {
       BrokerAssembly assembled =
@@ -386,6 +390,7 @@ public final class NodeAssembly {
         rights.follower(),
         nodeApis.envelopes(),
         new ChangeLines(config.nodeId(), broker == null ? Lags.NONE : Lags.of(broker.partitions())),
+        balancers == null ? List.of() : balancers.listeners(),
         broker,
         clients,
         onReady);
@@ -556,6 +561,9 @@ public final class NodeAssembly {
     NodeApis forwarding = apis;
     if (forwarding != null) {
       forwarding.close();
+    }
+    if (balancers != null) {
+      balancers.stop();
     }
     // A leader of the quorum that resigns hears of its successor by the controllers' listeners.
     quorumNode.stop(() ->

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.metadata.Replicas;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -64,6 +65,8 @@ class BalanceTest {
     first.forEach(SimulatedNode::start);
     stage.await("the cluster forms", () -> first.stream().allMatch(SimulatedNode::isReady));
     stage.serve(PARTITIONS, CLIENT_PATIENCE_MS);
+    // The replicas must outweigh the 4 MiB that each node reserves on its disk.
+    stage.clients.forEach(client -> client.valueBytes(1_000));
     stage.world.runFor(3 * SECOND);
     stage.clients.forEach(SteadyClient::forgetGaps);
 
@@ -89,6 +92,8 @@ class BalanceTest {
   /// %, for which one of its five or six replicas is enough, or two.
   private void justEnoughLeavesAFullDisk(SimulatedNode full) {
     stage.world.node(SimulatedCluster.CLIENTS).kill();
+    // Until the files of the earlier moves are deleted.
+    stage.world.runFor(75 * SECOND);
     int held = cluster.holds(full);
     VirtualDisk disk = full.machine().disk();
     long used = disk.totalBytes(DATA) - disk.usableBytes(DATA);
@@ -119,7 +124,16 @@ class BalanceTest {
   }
 
   private void checkMoves() {
-    assertThat(cluster.moving()).isLessThanOrEqualTo(MOVES);
+    var partitions =
+        Objects.requireNonNull(cluster.image())
+            .topics()
+            .getTopic(SteadyCluster.TOPIC)
+            .partitions()
+            .values();
+    for (SimulatedNode node : cluster.nodes()) {
+      assertThat(partitions.stream().filter(it -> Replicas.contains(it.addingReplicas, node.id())))
+          .hasSizeLessThanOrEqualTo(MOVES);
+    }
     assertThat(cluster.fewestInSync()).isGreaterThanOrEqualTo(3);
   }
 

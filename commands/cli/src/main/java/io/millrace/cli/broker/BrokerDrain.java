@@ -1,11 +1,11 @@
 package io.millrace.cli.broker;
 
+import io.millrace.admin.balance.Balancer;
+import io.millrace.admin.balance.Goals;
+import io.millrace.admin.balance.Plan;
+import io.millrace.admin.balance.TrafficMeter;
 import io.millrace.cli.reassign.DiskMark;
 import io.millrace.cli.reassign.PlannedCommand;
-import io.millrace.metadata.balance.Balancer;
-import io.millrace.metadata.balance.Goals;
-import io.millrace.metadata.balance.Plan;
-import io.millrace.metadata.balance.TrafficMeter;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.reassign.DrainRounds;
@@ -14,7 +14,6 @@ import io.millrace.toolkit.reassign.Reassignment;
 import io.millrace.toolkit.reassign.TopicPolicies;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -67,19 +66,15 @@ public final class BrokerDrain extends PlannedCommand {
         cluster,
         id,
         Goals.EVACUATE.withFullPercent(disks.fullPercent()),
-        TopicPolicies.leaderRegionsOf(admin, cluster));
+        TopicPolicies.describe(admin, cluster.topics().keySet()));
   }
 
   /// What takes everything from a broker. What somebody is taking from it already is asked for
   /// again, which changes nothing and is waited for.
-  static Plan plan(
-      ObservedCluster cluster, int id, Goals goals, Map<String, String> leaderRegions) {
+  static Plan plan(ObservedCluster cluster, int id, Goals goals, TopicPolicies policies) {
     Plan plan =
         Balancer.plan(
-            cluster
-                .layout(Set.of(id), List.of(), new TrafficMeter())
-                .withLeaderRegions(leaderRegions),
-            goals);
+            policies.applyTo(cluster.layout(Set.of(id), List.of(), new TrafficMeter())), goals);
     List<Plan.Change> changes = new ArrayList<>(plan.changes());
     cluster
         .moving()

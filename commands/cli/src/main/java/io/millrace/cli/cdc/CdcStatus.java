@@ -2,6 +2,7 @@ package io.millrace.cli.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.text.ByteCount;
 import io.millrace.admin.text.Durations;
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.connect.RestCommand;
@@ -19,7 +20,6 @@ import io.millrace.connect.cdc.database.Table;
 import io.millrace.connect.cdc.verify.TopicOffsets;
 import io.millrace.connect.rest.ConnectClient;
 import io.millrace.connect.rest.ConnectorStatus;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;

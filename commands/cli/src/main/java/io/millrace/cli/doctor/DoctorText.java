@@ -1,9 +1,9 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.admin.text.ByteCount;
 import io.millrace.log.inspect.DirectoryReport;
 import io.millrace.log.inspect.Finding;
 import io.millrace.log.inspect.PartitionReport;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.metadata.format.MetaPropertiesFile;
 import io.millrace.metadata.stored.StoredQuorum;
 import io.millrace.toolkit.Console;

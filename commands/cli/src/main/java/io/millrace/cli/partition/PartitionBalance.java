@@ -1,11 +1,11 @@
 package io.millrace.cli.partition;
 
+import io.millrace.admin.balance.Balancer;
+import io.millrace.admin.balance.Goals;
+import io.millrace.admin.balance.Plan;
+import io.millrace.admin.balance.TrafficMeter;
 import io.millrace.cli.reassign.DiskMark;
 import io.millrace.cli.reassign.PlannedCommand;
-import io.millrace.metadata.balance.Balancer;
-import io.millrace.metadata.balance.Goals;
-import io.millrace.metadata.balance.Plan;
-import io.millrace.metadata.balance.TrafficMeter;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.reassign.ObservedCluster;
@@ -76,9 +76,8 @@ public final class PartitionBalance extends PlannedCommand {
             .withFullPercent(disks.fullPercent());
     Plan plan =
         Balancer.plan(
-            cluster
-                .layout(Set.of(), topics, traffic)
-                .withLeaderRegions(TopicPolicies.leaderRegionsOf(admin, cluster)),
+            TopicPolicies.describe(admin, cluster.topics().keySet())
+                .applyTo(cluster.layout(Set.of(), topics, traffic)),
             goals);
     Set<TopicPartition> changed =
         plan.changes().stream().map(Plan.Change::partition).collect(Collectors.toSet());

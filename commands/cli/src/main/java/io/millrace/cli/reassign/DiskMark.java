@@ -1,6 +1,6 @@
 package io.millrace.cli.reassign;
 
-import io.millrace.metadata.balance.Goals;
+import io.millrace.admin.balance.Goals;
 import io.millrace.toolkit.CommandFailure;
 import picocli.CommandLine.Option;
 

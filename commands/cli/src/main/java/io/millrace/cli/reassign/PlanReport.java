@@ -2,8 +2,8 @@ package io.millrace.cli.reassign;
 
 import static java.util.stream.Collectors.joining;
 
-import io.millrace.metadata.balance.ByteCount;
-import io.millrace.metadata.balance.Plan;
+import io.millrace.admin.balance.Plan;
+import io.millrace.admin.text.ByteCount;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Json;
 import java.util.ArrayList;

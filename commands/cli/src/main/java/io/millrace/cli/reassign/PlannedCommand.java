@@ -1,10 +1,10 @@
 package io.millrace.cli.reassign;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.balance.Plan;
 import io.millrace.admin.change.Change.Reassign;
 import io.millrace.admin.plan.Review;
 import io.millrace.cli.client.ReviewedCommand;
-import io.millrace.metadata.balance.Plan;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;

@@ -1,6 +1,6 @@
 package io.millrace.cli.size;
 
-import io.millrace.metadata.balance.ByteCount;
+import io.millrace.admin.text.ByteCount;
 import java.util.Locale;
 
 /// A resource that can limit a node.

@@ -1,9 +1,9 @@
 package io.millrace.cli.size;
 
+import io.millrace.admin.text.ByteCount;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.text.Durations;
 import io.millrace.cli.command.JsonOption;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;

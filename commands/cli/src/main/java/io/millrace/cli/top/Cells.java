@@ -1,7 +1,7 @@
 package io.millrace.cli.top;
 
+import io.millrace.admin.text.ByteCount;
 import io.millrace.admin.text.Durations;
-import io.millrace.metadata.balance.ByteCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@ package io.millrace.cli.top;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.balance.Volume;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.group.AdminLagReader;
 import io.millrace.admin.group.GroupProgress;
@@ -14,7 +15,6 @@ import io.millrace.admin.report.ClientReport;
 import io.millrace.admin.report.ClientUsage;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.admin.topic.PartitionOffsets;
-import io.millrace.metadata.balance.Volume;
 import io.millrace.toolkit.health.ClusterHealth;
 import io.millrace.toolkit.reassign.ObservedCluster;
 import java.util.ArrayList;

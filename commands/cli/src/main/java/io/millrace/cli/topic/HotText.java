@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.text.ByteCount;
 import io.millrace.management.hot.KeyTraffic;
 import io.millrace.management.hot.PartitionTraffic;
 import io.millrace.management.hot.TopicTraffic;
 import io.millrace.management.hot.advice.Cure;
 import io.millrace.management.hot.advice.HotReport;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.toolkit.Json;
 import java.util.ArrayList;
 import java.util.Comparator;

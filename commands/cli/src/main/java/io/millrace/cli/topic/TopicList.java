@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.text.ByteCount;
 import io.millrace.cli.client.AdminCommand;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;

@@ -2,12 +2,14 @@ package io.millrace.cli.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.balance.Goals;
-import io.millrace.metadata.balance.Plan;
+import io.millrace.admin.balance.Goals;
+import io.millrace.admin.balance.Plan;
 import io.millrace.toolkit.reassign.ObservedCluster;
+import io.millrace.toolkit.reassign.TopicPolicies;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -86,6 +88,9 @@ class BrokerDrainTest {
     Map<TopicPartition, PartitionReassignment> running = new LinkedHashMap<>();
     running.put(ORDERS, moving);
     return BrokerDrain.plan(
-        new ObservedCluster(nodes, Map.of(), topics, running), 4, Goals.EVACUATE, Map.of());
+        new ObservedCluster(nodes, Map.of(), topics, running),
+        4,
+        Goals.EVACUATE,
+        new TopicPolicies(Map.of(), Map.of(), Map.of(), Set.of()));
   }
 }

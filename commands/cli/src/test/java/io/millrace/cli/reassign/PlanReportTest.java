@@ -2,14 +2,14 @@ package io.millrace.cli.reassign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.balance.Balancer;
-import io.millrace.metadata.balance.Goals;
-import io.millrace.metadata.balance.Layout;
-import io.millrace.metadata.balance.Layout.Broker;
-import io.millrace.metadata.balance.Layout.Placement;
-import io.millrace.metadata.balance.Layout.Role;
-import io.millrace.metadata.balance.Plan;
-import io.millrace.metadata.balance.Volume;
+import io.millrace.admin.balance.Balancer;
+import io.millrace.admin.balance.Goals;
+import io.millrace.admin.balance.Layout;
+import io.millrace.admin.balance.Layout.Broker;
+import io.millrace.admin.balance.Layout.Placement;
+import io.millrace.admin.balance.Layout.Role;
+import io.millrace.admin.balance.Plan;
+import io.millrace.admin.balance.Volume;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Json;
 import java.io.ByteArrayInputStream;

@@ -2,10 +2,10 @@ package io.millrace.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.balance.Volume;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.top.Sample.Extent;
-import io.millrace.metadata.balance.Volume;
 import io.millrace.toolkit.health.ClusterHealth;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.connect.cdc;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.text.ByteCount;
 import io.millrace.admin.text.Durations;
 import io.millrace.connect.cdc.database.Capture;
 import io.millrace.connect.cdc.database.CaptureSettings;
 import io.millrace.connect.cdc.verify.TopicOffsets;
-import io.millrace.metadata.balance.ByteCount;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
 import java.time.Duration;

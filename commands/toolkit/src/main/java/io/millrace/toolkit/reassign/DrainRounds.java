@@ -1,6 +1,6 @@
 package io.millrace.toolkit.reassign;
 
-import io.millrace.metadata.balance.Plan;
+import io.millrace.admin.balance.Plan;
 import io.millrace.toolkit.CommandFailure;
 import java.util.HashMap;
 import java.util.List;

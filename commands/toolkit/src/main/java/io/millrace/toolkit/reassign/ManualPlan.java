@@ -1,9 +1,9 @@
 package io.millrace.toolkit.reassign;
 
-import io.millrace.metadata.balance.Layout;
-import io.millrace.metadata.balance.Layout.Placement;
-import io.millrace.metadata.balance.Plan;
-import io.millrace.metadata.balance.TrafficMeter;
+import io.millrace.admin.balance.Layout;
+import io.millrace.admin.balance.Layout.Placement;
+import io.millrace.admin.balance.Plan;
+import io.millrace.admin.balance.TrafficMeter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

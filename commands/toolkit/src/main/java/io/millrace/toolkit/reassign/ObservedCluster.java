@@ -1,12 +1,12 @@
 package io.millrace.toolkit.reassign;
 
+import io.millrace.admin.balance.Layout;
+import io.millrace.admin.balance.Layout.Broker;
+import io.millrace.admin.balance.Layout.Placement;
+import io.millrace.admin.balance.Layout.Role;
+import io.millrace.admin.balance.TrafficMeter;
+import io.millrace.admin.balance.Volume;
 import io.millrace.admin.health.ClusterFacts;
-import io.millrace.metadata.balance.Layout;
-import io.millrace.metadata.balance.Layout.Broker;
-import io.millrace.metadata.balance.Layout.Placement;
-import io.millrace.metadata.balance.Layout.Role;
-import io.millrace.metadata.balance.TrafficMeter;
-import io.millrace.metadata.balance.Volume;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.Failures;

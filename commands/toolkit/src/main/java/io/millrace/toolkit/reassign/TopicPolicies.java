@@ -1,12 +1,15 @@
 package io.millrace.toolkit.reassign;
 
+import io.millrace.admin.balance.Layout;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,14 +22,16 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public record TopicPolicies(
     Map<String, Integer> minInSync,
     Map<String, Integer> minRacks,
-    Map<String, String> leaderRegions) {
+    Map<String, String> leaderRegions,
+    Set<String> tiered) {
   /// A response has all settings of each topic.
   private static final int TOPICS_PER_REQUEST = 500;
 
   public static TopicPolicies describe(Admin admin, Collection<String> topics) {
     List<ConfigResource> wanted =
         topics.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
-    var found = new TopicPolicies(new HashMap<>(), new HashMap<>(), new HashMap<>());
+    var found =
+        new TopicPolicies(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashSet<>());
     for (int from = 0; from < wanted.size(); from += TOPICS_PER_REQUEST) {
       List<ConfigResource> batch =
           wanted.subList(from, Math.min(wanted.size(), from + TOPICS_PER_REQUEST));
@@ -45,11 +50,9 @@ public record TopicPolicies(
     return found;
   }
 
-  /// The preferred leader regions for a plan. Sends no request to a cluster without racks.
-  public static Map<String, String> leaderRegionsOf(Admin admin, ObservedCluster cluster) {
-    return cluster.regions().isEmpty()
-        ? Map.of()
-        : describe(admin, cluster.topics().keySet()).leaderRegions;
+  /// Adds the settings that a plan depends on.
+  public Layout applyTo(Layout layout) {
+    return layout.withTopicSettings(leaderRegions, tiered);
   }
 
   private void add(String topic, Config config) {
@@ -57,6 +60,9 @@ public record TopicPolicies(
     config.entries().forEach(entry -> values.put(entry.name(), entry.value()));
     if (values.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG) instanceof String value) {
       minInSync.put(topic, Integer.parseInt(value));
+    }
+    if (Boolean.parseBoolean(values.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
+      tiered.add(topic);
     }
     RegionSettings regions = RegionSettings.of(values);
     minRacks.put(topic, regions.minInSyncRacks());

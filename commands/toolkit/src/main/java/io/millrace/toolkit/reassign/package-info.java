@@ -1,4 +1,4 @@
-/// Reads the placement of replicas, and executes the plans of [io.millrace.metadata.balance].
+/// Reads the placement of replicas, and executes the plans of [io.millrace.admin.balance].
 @NullMarked
 package io.millrace.toolkit.reassign;
 

@@ -1,6 +1,6 @@
 package io.millrace.toolkit.tier;
 
-import io.millrace.metadata.balance.ByteCount;
+import io.millrace.admin.text.ByteCount;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.toolkit.Json;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.millrace.toolkit.reassign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.balance.Plan;
+import io.millrace.admin.balance.Plan;
 import io.millrace.toolkit.CommandFailure;
 import java.util.ArrayList;
 import java.util.Iterator;

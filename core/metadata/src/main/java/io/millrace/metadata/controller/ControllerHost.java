@@ -1,7 +1,6 @@
 package io.millrace.metadata.controller;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import io.millrace.metadata.balance.RegionPlacer;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
@@ -14,6 +13,7 @@ import io.millrace.metadata.impairment.LeadershipClaims;
 import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.placement.RegionPlacer;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;

@@ -163,7 +163,8 @@ public final class Reassignments {
             "Partition 0, whose replication factor new partitions get, is being reassigned.");
   }
 
-  private CompletableFuture<AlterPartitionReassignmentsResponseData> start(
+  /// Only for a request that Kafka reads correctly, and within [#betweenRequests].
+  CompletableFuture<AlterPartitionReassignmentsResponseData> start(
       ControllerRequestContext context, AlterPartitionReassignmentsRequestData request) {
     List<TopicPartition> partitions = new ArrayList<>();
     for (ReassignableTopic topic : request.topics()) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.DirectoryId;
@@ -147,6 +148,25 @@ public final class EligibleLeaders {
       }
     }
     return records;
+  }
+
+  /// The partitions that still have these partition epochs, including uncommitted changes. Any
+  /// thread.
+  public static CompletableFuture<List<TopicPartition>> unchanged(
+      QuorumController controller,
+      ControllerRequestContext context,
+      Map<TopicPartition, Integer> epochs) {
+    return controller.appendReadEvent(
+        "findUnchangedPartitions",
+        context.deadlineNs(),
+        () ->
+            epochs.entrySet().stream()
+                .filter(it ->
+                    registration(controller.replicationControl(), it.getKey())
+                            instanceof PartitionRegistration now
+                        && now.partitionEpoch == it.getValue())
+                .map(Map.Entry::getKey)
+                .toList());
   }
 
   static @Nullable PartitionRegistration registration(

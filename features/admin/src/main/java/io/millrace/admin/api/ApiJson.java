@@ -59,6 +59,18 @@ public final class ApiJson {
     return fields;
   }
 
+  /// Reads a stored value, ignoring unknown fields. Null if a later release wrote it differently.
+  public static <T> @Nullable T readIfKnown(Class<T> type, String json) {
+    try {
+      return MAPPER
+          .readerFor(type)
+          .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .readValue(json);
+    } catch (JsonProcessingException _) {
+      return null;
+    }
+  }
+
   /// Ignores unknown fields, which a later release may have added.
   ///
   /// @throws SerializationException if `json` is not a response of this operation

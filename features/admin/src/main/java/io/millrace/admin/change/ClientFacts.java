@@ -2,6 +2,7 @@ package io.millrace.admin.change;
 
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.balance.Layout.Placement;
 import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.config.ConfigSnapshot;
@@ -14,7 +15,6 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
-import io.millrace.metadata.balance.Layout.Placement;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.Rack;
 import java.util.Collection;

@@ -86,7 +86,7 @@ final class BrokerHealth {
             Problem.of(
                     ProblemKind.BROKER_AWAY,
                     named(List.of(node.id())) + " is away" + since,
-                    "start it, or remove it: millrace broker remove " + node.id())
+                    remedyForFenced(node.id()))
                 .at(List.of(node.id())));
       } else if (!answers(node.id())) {
         found.add(
@@ -102,6 +102,20 @@ final class BrokerHealth {
       addClock(found, active.view());
     }
     return found;
+  }
+
+  /// `broker remove` refuses a broker that has replicas.
+  private String remedyForFenced(int broker) {
+    boolean hasReplicas =
+        cluster.topics().values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .flatMap(partition -> partition.replicas().stream())
+            .anyMatch(replica -> replica.id() == broker);
+    return hasReplicas
+        ? "start it, or move its replicas to other or new brokers: millrace broker drain "
+            + broker
+            + " --execute"
+        : "start it, or remove it: millrace broker remove " + broker;
   }
 
   private String remedyForSilent(int broker) {

@@ -1,7 +1,7 @@
 package io.millrace.admin.health;
 
 import io.millrace.admin.report.CapacityStatus;
-import io.millrace.metadata.balance.ByteCount;
+import io.millrace.admin.text.ByteCount;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.BudgetUsage;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.admin.health;
 
 import io.millrace.admin.report.MissingLog;
-import io.millrace.metadata.balance.ByteCount;
+import io.millrace.admin.text.ByteCount;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 
-/// Finds the open tasks after a restore of the metadata.
+/// Finds the open tasks after a restore of the metadata. [RepairHealth] uses the same report.
 final class RestoreHealth {
   private static final String ABORT = "millrace txn abort --hanging --execute";
 
@@ -40,6 +40,7 @@ final class RestoreHealth {
                         log -> log.partition().topic(), TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(logs -> problems.add(unlisted(broker, logs))));
+    problems.addAll(RepairHealth.problems(report));
     return problems;
   }
 

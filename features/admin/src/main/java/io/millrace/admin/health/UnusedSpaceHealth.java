@@ -2,7 +2,7 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.report.CapacityStatus;
 import io.millrace.admin.report.CapacityStatus.Unused;
-import io.millrace.metadata.balance.ByteCount;
+import io.millrace.admin.text.ByteCount;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

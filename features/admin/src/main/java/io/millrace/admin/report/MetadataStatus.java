@@ -6,19 +6,27 @@ import io.millrace.admin.api.Operation;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/// The origin of a broker's metadata.
+/// The origin of a broker's metadata, and the repairs that it records.
 ///
 /// @param incarnationId of the cluster; empty until an active controller supports it
 /// @param restores how often the metadata was restored
 /// @param cleanupPaused whether retention and compaction wait for a confirmation of the last
 ///   restore
+/// @param repair null if there is nothing to report
+/// @param repairStartsInMs the next countdown of `repair`, by this broker's clock; -1 for none
 public record MetadataStatus(
-    String incarnationId, int restores, boolean cleanupPaused, List<UnlistedLog> unlistedLogs) {
+    String incarnationId,
+    int restores,
+    boolean cleanupPaused,
+    List<UnlistedLog> unlistedLogs,
+    @Nullable RepairStatus repair,
+    long repairStartsInMs) {
   public static final Operation<Operation.NoParameters, ClusterReport<MetadataStatus>> OPERATION =
       Operation.status(
           "metadata-status",
-          "The cluster's incarnation id, restores of its metadata, and logs that the restored metadata does not list.",
+          "The cluster's incarnation id, restores of its metadata, logs that the restored metadata does not list, and the repair of lost replicas.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
 
@@ -30,6 +38,8 @@ public record MetadataStatus(
         incarnationId,
         restores,
         cleanupPaused,
-        unlistedLogs.stream().filter(log -> topics.test(log.partition().topic())).toList());
+        unlistedLogs.stream().filter(log -> topics.test(log.partition().topic())).toList(),
+        repair,
+        repairStartsInMs);
   }
 }

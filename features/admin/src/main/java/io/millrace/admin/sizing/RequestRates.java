@@ -1,6 +1,6 @@
 package io.millrace.admin.sizing;
 
-import io.millrace.metadata.balance.ReplicaPeers;
+import io.millrace.metadata.placement.ReplicaPeers;
 
 /// The replication frames and consumer fetches that produce requests cause, if they arrive at
 /// random.

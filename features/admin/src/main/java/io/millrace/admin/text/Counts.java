@@ -3,7 +3,7 @@ package io.millrace.admin.text;
 import java.math.BigDecimal;
 import java.util.Locale;
 
-/// Formats counts. Sizes are formatted by [io.millrace.metadata.balance.ByteCount].
+/// Formats counts. Sizes are formatted by [ByteCount].
 public final class Counts {
   private Counts() {}
 

@@ -1,6 +1,6 @@
 package io.millrace.admin.change;
 
-import io.millrace.metadata.balance.Layout.Placement;
+import io.millrace.admin.balance.Layout.Placement;
 import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.millrace.management.review;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.balance.Layout.Placement;
 import io.millrace.admin.change.Facts;
 import io.millrace.admin.change.Resources;
 import io.millrace.admin.link.LinkReport;
@@ -8,7 +9,6 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.config.ModuleKeys;
 import io.millrace.config.NodeConfig;
 import io.millrace.config.builtin.Features;
-import io.millrace.metadata.balance.Layout.Placement;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.DeadLetterSettings;

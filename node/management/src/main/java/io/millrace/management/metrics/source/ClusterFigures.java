@@ -1,8 +1,10 @@
 package io.millrace.management.metrics.source;
 
+import io.millrace.admin.report.RepairStatus;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
@@ -43,5 +45,39 @@ public record ClusterFigures(Supplier<MetadataImage> metadata, IntSupplier quoru
         "Registered brokers, including fenced ones.",
         image.cluster().brokers().size());
     out.single("millrace_cluster_fenced_brokers", Kind.GAUGE, "Fenced brokers.", fenced);
+    writeRepairs(out, Objects.requireNonNullElse(RepairStatus.of(image), RepairStatus.NONE));
+  }
+
+  private static void writeRepairs(MetricSink out, RepairStatus repair) {
+    out.family(
+            "millrace_repair_replicas",
+            Kind.GAUGE,
+            "Replicas on failed brokers and disks, by the state of their repair.")
+        .sample(repair.scheduled(), "state", "scheduled")
+        .sample(repair.queued(), "state", "queued")
+        .sample(repair.copying(), "state", "copying")
+        .sample(
+            repair.blocked().stream().mapToInt(RepairStatus.Blocked::replicas).sum(),
+            "state",
+            "blocked");
+    out.single(
+        "millrace_repair_remaining_bytes",
+        Kind.GAUGE,
+        "Bytes that the queued and running repairs still copy.",
+        repair.remainingBytes());
+    out.single(
+        "millrace_repair_remaining_seconds",
+        Kind.GAUGE,
+        "Estimated time until the running repairs end, -1 if unknown.",
+        seconds(repair.remainingMs()));
+    out.single(
+        "millrace_repair_start_time_seconds",
+        Kind.GAUGE,
+        "End of the next countdown to a repair, in seconds since 1970; -1 for none.",
+        seconds(repair.startMs()));
+  }
+
+  private static double seconds(long ms) {
+    return ms < 0 ? -1 : ms / 1e3;
   }
 }

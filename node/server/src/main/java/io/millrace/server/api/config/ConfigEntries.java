@@ -2,6 +2,7 @@ package io.millrace.server.api.config;
 
 import io.millrace.config.EffectiveConfig;
 import io.millrace.config.ModuleKeys;
+import io.millrace.config.SettingCatalog;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
 import java.util.ArrayList;
@@ -198,7 +199,9 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
       return type;
     }
     // Millrace's own settings stay hidden, except for those that cannot hold a secret.
-    if (ModuleKeys.DEFINITIONS.configKeys().get(name) instanceof ConfigDef.ConfigKey own
+    if ((ModuleKeys.isDynamic(name) ? SettingCatalog.KEYS : ModuleKeys.DEFINITIONS.configKeys())
+                .get(name)
+            instanceof ConfigDef.ConfigKey own
         && (own.type == ConfigDef.Type.BOOLEAN || ModuleKeys.isDynamic(name))) {
       return own.type;
     }

@@ -37,6 +37,7 @@ public final class SteadyClient {
   private final TopicPartition partition;
   private final ArrayDeque<Integer> waiting = new ArrayDeque<>();
   private int timeoutMs = TIMEOUT_MS;
+  private int valueBytes = Integer.BYTES;
   private short acks = -1;
   private final Set<Long> offsets = new HashSet<>();
   private int reusedOffsets;
@@ -62,6 +63,10 @@ public final class SteadyClient {
   /// How long a broker may wait for replication.
   public void timeoutMs(int ms) {
     timeoutMs = ms;
+  }
+
+  public void valueBytes(int bytes) {
+    valueBytes = bytes;
   }
 
   public void acksOne() {
@@ -169,7 +174,7 @@ public final class SteadyClient {
     return MemoryRecords.withRecords(
         Compression.NONE,
         new SimpleRecord(
-            clock.wallMs(), ByteBuffer.allocate(Integer.BYTES).putInt(0, number).array()));
+            clock.wallMs(), ByteBuffer.allocate(valueBytes).putInt(0, number).array()));
   }
 
   private void onAnswer(int leader, int number, @Nullable ProduceResponseData answer) {

@@ -1,0 +1,87 @@
+package io.millrace.admin.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.text.Counts;
+import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.link.LinkUpdate;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+
+/// The replicas on failed brokers and disks, by the state of their repair. The active controller
+/// stores it in the metadata, so every node can report it.
+public record RepairStatus(
+    @JsonPropertyDescription(
+            "Replicas that wait for a countdown, or for the balancer's earlier move.")
+        int scheduled,
+    @JsonPropertyDescription(
+            "When the next countdown ends, in milliseconds since 1970; -1 for none.")
+        long startMs,
+    @JsonPropertyDescription("Lost replicas that wait for other copies to finish.") int queued,
+    int copying,
+    @JsonPropertyDescription("Of the queued and copying replicas.") long remainingBytes,
+    @JsonPropertyDescription("At the rate so far; -1 if that is unknown.") long remainingMs,
+    List<Blocked> blocked) {
+
+  public static final RepairStatus NONE = new RepairStatus(0, -1, 0, 0, 0, -1, List.of());
+
+  private static final String TABLE = "repair";
+  private static final String KEY = "status";
+
+  /// Why a repair does not start.
+  public enum Obstacle {
+    PAUSED("balancer.mode is neither repair nor automatic"),
+    METADATA_RESTORED("the restore of the metadata is not confirmed"),
+    RACK_DOWN("a whole rack is down"),
+    BROKERS_DOWN("a third of the brokers or more are down"),
+    NO_LEADER("the partition has no leader"),
+    REASSIGNMENT("an operator's reassignment of the partition is running"),
+    SIZE_UNKNOWN("the leader does not report the partition's size"),
+    NO_BROKER("no other available broker keeps the spread over racks"),
+    NO_SPACE("the other brokers would exceed balancer.disk.full.percent"),
+    REFUSED("the controller has refused the reassignment");
+
+    private final String reason;
+
+    Obstacle(String reason) {
+      this.reason = reason;
+    }
+  }
+
+  public record Blocked(Obstacle obstacle, int replicas) {
+    public String describe() {
+      return "the repair of " + Counts.of(replicas, "replica") + " waits: " + obstacle.reason;
+    }
+  }
+
+  /// A controller of an earlier release leaves its predecessor's status behind, so a status counts
+  /// only in its own quorum epoch.
+  private record Stored(int epoch, RepairStatus status) {}
+
+  /// Null if no replica needs a repair, or the balancer is not in use.
+  public static @Nullable RepairStatus of(MetadataImage image) {
+    return LinkStore.get(image, TABLE, KEY) instanceof String json
+            && ApiJson.readIfKnown(Stored.class, json) instanceof Stored stored
+            && stored.epoch == image.highestOffsetAndEpoch().epoch()
+        ? stored.status
+        : null;
+  }
+
+  public static boolean isStored(MetadataImage image) {
+    return !LinkStore.isEmpty(image, TABLE);
+  }
+
+  /// Empty if the image already has this status.
+  public static Optional<LinkUpdate> update(
+      MetadataImage image, int epoch, @Nullable RepairStatus status) {
+    var put =
+        LinkUpdate.Put.of(
+            image, TABLE, KEY, status == null ? null : ApiJson.write(new Stored(epoch, status)));
+    return Objects.equals(put.expected(), put.value())
+        ? Optional.empty()
+        : Optional.of(LinkUpdate.of(put));
+  }
+}

@@ -1,0 +1,196 @@
+package io.millrace.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.admin.api.Operation;
+import io.millrace.admin.health.HealthReport;
+import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.metadata.Replicas;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Five brokers with `balancer.mode=repair`, and a topic with three replicas.
+@ExtendWith(InRunLoader.class)
+class RepairTest {
+  private static final int PARTITIONS = 10;
+  private static final String AFTER = "balancer.repair.after.ms";
+  private static final String MODE = "balancer.mode";
+
+  private LinkedClusters clusters;
+  private Site site;
+  private SimulatedCluster cluster;
+
+  @Test
+  @Tag("slow")
+  void aDeadBrokerIsReplacedAfterFifteenMinutesAndASecondOneLosesNothing() {
+    start(Map.of(MODE, "repair"));
+    SimulatedNode dead = node(5);
+    int held = cluster.holds(dead);
+    dead.kill();
+    run(14 * 60);
+    assertThat(cluster.holds(dead)).isEqualTo(held);
+    assertThat(problem("repair_scheduled").text())
+        .startsWith("the repair of " + held + " replicas starts in ");
+    assertThat(problem("broker_away").remedy()).endsWith("millrace broker drain 5 --execute");
+
+    run(60);
+    awaitRepair(dead);
+    run(2);
+    assertThat(problems()).noneMatch(it -> it.kind().startsWith("repair"));
+    assertThat(problem("broker_away").remedy()).endsWith("millrace broker remove 5");
+
+    node(4).kill();
+    run(15);
+    for (int i = 0; i < PARTITIONS; i++) {
+      assertThat(site.produce(orders(i), "second")).isEqualTo(Errors.NONE);
+      assertThat(site.values(orders(i))).containsExactly("first", "second");
+    }
+  }
+
+  @Test
+  void oneSettingPausesAndResumesRepairs() {
+    start(Map.of(MODE, "repair", AFTER, "10000"));
+    SimulatedNode dead = node(5);
+    int held = cluster.holds(dead);
+    dead.kill();
+    run(5);
+    assertThat(set("1", MODE, "off")).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(set("", MODE, "of")).isEqualTo(Errors.INVALID_REQUEST);
+    follow(problem("repair_scheduled"));
+    run(20);
+    assertThat(cluster.holds(dead)).isEqualTo(held);
+    follow(problem("repair_blocked"));
+    awaitRepair(dead);
+  }
+
+  @Test
+  void aRollingRestartMovesNothing() {
+    start(Map.of(MODE, "repair", AFTER, "10000"));
+    List<List<Integer>> before = assignment();
+    for (int id : List.of(1, 2, 3, 4, 5, 5)) {
+      node(id).stop();
+      run(6);
+      node(id).start();
+      clusters.await("the broker is in sync", cluster::isWhole);
+    }
+    run(15);
+    assertThat(assignment()).isEqualTo(before);
+  }
+
+  @Test
+  void aNewControllerCancelsAMoveWhoseTargetIsLost() {
+    start(Map.of());
+    SimulatedNode dead = cluster.addBroker();
+    SimulatedNode target = cluster.addBroker();
+    List.of(dead, target).forEach(SimulatedNode::start);
+    clusters.await("the brokers join", cluster::allReady);
+    site.send(AdminRequests.reassign("orders", 0, List.of(1, 2, dead.id())));
+    clusters.await("the move", () -> cluster.holds(dead) == 1 && cluster.moving() == 0);
+    // The repair chooses the empty broker, and the throttle keeps it running.
+    set("", "follower.replication.throttled.rate", "1");
+    for (int i = 0; i < 3; i++) {
+      site.produce(orders(0), "x".repeat(700_000));
+    }
+    dead.kill();
+    set("", AFTER, "5000");
+    set("", MODE, "repair");
+    clusters.await("the repair starts", () -> cluster.holds(target) == 1);
+    target.kill();
+    run(2);
+    assertThat(cluster.moving()).isOne();
+
+    SimulatedNode controller =
+        node(
+            ((DescribeQuorumResponseData)
+                    site.send(
+                        DescribeQuorumRequest.singletonRequest(
+                            Topic.CLUSTER_METADATA_TOPIC_PARTITION)))
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .leaderId());
+    controller.kill();
+    run(3);
+    controller.start();
+    awaitRepair(dead);
+    assertThat(cluster.holds(target)).isZero();
+  }
+
+  private void start(Map<String, String> properties) {
+    clusters = new LinkedClusters(1, 5, properties, "east");
+    clusters.start();
+    site = clusters.site("east");
+    cluster = site.cluster;
+    site.createTopic("orders", PARTITIONS, Map.of());
+    for (int i = 0; i < PARTITIONS; i++) {
+      site.produce(orders(i), "first").maybeThrow();
+    }
+  }
+
+  private void awaitRepair(SimulatedNode dead) {
+    clusters.await(
+        "the repair",
+        () -> cluster.holds(dead) == 0 && cluster.moving() == 0 && cluster.fewestInSync() == 3);
+  }
+
+  /// Applies a remedy that ends with a setting for all brokers.
+  private void follow(HealthReport.Entry problem) {
+    String[] setting =
+        problem.remedy().split("millrace config set broker default ", 2)[1].split("=", 2);
+    assertThat(set("", setting[0], setting[1])).isEqualTo(Errors.NONE);
+  }
+
+  private Errors set(String broker, String key, String value) {
+    var request =
+        AdminRequests.set(
+            new ConfigResource(ConfigResource.Type.BROKER, broker), Map.of(key, value));
+    var response = (IncrementalAlterConfigsResponseData) site.send(node(1), request);
+    return Errors.forCode(response.responses().getFirst().errorCode());
+  }
+
+  private List<HealthReport.Entry> problems() {
+    return site.read(HealthReport.OPERATION, new Operation.NoParameters()).problems();
+  }
+
+  private HealthReport.Entry problem(String kind) {
+    List<HealthReport.Entry> problems = problems();
+    assertThat(problems).extracting(HealthReport.Entry::kind).contains(kind);
+    return problems.stream().filter(it -> it.kind().equals(kind)).findFirst().orElseThrow();
+  }
+
+  private List<List<Integer>> assignment() {
+    var partitions =
+        Objects.requireNonNull(cluster.image()).topics().getTopic("orders").partitions();
+    return new TreeMap<>(partitions)
+        .values().stream().map(it -> Replicas.toList(it.replicas)).toList();
+  }
+
+  private SimulatedNode node(int id) {
+    return cluster.nodes().get(id - 1);
+  }
+
+  private void run(int seconds) {
+    clusters.world.runFor(seconds * LinkedClusters.SECOND);
+  }
+
+  private static TopicPartition orders(int index) {
+    return new TopicPartition("orders", index);
+  }
+}
