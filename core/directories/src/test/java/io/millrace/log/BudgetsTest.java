@@ -144,8 +144,8 @@ class BudgetsTest {
 
     assertThat(fillWithProducers("offender", 0)).isEqualTo(750);
     assertThat(fillWithProducers("offender", 1)).as("only the guaranteed ones").isEqualTo(16);
-    assertThat(fillWithProducers("second", 0)).isEqualTo(188);
-    assertThat(fillWithProducers("third", 0)).isEqualTo(47);
+    assertThat(fillWithProducers("second", 0)).isEqualTo(176);
+    assertThat(fillWithProducers("third", 0)).as("a third of the guaranteed 250").isEqualTo(84);
   }
 
   @Test
@@ -155,7 +155,7 @@ class BudgetsTest {
     // As on a follower, which refuses nothing.
     on.run(() -> on.log(T0).usage().setProducers(3_000, 3_000L * ProducerBudget.ENTRY_BYTES));
 
-    assertThat(fillWithProducers("other", 0)).isEqualTo(188);
+    assertThat(fillWithProducers("other", 0)).as("half of the guaranteed 250").isEqualTo(125);
   }
 
   @Test
@@ -169,7 +169,7 @@ class BudgetsTest {
           () -> on.log(followed).usage().setProducers(1_500, 1_500L * ProducerBudget.ENTRY_BYTES));
     }
 
-    assertThat(fillWithProducers("other", 0)).isEqualTo(100);
+    assertThat(fillWithProducers("other", 0)).as("a third of the guaranteed 600").isEqualTo(200);
   }
 
   @Test

@@ -30,10 +30,6 @@ public final class ProducerBudget {
   /// Each partition admits this many, even if followers have exceeded the budget.
   private static final int GUARANTEED_PRODUCERS = 16;
 
-  /// All topics divide this part of the budget equally, and keep it if followers have used the
-  /// rest: their leaders do not know this node's free space.
-  private static final int GUARANTEED_PART = 8;
-
   private final Budget budget;
 
   ProducerBudget(Budgets budgets, long minBytes, long maxBytes) {
@@ -62,9 +58,7 @@ public final class ProducerBudget {
   }
 
   boolean admitsAnother(Charge log, int producersOfLog) {
-    return producersOfLog < GUARANTEED_PRODUCERS
-        || log.admitsNew(1)
-        || log.ownerAmount() * budget.owners() < limitBytes() / GUARANTEED_PART;
+    return producersOfLog < GUARANTEED_PRODUCERS || log.admitsNew(1);
   }
 
   void recordRefusal() {

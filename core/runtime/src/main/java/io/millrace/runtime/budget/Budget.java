@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// threshold* of Choudhury and Hahne). So a single owner can use most of the budget, and always
 /// leaves space for smaller ones. A budget only refuses: it never drops state, and counts loaded or
 /// replicated state even beyond its limit.
+///
+/// Several large owners, loaded state or a shrinking limit can leave nothing free. So an owner may
+/// always hold a guaranteed amount, divided by the number of owners that are about as large or
+/// larger. That does not depend on how much those hold. The n-th largest owner gets 1/n of the
+/// amount, so the total beyond the limit grows only with the logarithm of the owners.
 public final class Budget {
   public static final String BYTES = "bytes";
 
@@ -35,6 +40,7 @@ public final class Budget {
   private final String unit;
   private final int freeMultiple;
   private final LongSupplier capacity;
+  private final LongSupplier guaranteed;
   private volatile double reserveFactor = 1;
 
   // Changed under this object's lock, as are accounts and charges.
@@ -42,8 +48,11 @@ public final class Budget {
   private volatile long used;
   private long refusals;
 
-  /// Updated when an account changes, so it may be outdated after the largest one has shrunk.
-  private Account largest = new Account("");
+  /// The last usage that was within the limit.
+  private long acceptedUsage;
+
+  /// The number of accounts in each [#sizeClass] above 0.
+  private final int[] accountsBySize = new int[Long.SIZE];
 
   /// An application, whose name its clients choose.
   public interface Creator {
@@ -63,15 +72,19 @@ public final class Budget {
 
   /// @param unit of all amounts, in the plural
   public Budget(String name, String unit, long limit) {
-    this(name, unit, FREE_MULTIPLE, () -> limit);
+    this(name, unit, FREE_MULTIPLE, () -> limit, () -> limit / Budgets.GUARANTEED_PART);
   }
 
-  /// @param capacity must not block
-  public Budget(String name, String unit, int freeMultiple, LongSupplier capacity) {
+  /// The suppliers must not block.
+  ///
+  /// @param guaranteed what small owners divide when nothing is free
+  public Budget(
+      String name, String unit, int freeMultiple, LongSupplier capacity, LongSupplier guaranteed) {
     this.name = name;
     this.unit = unit;
     this.freeMultiple = freeMultiple;
     this.capacity = capacity;
+    this.guaranteed = guaranteed;
   }
 
   public String name() {
@@ -106,7 +119,7 @@ public final class Budget {
     return (long) (used * reserveFactor);
   }
 
-  public synchronized int owners() {
+  synchronized int owners() {
     return accounts.size();
   }
 
@@ -159,9 +172,24 @@ public final class Budget {
   }
 
   synchronized boolean admitsNew(Account account, long amount) {
-    // Loaded or replicated state can put an owner above its maximum. That must not block others.
-    long excess = Math.max(0, largest.used - ownerLimit());
-    return account.used + amount <= freeMultiple * (limit() - (used - excess) - amount);
+    long wanted = account.used + amount;
+    return wanted <= freeMultiple * (limit() - used - amount)
+        || wanted <= guaranteed.getAsLong() / (1 + othersOfAtLeast(wanted, account));
+  }
+
+  /// Includes the smaller accounts of the same size class.
+  private int othersOfAtLeast(long amount, Account own) {
+    int least = Math.max(1, sizeClass(amount));
+    int others = sizeClass(own.used) >= least ? -1 : 0;
+    for (int size = least; size < accountsBySize.length; size++) {
+      others += accountsBySize[size];
+    }
+    return others;
+  }
+
+  /// Each class covers amounts twice as large as the one before.
+  private static int sizeClass(long amount) {
+    return Long.SIZE - Long.numberOfLeadingZeros(amount);
   }
 
   synchronized boolean admitsGrowth(Account account, long size, long amount) {
@@ -170,16 +198,20 @@ public final class Budget {
         || admitsNew(account, amount);
   }
 
-  /// State that returns to an earlier size may use the failover reserve, and an eighth more.
-  boolean admitsReturn(long amount) {
-    return used + amount <= Math.max(capacity.getAsLong(), limit()) * 9 / 8;
+  /// State that returns to an earlier size may use the failover reserve, and an eighth more. It
+  /// keeps that space when the limit shrinks below the usage.
+  synchronized boolean admitsReturn(long amount) {
+    long space = Math.max(Math.max(capacity.getAsLong(), limit()), acceptedUsage);
+    return used + amount <= space * 9 / 8;
   }
 
   synchronized void add(Account account, long amount) {
+    accountsBySize[sizeClass(account.used)]--;
     account.used = account.used + amount;
+    accountsBySize[sizeClass(account.used)]++;
     used = used + amount;
-    if (account.used > largest.used) {
-      largest = account;
+    if (used <= limit()) {
+      acceptedUsage = used;
     }
   }
 

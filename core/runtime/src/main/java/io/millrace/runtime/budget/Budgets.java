@@ -22,7 +22,11 @@ public final class Budgets {
   /// The heap of a node without clients.
   private static final long BASE_BYTES = 48L << 20;
 
-  private static final int GUARANTEED_PART = 32;
+  /// The minimum limit of a heap budget, and what the small owners of any budget divide.
+  static final int GUARANTEED_PART = 32;
+
+  /// With a low [#MAX_BYTES], that part would not hold a few groups.
+  private static final long MIN_GUARANTEED_BYTES = 256 << 10;
 
   private final Map<String, Budget> byName = new ConcurrentSkipListMap<>();
   private volatile Budget[] ofHeap = {};
@@ -57,7 +61,15 @@ public final class Budgets {
   public Budget heap(String name, int freeMultiple, long minLimit, long maxLimit) {
     return register(
         new Budget(
-            name, Budget.BYTES, freeMultiple, () -> Math.clamp(leftFor(name), minLimit, maxLimit)));
+            name,
+            Budget.BYTES,
+            freeMultiple,
+            () -> Math.clamp(leftFor(name), minLimit, maxLimit),
+            () -> guaranteedOf(Math.clamp(maxBytes, minLimit, maxLimit))));
+  }
+
+  private static long guaranteedOf(long highestLimit) {
+    return Math.clamp(MIN_GUARANTEED_BYTES, highestLimit / GUARANTEED_PART, highestLimit / 4);
   }
 
   private long leftFor(String name) {

@@ -6,6 +6,8 @@ import io.millrace.runtime.Application;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BudgetTest {
   private static final Application LEAKING = application("leaking");
@@ -49,10 +51,66 @@ class BudgetTest {
   void loadedStateBeyondTheLimitBlocksNoOtherOwnerAndReturnsToItsSize() {
     Charge loaded = budget.open(LEAKING);
     loaded.set(17_000);
-    assertThat(budget.tryOpen(CHECKOUT, 500)).isNotNull();
+    assertThat(budget.tryOpen(CHECKOUT, 250)).isNotNull();
     loaded.add(-100);
     assertThat(loaded.tryAdd(100)).isTrue();
     assertThat(loaded.tryAdd(1)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 20, 1_000})
+  void smallOwnersContinueBesideAnyNumberOfLargeOnesAfterTheLimitHasShrunk(int jobs) {
+    var budgets = new Budgets(512 << 20);
+    Budget transactions = budgets.heap("transactions");
+    Budget sessions = budgets.heap("sessions", Budget.FREE_MULTIPLE, 64 << 20, 100 << 20);
+    long limit = transactions.limit();
+    Charge running = transactions.tryOpen(CHECKOUT, 350);
+
+    for (int job = 0; job < jobs; job++) {
+      leak(transactions, application("job-" + job));
+      if (job == Math.min(jobs - 1, 1)) {
+        leak(sessions, LEAKING);
+      }
+    }
+
+    assertThat(transactions.used()).isBetween(transactions.limit(), limit * 5 / 4);
+    assertThat(running.tryAdd(2_000)).isTrue();
+    for (int other = 0; other < 20; other++) {
+      assertThat(transactions.tryOpen(application("small-" + other), 3_000)).isNotNull();
+    }
+  }
+
+  /// Takes all that the budget admits.
+  private static void leak(Budget budget, Application owner) {
+    long bytes = 1 << 20;
+    while (bytes >= 256) {
+      bytes /= budget.tryOpen(owner, bytes) == null ? 2 : 1;
+    }
+  }
+
+  @Test
+  void smallerOwnersDoNotReduceAnOwnersGuarantee() {
+    budget.open(LEAKING).set(20_000);
+    for (int other = 0; other < 100; other++) {
+      assertThat(budget.tryOpen(application("tiny-" + other), 2)).isNotNull();
+    }
+    assertThat(budget.tryOpen(CHECKOUT, 250)).isNotNull();
+    assertThat(budget.tryOpen(CHECKOUT, 1)).isNull();
+  }
+
+  @Test
+  void stateOfALargeOwnerReturnsToItsSizeAfterTheLimitHasShrunk() {
+    var budgets = new Budgets(0);
+    budgets.limitHeap(16_000);
+    Budget transactions = budgets.heap("transactions");
+    Charge transaction = transactions.tryOpen(LEAKING, 100);
+    transaction.set(10);
+    fill(transactions, () -> LEAKING);
+
+    budgets.heap("sessions").open(CHECKOUT).set(4_000);
+
+    assertThat(transaction.tryAdd(90)).isTrue();
+    assertThat(transaction.tryAdd(1)).isFalse();
   }
 
   @Test

@@ -71,7 +71,9 @@ final class ConnectionBudget {
   static Budget create(int capacity) {
     long limit =
         capacity - Math.min(capacity / 8, Math.max(capacity / RESERVED_PART, MIN_RESERVED));
-    return new Budget("connections", "connections", FREE_MULTIPLE, () -> limit);
+    // File descriptors are a hard limit, so small owners reclaim connections instead of exceeding
+    // it.
+    return new Budget("connections", "connections", FREE_MULTIPLE, () -> limit, () -> 0);
   }
 
   /// Moves a connection to its present owner. That may close it, or another one of that owner.
