@@ -225,6 +225,10 @@ public final class WireConnection implements ClientConnection {
       context.warn(LOG, "closing {}: {}", id, cause.getMessage());
     } else if (cause instanceof SSLException) {
       String reason = "TLS has failed: " + cause.getMessage();
+      if (reason.contains("TOO_MANY_KEY_UPDATES")) {
+        reason +=
+            ". A Java client has renewed its keys, and will reconnect. See docs/secure/tls.md";
+      }
       if (refused(reason)) {
         context.warn(LOG, "closing {}: {}", id, reason);
       }

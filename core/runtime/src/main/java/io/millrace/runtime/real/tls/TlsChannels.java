@@ -74,7 +74,7 @@ public final class TlsChannels {
     SslContext context = boringSsl(fallback);
     SslHandler handler =
         context == null
-            ? new SslHandler(engines.client(host, port))
+            ? new KeyUpdatingHandler(engines.client(host, port))
             : new BoringSslHandler(context.newHandler(channel.alloc(), host, port));
     channel.pipeline().addLast(adjustedAfterHandshake(handler));
   }
