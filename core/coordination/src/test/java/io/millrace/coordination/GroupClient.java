@@ -64,13 +64,21 @@ final class GroupClient {
   /// @param instance the id of a static member, null for others
   CompletableFuture<JoinGroupResponseData> join(
       String group, String member, @Nullable String instance) {
+    return join(group, member, instance, List.of("orders"), "range");
+  }
+
+  CompletableFuture<JoinGroupResponseData> join(
+      String group,
+      String member,
+      @Nullable String instance,
+      List<String> topics,
+      String... assignors) {
+    byte[] subscription =
+        Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(topics)));
     JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
-    protocols.add(
-        new JoinGroupRequestProtocol()
-            .setName("range")
-            .setMetadata(
-                Utils.toArray(
-                    ConsumerProtocol.serializeSubscription(new Subscription(List.of("orders"))))));
+    for (String assignor : assignors) {
+      protocols.add(new JoinGroupRequestProtocol().setName(assignor).setMetadata(subscription));
+    }
     return service()
         .joinGroup(
             context(ApiKeys.JOIN_GROUP),

@@ -1,16 +1,12 @@
 package io.millrace.spi;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import io.millrace.admin.api.Operation;
 import io.millrace.coordination.group.GroupCoordinatorHost;
-import io.millrace.coordination.group.InitialOffsets;
+import io.millrace.coordination.group.InitialOffsets.Growth;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.Peers;
-import io.millrace.runtime.Backoff;
 import io.millrace.runtime.EventLoop;
-import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.ArrayList;
@@ -21,40 +17,46 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Prepares groups for added partitions. By default, a consumer starts at the end of a partition
 /// without a committed offset, and so skips the records from before it has discovered it.
 ///
-/// **Invariant:** before an added partition exists, each group that was reading its topic has a
-/// committed offset 0 for it. Committing afterwards would race with consumers, and a crash could
-/// lose that step. Thread-safe.
+/// **Invariant:** before an added partition exists, each group that commits its topic has a
+/// committed offset 0 for it, unless the group's coordinator does not respond. Committing
+/// afterwards races with consumers, and a crash loses that step. It is therefore only the fallback
+/// for such a coordinator, whose groups may not read the topic at all. Thread-safe.
 public final class TopicGrowth {
   public static final String ENABLE = "group.initialize.added.partitions.enable";
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicGrowth.class);
-  private static final int CALL_TIMEOUT_MS = 3_000;
-  private static final Backoff BACKOFF = new Backoff(20, 500);
+
+  /// Enough for an ordinary move of a coordinator.
+  private static final int COORDINATOR_WAIT_MS = 2_000;
+
+  /// A returning coordinator must get the offsets before its consumers have rejoined.
+  private static final int COORDINATOR_RETRY_MS = 50;
+
+  private static final int WRITE_RETRY_MS = 500;
 
   /// @param partitions the future count
   public record Target(String topic, int partitions) {}
 
-  record Commit(List<Target> targets, boolean asCopies, List<Integer> shards) {}
-
-  /// Returns the shards that have committed.
-  private static final Operation<Commit, List<Integer>> COMMIT =
-      Operation.internal("groups/initial-offsets", Commit.class, new TypeReference<>() {});
-
   private final boolean enabled;
   private final QuorumNode quorum;
-  private final GroupCoordinatorHost groups;
   private final EventLoop loop;
-  private final BrokerFanOut brokers;
+  private final InitialOffsetCalls calls;
+
+  /// The runs whose partitions are added without waiting for them. Confined to the loop.
+  private final List<Run> deferred = new ArrayList<>();
+
+  private volatile boolean closed;
 
   public TopicGrowth(
       boolean enabled,
@@ -65,13 +67,12 @@ public final class TopicGrowth {
       EventLoop loop) {
     this.enabled = enabled;
     this.quorum = quorum;
-    this.groups = groups;
     this.loop = loop;
-    this.brokers = new BrokerFanOut(nodeId, quorum::image, peers, loop, CALL_TIMEOUT_MS);
+    this.calls = new InitialOffsetCalls(nodeId, quorum, peers, groups.initialOffsets(), loop);
   }
 
   public void register(OperationRegistry registry) {
-    registry.read(COMMIT, (_, request) -> commitHere(request));
+    calls.register(registry);
   }
 
   /// False if the setting is off, or with a warning if a node lacks support.
@@ -85,40 +86,103 @@ public final class TopicGrowth {
     return refusal.isEmpty();
   }
 
-  /// Completes when every partition of the offsets topic has committed the initial offsets.
+  /// Completes when the partitions may be added. Fails, and names the groups, if groups that read
+  /// the topics cannot store their offsets in time.
   ///
   /// @param asCopies for a link: an ordinary commit at a mirror would end the copying of its group
   public CompletableFuture<Void> prepare(List<Target> targets, boolean asCopies, int timeoutMs) {
-    var run = new Run(targets, asCopies);
-    return Deadlines.run(loop, timeoutMs, run::start)
-        .exceptionally(failure -> {
-          run.done.cancel(false);
-          throw new CoordinatorNotAvailableException(
-              "No partitions were added, because groups could skip their first records: the coordinators for partitions %s of %s are unavailable."
-                  .formatted(run.pending, Topic.GROUP_METADATA_TOPIC_NAME),
-              failure);
-        });
+    var run = new Run(asCopies);
+    MetadataImage image = quorum.image();
+    for (Target target : targets) {
+      int from =
+          image.topics().getTopic(target.topic) instanceof TopicImage topic
+              ? topic.partitions().size()
+              : Integer.MAX_VALUE;
+      run.add(new Growth(target.topic, from, target.partitions));
+    }
+    run.pending.addAll(Leaders.coordinators(image).keySet());
+    int firstWaitMs = Math.min(timeoutMs, COORDINATOR_WAIT_MS);
+    return Deadlines.run(loop, firstWaitMs, run::start)
+        .exceptionallyComposeAsync(
+            _ ->
+                run.waitingGroups.isEmpty()
+                    ? onTimeout(run)
+                    : Deadlines.run(loop, timeoutMs - firstWaitMs, () -> run.done)
+                        .exceptionallyCompose(_ -> onTimeout(run)),
+            loop);
+  }
+
+  private CompletableFuture<Void> onTimeout(Run run) {
+    if (!run.waitingGroups.isEmpty()) {
+      run.done.cancel(false);
+      return CompletableFuture.failedFuture(
+          new CoordinatorNotAvailableException(
+              "No partitions were added, because these groups could skip their first records: %s. Their offsets cannot be stored in partitions %s of %s."
+                  .formatted(
+                      String.join(", ", run.waitingGroups.values()),
+                      run.waitingGroups.keySet(),
+                      Topic.GROUP_METADATA_TOPIC_NAME)));
+    }
+    if (!run.pending.isEmpty()) {
+      defer(run);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /// Runs that wait for the same shards are merged, so an outage accumulates no retries.
+  private void defer(Run run) {
+    LOG.warn(
+        "Adding partitions to {} without the coordinators for partitions {} of {}, which do not respond. Their groups get offset 0 when they return, but may skip records of the added partitions.",
+        run.growths.keySet(),
+        run.pending,
+        Topic.GROUP_METADATA_TOPIC_NAME);
+    var merged = new Run(run.asCopies);
+    merged.pending.addAll(run.pending);
+    deferred.add(run);
+    for (Run other : deferred) {
+      if (other.asCopies == run.asCopies && other.pending.equals(run.pending)) {
+        other.growths.values().forEach(merged::add);
+        other.done.cancel(false);
+      }
+    }
+    deferred.removeIf(other -> other.done.isDone());
+    deferred.add(merged);
+    merged.retry();
   }
 
   /// Retries on the loop until no shard is pending.
   private final class Run {
     final CompletableFuture<Void> done = new CompletableFuture<>();
+    final Map<String, Growth> growths = new TreeMap<>();
     final Set<Integer> pending = new TreeSet<>();
-    private final List<Target> targets;
-    private final boolean asCopies;
 
-    Run(List<Target> targets, boolean asCopies) {
-      this.targets = targets;
+    /// A group that reads one of the topics, for each pending shard that is known to have one.
+    final Map<Integer, String> waitingGroups = new TreeMap<>();
+
+    final boolean asCopies;
+
+    Run(boolean asCopies) {
       this.asCopies = asCopies;
     }
 
+    void add(Growth growth) {
+      growths.merge(growth.topic(), growth, Growth::merge);
+    }
+
     CompletableFuture<Void> start() {
-      pending.addAll(Leaders.coordinators(quorum.image()).keySet());
-      attempt(0);
+      attempt();
       return done;
     }
 
-    private void attempt(int retries) {
+    void retry() {
+      int delayMs = waitingGroups.isEmpty() ? COORDINATOR_RETRY_MS : WRITE_RETRY_MS;
+      loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), this::attempt);
+    }
+
+    private void attempt() {
+      if (done.isDone() || closed) {
+        return;
+      }
       Map<Integer, List<Integer>> byLeader = new TreeMap<>();
       Leaders.coordinators(quorum.image())
           .forEach((shard, leader) -> {
@@ -126,46 +190,30 @@ public final class TopicGrowth {
               byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(shard);
             }
           });
-      var calls =
+      var responses =
           byLeader.entrySet().stream()
-              .map(it -> call(it.getKey(), new Commit(targets, asCopies, it.getValue())))
-              .map(call -> call.thenAccept(pending::removeAll));
+              .map(it -> calls.commit(it.getKey(), it.getValue(), growths.values(), asCopies))
+              .map(call -> call.thenAccept(this::onProgress));
       var _ =
-          CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+          CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
               .whenComplete((_, _) -> {
                 if (pending.isEmpty()) {
                   done.complete(null);
-                } else if (!done.isDone()) {
-                  loop.schedule(BACKOFF.delayNanos(retries), () -> attempt(retries + 1));
+                } else {
+                  retry();
                 }
               });
     }
-  }
 
-  private CompletableFuture<List<Integer>> call(int broker, Commit request) {
-    return Deadlines.run(
-        loop,
-        CALL_TIMEOUT_MS,
-        () -> brokers.isSelf(broker) ? commitHere(request) : brokers.call(broker, COMMIT, request));
-  }
-
-  private CompletableFuture<List<Integer>> commitHere(Commit request) {
-    InitialOffsets offsets =
-        groups.initialOffsets(
-            request.targets.stream()
-                .collect(Collectors.toMap(Target::topic, Target::partitions, Math::max)),
-            request.asCopies);
-    Set<Integer> committed = new ConcurrentSkipListSet<>();
-    return CompletableFuture.allOf(
-            request.shards.stream()
-                .distinct()
-                .filter(Leaders.coordinators(quorum.image())::containsKey)
-                .map(shard -> offsets.commit(shard).thenRun(() -> committed.add(shard)))
-                .toArray(CompletableFuture<?>[]::new))
-        .handle((_, _) -> List.copyOf(committed));
+    private void onProgress(InitialOffsetCalls.Progress progress) {
+      progress.committed().forEach(pending::remove);
+      progress.waiting().forEach(it -> waitingGroups.put(it.shard(), it.group()));
+      waitingGroups.keySet().retainAll(pending);
+    }
   }
 
   public void close() {
-    brokers.close();
+    closed = true;
+    calls.close();
   }
 }

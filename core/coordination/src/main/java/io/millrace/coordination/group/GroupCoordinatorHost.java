@@ -90,6 +90,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
   private final GroupCoordinatorService service;
   private final DeletedTopics deletedTopics;
+  private final InitialOffsets initialOffsets;
   private final Metrics counted;
   private final CopiedOffsets copies = new CopiedOffsets();
   private boolean serving;
@@ -170,6 +171,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
             latestOffsets,
             time);
     this.deletedTopics = new DeletedTopics(runtime, shardLoops.getFirst(), () -> newest);
+    this.initialOffsets = new InitialOffsets(runtime, time, () -> newest.topics());
   }
 
   /// What the group handlers call. Answers COORDINATOR_NOT_AVAILABLE before [#start].
@@ -302,10 +304,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                 .toList());
   }
 
-  /// @param counts the future partition count of each topic
-  /// @param asCopies whether to mark the offsets as a link's copies
-  public InitialOffsets initialOffsets(Map<String, Integer> counts, boolean asCopies) {
-    return new InitialOffsets(runtime, hosting.time(), newest.topics(), counts, asCopies);
+  public InitialOffsets initialOffsets() {
+    return initialOffsets;
   }
 
   private boolean replacesCopy(GroupCoordinatorShard state, ImportedOffset offset) {

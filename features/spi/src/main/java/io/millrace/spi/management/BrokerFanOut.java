@@ -127,11 +127,19 @@ public final class BrokerFanOut implements AutoCloseable {
         .thenApply(_ -> report);
   }
 
+  /// Whether a call has failed because the broker lacks its operation. An earlier release takes the
+  /// path for a topic name.
+  public static boolean isUnsupported(Throwable failure) {
+    return switch (ErrorResponses.unwrap(failure)) {
+      case InvalidTopicException _, TopicAuthorizationException _, ResourceNotFoundException _ ->
+          true;
+      default -> false;
+    };
+  }
+
   private static String reason(int broker, Throwable failure) {
     return switch (ErrorResponses.unwrap(failure)) {
-      // An earlier release takes the path for a topic name.
-      case InvalidTopicException _, TopicAuthorizationException _, ResourceNotFoundException _ ->
-          UNSUPPORTED;
+      case Throwable refusal when isUnsupported(refusal) -> UNSUPPORTED;
       case ApiException expected -> String.valueOf(expected.getMessage());
       case Throwable unexpected -> {
         LOG.warn("Cannot get the report of broker {}", broker, unexpected);

@@ -15,6 +15,7 @@ import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.peer.Leaders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +145,8 @@ public final class MetadataFacts implements Facts {
   @Override
   public boolean initializesAddedPartitions() {
     return ModuleKeys.initializesAddedPartitions(node.properties())
-        && Capability.INITIAL_OFFSETS.refusal(image, _ -> true).isEmpty();
+        && Capability.INITIAL_OFFSETS.refusal(image, _ -> true).isEmpty()
+        && !Leaders.coordinators(image).containsValue(Leaders.NONE);
   }
 
   @Override

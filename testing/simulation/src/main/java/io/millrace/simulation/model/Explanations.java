@@ -2,6 +2,7 @@ package io.millrace.simulation.model;
 
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -95,6 +96,17 @@ public record Explanations(Model model, String cluster) {
 
   public boolean mayHaveGrown(String topic) {
     return model.operator.all("create-partitions").anyMatch(it -> it.has("topic", topic));
+  }
+
+  /// Whether the topic may have grown without waiting for a coordinator. A broker gives up on one
+  /// only after a fault, and a command that ended within a second has not.
+  boolean mayHaveGrownWithoutCoordinator(String topic) {
+    return model.faults.in(cluster).findAny().isPresent()
+        && model
+            .operator
+            .all("create-partitions")
+            .filter(it -> it.has("topic", topic))
+            .anyMatch(it -> !it.isAt(cluster) || it.respondedNanos - it.sentNanos > Step.SECOND);
   }
 
   private boolean wasReplaced(String name) {

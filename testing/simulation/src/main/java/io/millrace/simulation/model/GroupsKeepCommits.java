@@ -20,7 +20,8 @@ import org.apache.kafka.common.record.internal.Record;
 /// 2. A new owner finds the last acknowledged commit, or one that has had no response. It never
 ///    finds an offset that no member has reached.
 /// 3. In the end, consumers have committed every record.
-/// 4. A group that had committed before its topic grew skips no record of an added partition.
+/// 4. A group that had committed before its topic grew skips no record of an added partition,
+///    unless the growth has given up on an unavailable coordinator.
 ///
 /// An owner is identified by the generation in which it was assigned the partition.
 public final class GroupsKeepCommits {
@@ -95,7 +96,9 @@ public final class GroupsKeepCommits {
 
   /// An owner has found no committed offset, and starts at this one.
   public void onReset(TopicPartition partition, long offset) {
-    if (committedBeforeGrowth && offset > 0) {
+    if (committedBeforeGrowth
+        && offset > 0
+        && !explanations.mayHaveGrownWithoutCoordinator(group.topic())) {
       failUnlessChanged(
           partition, "skipped the offsets below " + offset + " of an added partition");
     }

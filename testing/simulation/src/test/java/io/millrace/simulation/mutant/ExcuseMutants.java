@@ -249,7 +249,21 @@ final class ExcuseMutants {
             step 1 at 2 east create-partitions topic=events partitions=7
             """,
             Edit.inKafka("coordinator.group.ProvisionalOffsets", "fill")
-                .takes("committedOffset", -1L)),
+                .takes("committedOffset", -1L),
+            Edit.inKafka("coordinator.group.ProvisionalOffsets$Entry", "advanceTo").isEmpty()),
+        of(
+            "a fault before a prompt growth, a group gets no initial offsets",
+            "GroupsKeepCommits",
+            "seconds=16 faults=kill",
+            "",
+            """
+            client idempotent events
+            client consumer events classic-group
+            step 0 at 0.5 east kill node=1 other=2 for=0.1 detail=0
+            step 1 at 9 east stop-client group=events-consumer for=4
+            step 2 at 9.5 east create-partitions topic=events partitions=7
+            """,
+            in("spi.TopicGrowth", "checkEnabled").returns(false)),
         of(
             "transactions, the RPO stays at zero",
             "StatusIsTrue",

@@ -18,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -65,8 +68,10 @@ public final class GrowthScenes {
     assertThat(offsets(c.site, "both")).containsExactly(-1L, -1L, 0L, 0L);
     assertThat(offsets(c.site, "unrelated")).containsOnly(-1L);
     assertThat(offsets(c.site, "never-commits")).containsExactly(-1L, -1L, 0L, 0L);
-    c.admin.heartbeats("never-commits", -1);
-    assertThat(offsets(c.site, "never-commits")).containsOnly(-1L);
+    for (String group : List.of("both", "never-commits")) {
+      c.admin.heartbeats(group, -1);
+      assertThat(offsets(c.site, group)).containsOnly(-1L);
+    }
   }
 
   public static void provisionalOffsetsSpanTwoGrowthsAndExpire() {
@@ -76,11 +81,12 @@ public final class GrowthScenes {
       c.admin.addPartitions("orders", count).maybeThrow();
       c.run(1);
     }
-    for (int seconds = 0; seconds < 600; seconds += 30) {
-      assertThat(offsets(c.site, "never-commits")).containsExactly(-1L, -1L, 0L, 0L);
-      c.run(30);
+    for (int seconds = 0; seconds < 590; seconds += 10) {
+      c.run(10);
       c.admin.heartbeats("never-commits", 0);
     }
+    assertThat(offsets(c.site, "never-commits")).containsExactly(-1L, -1L, 0L, 0L);
+    c.run(10);
     assertThat(offsets(c.site, "never-commits")).containsOnly(-1L);
   }
 
@@ -122,28 +128,47 @@ public final class GrowthScenes {
     assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.NONE);
   }
 
-  public static void anUnavailableCoordinatorPreventsTheGrowthUnlessTheRiskIsAccepted() {
+  public static void anUnavailableCoordinatorDelaysNoGrowthAndGetsTheOffsetsWhenItReturns() {
     var c =
         withReader(
             3,
             Map.of("offsets.topic.num.partitions", "3", "offsets.topic.replication.factor", "1"));
+    c.stop(Leaders.coordinator(c.site.cluster.image(), "billing"));
+    assertThat(risks(c)).extracting(Risk::kind).contains(Risk.Kind.SKIPS_RECORDS);
+
+    for (int count : List.of(3, 4)) {
+      long startMs = c.clusters.world.clock().wallMs();
+      assertThat(grow(c, "orders", count).errorCode()).isZero();
+      assertThat(c.clusters.world.clock().wallMs() - startMs).isLessThan(3_000);
+    }
+    c.run(60);
+    c.startStoppedNodes();
+
+    assertThat(offsets(c.site, "billing")).containsExactly(7L, 8L, 0L, 0L);
+  }
+
+  public static void onlyAGroupThatReadsTheTopicPreventsItsGrowthAndIsNamed() {
+    var c = withReader(3, Map.of("offsets.topic.num.partitions", "1"));
+    c.site.createTopic("unread", 1, Map.of());
+    c.admin
+        .replaceSettings(
+            Topic.GROUP_METADATA_TOPIC_NAME,
+            Map.of("cleanup.policy", "compact", "min.insync.replicas", "3"))
+        .error()
+        .maybeThrow();
     c.stop(Leaders.coordinator(c.site.cluster.image(), "billing") == 3 ? 2 : 3);
 
-    assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    long startMs = c.clusters.world.clock().wallMs();
+    assertThat(grow(c, "unread", 2).errorCode()).isZero();
+    assertThat(c.clusters.world.clock().wallMs() - startMs).isLessThan(1_000);
+    CreatePartitionsTopicResult refusal = grow(c, "orders", 3);
 
+    assertThat(refusal.errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+    assertThat(refusal.errorMessage()).contains("billing", "--accept skips-records");
     assertThat(c.site.cluster.image().topics().getTopic("orders").partitions()).hasSize(2);
-    assertThat(fetch(c.site, "billing", null)).containsExactlyInAnyOrder(7L, 8L);
-    assertThat(
-            c.site
-                .read(LagReport.OPERATION, new LagReport.Request(List.of("billing")))
-                .groups()
-                .getFirst()
-                .partitions())
-        .hasSize(2);
 
     c.site.apply(ChangePlan.OPERATION, change("&accept=skips-records"));
-    c.run(1);
-    assertThat(fetch(c.site, "billing", null)).containsExactlyInAnyOrder(7L, 8L, 0L, 0L);
+    assertThat(c.site.cluster.image().topics().getTopic("orders").partitions()).hasSize(4);
   }
 
   public static void aMirrorHasTheOffsetsBeforeThePartitionsAndKeepsCopyingGroups() {
@@ -186,7 +211,7 @@ public final class GrowthScenes {
     }
   }
 
-  public static void theValidationUsesNoMutationQuota() {
+  public static void theValidationUsesNoMutationQuotaAndUnusedOffsetsAreNotListed() {
     var c = withReader(1, Map.of());
     var quota =
         new ClientQuotaAlteration(
@@ -197,6 +222,10 @@ public final class GrowthScenes {
 
     assertThat(c.admin.addPartitions("orders", 4)).isEqualTo(Errors.NONE);
     assertThat(c.admin.addPartitions("orders", 5)).isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
+
+    assertThat(fetch(c.site, "billing", null)).containsExactlyInAnyOrder(7L, 8L, 0L, 0L);
+    var lag = c.site.read(LagReport.OPERATION, new LagReport.Request(List.of("billing")));
+    assertThat(lag.groups().getFirst().partitions()).hasSize(4);
   }
 
   /// The group `billing` assigns both partitions of `orders` manually.
@@ -210,6 +239,11 @@ public final class GrowthScenes {
       Requests.error(c.site.send(coordinator(c.site, "billing"), commit)).maybeThrow();
     }
     return c;
+  }
+
+  private static CreatePartitionsTopicResult grow(TrashCluster c, String topic, int count) {
+    var request = AdminRequests.grow(topic, count).setTimeoutMs(10_000);
+    return ((CreatePartitionsResponseData) c.site.send(request)).results().getFirst();
   }
 
   private static ChangeRequest change(String more) {

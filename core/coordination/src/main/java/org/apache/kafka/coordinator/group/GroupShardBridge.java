@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -13,6 +14,8 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
+import org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup;
+import org.apache.kafka.coordinator.group.streams.StreamsGroup;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -105,12 +108,25 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     return producers;
   }
 
-  /// False if it is unknown, where Kafka's classic group assumes a subscription.
-  public final boolean isSubscribed(String group, String topic) {
-    Group found = groups.get(group);
-    return found instanceof ClassicGroup classic
-        ? classic.computeSubscribedTopics().filter(it -> it.contains(topic)).isPresent()
-        : found != null && found.isSubscribedToTopic(topic);
+  /// The set belongs to the shard.
+  public final Set<String> groupIds() {
+    return groups.keySet();
+  }
+
+  /// Includes the matches of patterns, and is empty for share groups. A classic group has those of
+  /// its last completed join: during a rebalance, its members may lack the selected protocol.
+  public final Set<String> subscribedTopics(String group) {
+    return switch (groups.get(group)) {
+      case ClassicGroup classic -> classic.subscribedTopics().orElse(Set.of());
+      case ConsumerGroup consumer -> consumer.subscribedTopicNames().keySet();
+      case StreamsGroup streams when !streams.isEmpty() ->
+          streams.topology().map(it -> it.sourceTopicMap().keySet()).orElse(Set.of());
+      case null, default -> Set.of();
+    };
+  }
+
+  public final boolean hasPendingOffset(String group, String topic, int partition) {
+    return offsets.hasPendingTransactionalOffsets(group, topic, partition);
   }
 
   /// Kafka's public methods withhold it while a transaction has a pending offset.
