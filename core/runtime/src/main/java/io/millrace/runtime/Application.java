@@ -25,6 +25,8 @@ public record Application(String principal, String clientId, String address)
   private static final String ANONYMOUS = "User:ANONYMOUS";
   private static final int MAX_CLIENT_ID_LENGTH = 128;
   private static final int MIN_HASH_LENGTH = 8;
+  private static final int MAX_NAME_LENGTH = 20;
+  private static final String VOWELS = "aeiouyAEIOUY";
 
   private static final Set<String> DEFAULT_CLIENT_IDS =
       Set.of(
@@ -87,23 +89,39 @@ public record Application(String principal, String clientId, String address)
     return pattern.toString();
   }
 
-  /// Where the part of a word ends that all instances share: `worker` of `worker17`, and nothing of
-  /// a hash or a part of a UUID.
+  /// Where the part of a word ends that all instances share: `worker` of `worker17`, all of `k8s`,
+  /// and nothing of a hash or a part of a UUID.
   private static int stableEnd(String id, int start, int end, boolean afterWildcard) {
     int firstDigit = end;
+    int lastDigit = -1;
+    int digits = 0;
+    int vowels = 0;
     boolean hex = true;
     for (int i = start; i < end; i++) {
       char c = id.charAt(i);
       hex &= Character.digit(c, 16) >= 0;
+      vowels += VOWELS.indexOf(c) >= 0 ? 1 : 0;
       if (Character.isDigit(c)) {
         firstDigit = Math.min(firstDigit, i);
-      } else if (firstDigit < i) {
-        return start;
+        lastDigit = i;
+        digits++;
       }
     }
-    boolean generated =
-        afterWildcard ? hex || firstDigit < end : hex && end - start >= MIN_HASH_LENGTH;
-    return generated ? start : firstDigit;
+    int length = end - start;
+    if (afterWildcard ? hex || digits > 0 : hex && length >= MIN_HASH_LENGTH) {
+      return start;
+    }
+    if (firstDigit + digits == end) {
+      // An abbreviation such as `s3` or `ec2` before another word is no instance number.
+      boolean abbreviation = digits == 1 && firstDigit > start && length <= 3 && end < id.length();
+      return abbreviation ? end : firstDigit;
+    }
+    // A name has one short number. Unlike Kubernetes' random suffixes, a longer one has vowels.
+    boolean name =
+        lastDigit - firstDigit <= 1
+            && (length <= 3 || !hex)
+            && (length <= 4 || (length <= MAX_NAME_LENGTH && vowels * 5 >= length - digits));
+    return name ? end : start;
   }
 
   @Override
