@@ -96,13 +96,13 @@ groups:
           summary: 'The probe {{ $labels.instance }} did not receive records that the cluster had acknowledged.'
 
       # Also a probe that checks nothing, a latency target that is no bucket, and a cluster whose probes have all
-      # left service discovery.
+      # left service discovery. A target that has never responded is ignored, because the probe is optional.
       - alert: KafkaProbeDown
         expr: >
-          up{job="millrace-probe"}
+          up{job="millrace-probe"} and max_over_time(up{job="millrace-probe"}[15d]) == 1
             unless on (strimzi_io_cluster, instance) (millrace:slow_records_total
               and on (strimzi_io_cluster, instance) millrace:budget_per_second > 0)
-          or on (strimzi_io_cluster) max by (strimzi_io_cluster) (last_over_time(up{job="millrace-probe"}[1d]))
+          or on (strimzi_io_cluster) max by (strimzi_io_cluster) (max_over_time(up{job="millrace-probe"}[1d])) == 1
             unless on (strimzi_io_cluster) up{job="millrace-probe"}
         for: 2m
         labels: {severity: critical}

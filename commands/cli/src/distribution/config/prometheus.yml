@@ -53,7 +53,7 @@ scrape_configs:
         regex: 'kafka_controller_.+|kafka_server_raft_metrics_.+|millrace_log_directory_.+|process_.+|jvm_.+'
         action: keep
 
-  # `millrace probe --listener :9405`, wherever your clients run. Remove this job if you run none.
+  # `millrace probe --listener :9405`, wherever your clients run. Until it first responds, it raises no alert.
   - job_name: millrace-probe
     static_configs:
       - targets: ['127.0.0.1:9405']

@@ -180,7 +180,8 @@ public final class ProbeCommand implements Callable<Integer> {
       List<Object> targets = new ArrayList<>();
       result
           .counts()
-          .forEach((target, count) ->
+          .forEach((target, count) -> {
+            if (count.checks() > 0) {
               targets.add(
                   Json.object(
                       "broker",
@@ -190,7 +191,9 @@ public final class ProbeCommand implements Callable<Integer> {
                       "checks",
                       count.checks(),
                       "failed",
-                      count.failed())));
+                      count.failed()));
+            }
+          });
       Map<String, @Nullable Object> object = new LinkedHashMap<>();
       object.put("availability", availability);
       object.put("unavailable_seconds", result.unavailableSeconds());

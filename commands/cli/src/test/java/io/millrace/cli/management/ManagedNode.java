@@ -233,9 +233,13 @@ public final class ManagedNode implements AutoCloseable {
     return JSON.readTree(send(request).lines().toList().getLast());
   }
 
+  String metrics() throws Exception {
+    return send(request("/metrics"));
+  }
+
   /// The samples of a metric that have this label value.
   LongSummaryStatistics metric(String name, String label) throws Exception {
-    return send(request("/metrics"))
+    return metrics()
         .lines()
         .filter(line -> line.startsWith(name + "{") && line.contains("\"" + label + "\""))
         .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))

@@ -76,6 +76,15 @@ public final class Measurements {
 
   public Measurements(Duration maxDelay) {
     maxDelayNs = maxDelay.toNanos();
+    addBroker(-1);
+  }
+
+  /// Starts a broker's counts at 0. Prometheus' `rate` misses what precedes a series' first sample,
+  /// which would be the whole first outage.
+  synchronized void addBroker(int broker) {
+    for (Operation operation : Operation.values()) {
+      counts.putIfAbsent(new Target(broker, operation), new Count(0, 0));
+    }
   }
 
   /// Counts a time before [#start] in which the cluster was unreachable, as failed checks.

@@ -154,6 +154,7 @@ public final class Probe implements AutoCloseable {
 
   private void refresh(ProbeGroups groups) throws IOException, InterruptedException {
     List<Node> brokers = brokers();
+    brokers.forEach(broker -> measurements.addBroker(broker.id()));
     coordinators = groups.refresh(brokers);
     List<TopicPartitionInfo> partitions = topic.describeOrCreate(brokers.size());
     measurements.setUncoveredBrokers(
