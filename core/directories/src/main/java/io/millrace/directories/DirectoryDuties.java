@@ -273,7 +273,9 @@ final class DirectoryDuties {
     }
     long[] postponedEnd = {-1};
     guardian.guarded(log -> {
-      if (space.isLow() || log.removal().listener().erasesTrimmed()) {
+      if (space.isLow()
+          || log.removal().listener().erasesTrimmed()
+          || log.futureSegment() != null) {
         log.rollIfTrimmed();
       }
       long limit = guardian.retentionLimit();

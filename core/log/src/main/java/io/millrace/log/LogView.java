@@ -66,6 +66,9 @@ public interface LogView {
   /// All that is known to be corrupt, in ascending order.
   List<CorruptRange> corruption();
 
+  /// The segment at which the last check of `retention.ms` stopped for a future timestamp, if any.
+  @Nullable FutureSegment futureSegment();
+
   EpochsView epochs();
 
   ProducersView producers();

@@ -401,6 +401,11 @@ public final class PartitionLog implements LogView {
     }
   }
 
+  @Override
+  public @Nullable FutureSegment futureSegment() {
+    return log.futureSegment();
+  }
+
   /// Lets retention delete an active segment whose records are all below the log start offset.
   public void rollIfTrimmed() throws IOException {
     if (log.offsets.start() == log.offsets.end() && log.damage.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.segment.LogSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.tier.CompactedPrefix;
@@ -55,7 +56,24 @@ public final class Retention {
           .removal()
           .raiseStart(log.segments.get(count).baseOffset(), highWatermark, StartReason.RETENTION);
     }
-    return count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
+    RetentionResult result =
+        count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
+    reportOldestSegment();
+    return result;
+  }
+
+  /// Only where [#beyondAge] reads its timestamp too. Tiered storage reports for its logs.
+  private void reportOldestSegment() throws IOException {
+    LogConfig config = log.config();
+    if (config.tier().enabled() || !config.delete() || config.retentionMs() < 0) {
+      return;
+    }
+    boolean isActive = log.segments.count() == 1;
+    if (isActive && log.segments.get(0).size() == 0) {
+      log.onOldestSegment(0, -1);
+    } else if (log.damage.isEmpty() && highWatermark > log.offsets.start()) {
+      log.onOldestSegment(isActive ? Long.MAX_VALUE : baseOf(1), retentionTimestamp(0));
+    }
   }
 
   /// Precedes [#apply], and rolls an active segment that it would delete.
@@ -186,10 +204,18 @@ public final class Retention {
     while (bound >= 0
         && count < log.segments.count()
         && mayGo(count)
-        && nowMs - retentionTimestamp(count) > bound) {
+        && nowMs - localTimestamp(count) > bound) {
       count++;
     }
     return count;
+  }
+
+  /// A tiered log keeps its records remotely, so a future timestamp need not fill its disk.
+  private long localTimestamp(int index) throws IOException {
+    long timestampMs = retentionTimestamp(index);
+    return log.config().tier().enabled() && timestampMs > log.nowMs()
+        ? log.segments.get(index).modifiedMs()
+        : timestampMs;
   }
 
   /// An incomplete segment may lack its newest timestamps, so it expires with the next one.

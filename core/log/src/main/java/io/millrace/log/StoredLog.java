@@ -16,16 +16,20 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A log's files and their state in memory, as [LogRecovery] returns them. Each part has private
 /// state and its own transitions. This class has the steps that span several files, such as a roll.
 /// It knows nothing of flush progress, retention or compaction. Used under the log's guard.
 final class StoredLog {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
 
   /// Bytes from which on a full flush brings a producer snapshot along: bounds what recovery has to
   /// replay below the recovery point.
@@ -49,6 +53,7 @@ final class StoredLog {
   private LogConfig config;
   private long bytesSinceSnapshot;
   private boolean closed;
+  private @Nullable FutureSegment futureSegment;
 
   StoredLog(LogEnvironment environment, Path dir, LogConfig config, LastStop lastStop) {
     this.environment = environment;
@@ -226,6 +231,27 @@ final class StoredLog {
     for (Path file : files) {
       disk.delete(file);
     }
+  }
+
+  /// Null also if it has been deleted since the check, or the settings have changed.
+  @Nullable FutureSegment futureSegment() {
+    return futureSegment == null || offsets.start() >= futureSegment.endOffset()
+        ? null
+        : FutureSegment.of(futureSegment.endOffset(), futureSegment.timestampMs(), config, nowMs());
+  }
+
+  /// The segment at which a check of `retention.ms` has stopped.
+  void onOldestSegment(long endOffset, long timestampMs) {
+    FutureSegment found = FutureSegment.of(endOffset, timestampMs, config, nowMs());
+    if (found != null && futureSegment == null) {
+      LOG.warn(
+          "retention.ms deletes nothing in {}, because a record has the future timestamp {}. Lower"
+              + " message.timestamp.after.max.ms, and set retention.bytes or trim the partition:"
+              + " millrace health prints the command",
+          dir().getFileName(),
+          Instant.ofEpochMilli(timestampMs));
+    }
+    futureSegment = found;
   }
 
   /// As [Segment#retentionTimestamp], but rebuilds a lost time index. A lost segment counts as new.

@@ -51,6 +51,11 @@ public final class Tierable {
     }
   }
 
+  /// The first segment, remote or local, that `retention.ms` keeps. See [FutureSegment].
+  public void onOldestSegment(long endOffset, long timestampMs) {
+    log.onOldestSegment(endOffset, timestampMs);
+  }
+
   /// See [Compactable#lastBatches].
   public Map<Long, LastBatch> lastBatches() {
     return owner.compactable().lastBatches();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -139,6 +140,27 @@ class TieredLogTest {
     assertThat(on.log().tierable().sealed(0, 31))
         .extracting(SealedSegment::endOffset)
         .containsExactly(10L, 20L, 30L, 31L);
+  }
+
+  @Test
+  void aFutureTimestampKeepsNoCopiedSegmentOnTheDisk() throws IOException {
+    on.with("local.retention.bytes", -2).with("local.retention.ms", 1_000);
+    on.with("message.timestamp.after.max.ms", Long.MAX_VALUE);
+    long laterMs = StagedWorld.START_MS + 60_000;
+    on.appended(Batches.batch().at(laterMs + 86_400_000).of(1));
+    on.log().roll();
+    on.flush(true);
+    on.log().tierable().onCopied(32, 0);
+    try (var files = Files.list(on.dir)) {
+      for (Path file : files.toList()) {
+        Files.setLastModifiedTime(file, FileTime.fromMillis(StagedWorld.START_MS));
+      }
+    }
+
+    on.log().retention(laterMs, 32).apply();
+
+    assertThat(on.log().localStartOffset()).isEqualTo(32);
+    assertThat(on.log().logStartOffset()).isZero();
   }
 
   @Test

@@ -257,9 +257,11 @@ public final class Segment {
   /// What retention goes by: the largest timestamp, or when the file was last written.
   public long retentionTimestamp() throws IOException {
     long timestamp = maxTimestamp();
-    if (timestamp >= 0) {
-      return Math.max(timestamp, times.recordMax);
-    }
+    return timestamp >= 0 ? Math.max(timestamp, times.recordMax) : modifiedMs();
+  }
+
+  /// When the file was last written.
+  public long modifiedMs() throws IOException {
     // A cleanup of empty files may have removed it.
     return disk.exists(path(LogFiles.LOG)) ? disk.lastModifiedMs(path(LogFiles.LOG)) : createdMs;
   }

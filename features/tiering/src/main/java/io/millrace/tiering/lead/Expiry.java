@@ -2,6 +2,7 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.StartReason;
 import io.millrace.log.config.LogConfig;
+import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.TierView;
@@ -26,10 +27,24 @@ public final class Expiry {
       long bytes = view.chain().bytes() + view.localBytesFrom(view.copiedBelow());
       start = Math.max(start, decideStart(() -> spans(view).iterator(), bytes, config, nowMs));
       checkExpired(view.chain(), start, bytes, config, nowMs);
+      reportOldestSegment(view, start);
     }
     if (start > view.log().logStartOffset() || !view.isStartSettled()) {
       view.partition().deletions().raiseLogStart(start, StartReason.RETENTION);
     }
+  }
+
+  /// Local segments are left out: they are uploaded whatever their timestamps.
+  private static void reportOldestSegment(TierView view, long start) {
+    Span oldest =
+        view.chain().links().stream()
+            .filter(link -> link.to() > start)
+            .findFirst()
+            .map(link -> new Span(link.to(), link.bytes(), link.segment().timestampMs()))
+            .orElse(new Span(0, 0, -1));
+    Partition partition = view.partition();
+    partition.query(
+        -1, (_, _) -> partition.tierable().onOldestSegment(oldest.endOffset, oldest.timestampMs));
   }
 
   /// Asserts that every remote segment below the new start is beyond a retention limit.
