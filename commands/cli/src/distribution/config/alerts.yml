@@ -182,11 +182,26 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} is full within a day.'
 
-      # A group that has read everything keeps a lag of 1 if it commits the offset of a transaction's marker.
+      # Groups with members, and consumers that assign their own partitions and have committed in the last hour.
+      # A job between its runs and an abandoned group are neither.
+      - record: millrace:running_groups
+        expr: >
+          max by (strimzi_io_cluster, consumergroup) (kafka_consumergroup_members) > 0
+          or count by (strimzi_io_cluster, consumergroup) (
+            max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset)
+            unless max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset)
+              == max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset offset 1h))
+          unless max by (strimzi_io_cluster, consumergroup) (max_over_time(kafka_consumergroup_members[1h])) > 0
+
+      # The second part covers consumers that assign their own partitions, and brokers of release 0.6.
       - alert: KafkaGroupStandsStill
         expr: >
-          sum by (strimzi_io_cluster, consumergroup, topic) (max by (strimzi_io_cluster, consumergroup, topic, partition) (
-            kafka_consumergroup_lag{topic!="__millrace_probe"} > 1 and kafka_consumer_lag_millis > 60000 and delta(kafka_consumergroup_current_offset[5m]) == 0))
+          count by (strimzi_io_cluster, consumergroup, topic) (
+            millrace_consumergroup_warning{kind="group_stuck"}
+            or kafka_consumergroup_lag{topic!="__millrace_probe"} > 1 and kafka_consumer_lag_millis > 60000
+              and delta(kafka_consumergroup_current_offset[5m]) == 0
+              and on (strimzi_io_cluster, consumergroup) millrace:running_groups
+              unless millrace_consumergroup_blocking_producer)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -195,11 +210,30 @@ groups:
       - alert: KafkaGroupFallsBehind
         expr: >
           max by (strimzi_io_cluster, consumergroup, topic) (
-            kafka_consumer_lag_millis{topic!="__millrace_probe"} > 600000 and kafka_consumergroup_lag > 1 and kafka_consumergroup_current_offset)
+            kafka_consumer_lag_millis{topic!="__millrace_probe"} > 600000 and kafka_consumergroup_lag > 1 and kafka_consumergroup_current_offset
+            and on (strimzi_io_cluster, consumergroup) millrace:running_groups
+            unless millrace_consumergroup_blocking_producer)
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'Group {{ $labels.consumergroup }} is {{ $value | humanize }} ms behind in {{ $labels.topic }}.'
+
+      - alert: KafkaGroupBlocked
+        expr: >
+          max by (strimzi_io_cluster, consumergroup, topic) (
+            millrace_consumergroup_blocking_producer and kafka_consumer_lag_millis > 120000
+            and on (strimzi_io_cluster, consumergroup) millrace:running_groups)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Group {{ $labels.consumergroup }} waits for an open transaction of producer {{ $value | printf "%.0f" }} in {{ $labels.topic }}.'
+
+      - alert: KafkaGroupLosesRecords
+        expr: max by (strimzi_io_cluster, consumergroup, topic) (millrace_consumergroup_warning{kind="group_records_expiring"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Records of {{ $labels.topic }} are deleted, or soon will be, before group {{ $labels.consumergroup }} has read them.'
 
       - alert: KafkaQueueStalled
         expr: >

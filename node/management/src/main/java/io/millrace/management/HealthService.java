@@ -44,7 +44,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 
 /// Collects a [HealthSnapshot] on a broker, and serves `health`. The console caches the inputs
@@ -85,9 +84,7 @@ public record HealthService(
     Diagnosis diagnosis =
         diagnose(inputs, context::seesTopic)
             .withProblems(problem ->
-                problem.groups().stream()
-                    .allMatch(
-                        group -> context.may(AclOperation.DESCRIBE, ResourceType.GROUP, group)));
+                problem.isVisible((type, name) -> context.may(AclOperation.DESCRIBE, type, name)));
     boolean seesAll =
         image.get().topics().topicsByName().keySet().stream().allMatch(context::seesTopic);
     return HealthReport.of(seesAll ? diagnosis : diagnosis.withSkipped(Diagnosis.HIDDEN_TOPICS));

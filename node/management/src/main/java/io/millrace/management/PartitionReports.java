@@ -79,7 +79,8 @@ public record PartitionReports(
                   status.logStartOffset(),
                   status.highWatermark(),
                   status.bytes(),
-                  status.traffic().bytesIn()));
+                  status.traffic().bytesIn(),
+                  status.traffic().bytesOut()));
         }
       }
     }
@@ -99,7 +100,8 @@ public record PartitionReports(
                 new TopicPartition(topic.name(), place.key().index()),
                 place.offset(),
                 place.idleNanos(),
-                place.withheldNanos()));
+                place.withheldNanos(),
+                place.application().clientId()));
       }
     }
     return positions;

@@ -56,8 +56,8 @@ class ReportTest {
 
   @Test
   void positionsAndOffsetsCrossTheWire() {
-    var readers = List.of(new ReaderPlace(ORDERS, 4_711, 5, -1));
-    var led = List.of(new LedPartition(ORDERS, 1, 2, 30, 40));
+    var readers = List.of(new ReaderPlace(ORDERS, 4_711, 5, -1, "billing-*"));
+    var led = List.of(new LedPartition(ORDERS, 1, 2, 30, 40, 50L));
     var corrupt = List.of(new CorruptRange(ORDERS, 5, 6, true));
 
     assertRoundTrip(BrokerReports.FETCH_POSITIONS, readers);

@@ -44,6 +44,7 @@ import io.millrace.management.lag.GroupReports;
 import io.millrace.management.lag.LagHandler;
 import io.millrace.management.lag.LagLookups;
 import io.millrace.management.lag.LagService;
+import io.millrace.management.lag.NextRecords;
 import io.millrace.management.review.ChangeInterceptor;
 import io.millrace.management.review.ChangeOperation;
 import io.millrace.management.review.ChangeSender;
@@ -225,12 +226,20 @@ final class ManagementAssembly {
     new PartitionReports(partitions, sessions, image, world.clock()).register(registry);
     var groups = new GroupReports(nodeId, image, broker.coordinators().groups(), loop);
     groups.register(registry);
+    var nextRecords =
+        new NextRecords(
+            image, partitions::table, fanOut(LagLookups.TIMEOUT_MS), world.workers(), loop);
     var lagService =
-        new LagService(groups, lag.lookups(), world.clock(), world.memory().heapBytes());
+        new LagService(
+            groups, lag.lookups(), nextRecords, world.clock(), world.memory().heapBytes());
     lagService.register(registry);
     var transactions =
         new TransactionHealth(
-            partitions, broker.coordinators().transactions(), fanOut(LagLookups.TIMEOUT_MS), image);
+            partitions,
+            broker.coordinators().transactions(),
+            fanOut(LagLookups.TIMEOUT_MS),
+            image,
+            world.clock());
     var applications =
         new ApplicationChecks(
             path,
@@ -242,7 +251,7 @@ final class ManagementAssembly {
             world.clock());
     onClose.add(applications::close);
     applications.start(registry);
-    metrics.accept(new GroupFigures(lagService, loop, world.clock()));
+    metrics.accept(new GroupFigures(lagService, applications::groupProblems, loop, world.clock()));
     registry.perBroker(
         ClockStatus.OPERATION,
         _ -> CompletableFuture.completedFuture(broker.clocks().status()),

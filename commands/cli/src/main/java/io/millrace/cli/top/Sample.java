@@ -140,9 +140,10 @@ record Sample(
   private static List<Group> groups(LagSnapshot lag) {
     var arrivals = lag.arrivalTimes();
     long nowMs = System.currentTimeMillis();
+    var progressOf = lag.progress();
     List<Group> groups = new ArrayList<>();
     for (GroupSnapshot group : lag.groups()) {
-      GroupProgress progress = group.progress(lag.ranges());
+      GroupProgress progress = progressOf.apply(group);
       groups.add(new Group(group, progress, progress.delayMs(arrivals, nowMs)));
     }
     return groups;

@@ -15,6 +15,7 @@ import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
 import io.millrace.cli.CommandRun;
 import io.millrace.management.clients.GroupHealth;
+import io.millrace.management.clients.LeaderReports;
 import io.millrace.management.clients.LoopHealth;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
@@ -56,7 +57,16 @@ class ApplicationHealthTest {
 
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
-    node = new ManagedNode(dir, Map.of("transaction.partition.verification.enable", "false"));
+    node =
+        new ManagedNode(
+            dir,
+            Map.of(
+                "transaction.partition.verification.enable",
+                "false",
+                "log.retention.check.interval.ms",
+                "500",
+                "log.initial.task.delay.ms",
+                "0"));
   }
 
   @AfterAll
@@ -173,22 +183,127 @@ class ApplicationHealthTest {
     node.produce("jobs", 0, 9, Duration.ZERO);
     node.commit(group, "jobs", 0, 1);
     var health = new GroupHealth(_ -> GroupHealth.Retention.NONE);
-    health.observe(lag(group), 0);
-    Map<String, Object> config = node.connection();
-    config.putAll(Map.of("group.id", group, "client.id", "worker", "enable.auto.commit", false));
-    try (var consumer =
-        new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
-      consumer.subscribe(List.of("jobs"));
-      ManagedNode.await(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
-      assertThat(health.problems(lag(group), List.of(), Map.of(), 200_000)).isEmpty();
+    assertThat(problems(health, group, 0)).isEmpty();
+    try (var consumer = consumer(group, "jobs")) {
+      assertThat(problems(health, group, 200_000)).isEmpty();
 
-      Problem stuck = health.problems(lag(group), List.of(), Map.of(), 320_000).getFirst();
+      Problem stuck = problems(health, group, 320_000).getFirst();
       assertThat(stuck.kind()).isEqualTo(ProblemKind.GROUP_STUCK);
       assertThat(run(stuck.remedy())).contains("offset 1", "ms  Adding new member worker-");
 
       consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
-      assertThat(health.problems(lag(group), List.of(), Map.of(), 500_000)).isEmpty();
+      assertThat(problems(health, group, 500_000)).isEmpty();
     }
+  }
+
+  @Test
+  void onlyARecordThatCanBeReadIsWaiting() throws Exception {
+    String group = "ledger";
+    node.createTopic("entries", 1);
+    var health = new GroupHealth(_ -> GroupHealth.Retention.NONE);
+    Map<String, Object> config = node.connection();
+    config.put("transactional.id", "bookkeeper");
+    long hourAgoMs = System.currentTimeMillis() - 3_600_000;
+    var record = new ProducerRecord<String, String>("entries", 0, hourAgoMs, null, "entry");
+    try (var producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      for (int i = 0; i < 3; i++) {
+        producer.beginTransaction();
+        producer.send(record).get();
+        if (i == 0) {
+          producer.commitTransaction();
+        } else {
+          producer.abortTransaction();
+        }
+      }
+      try (var consumer = consumer(group, "entries")) {
+        consumer.commitSync(Map.of(new TopicPartition("entries", 0), new OffsetAndMetadata(1)));
+        ManagedNode.await(() -> node.metric("kafka_consumergroup_lag", group).getMax() == 5);
+        assertThat(node.metric("kafka_consumer_lag_millis", group).getMax()).isZero();
+        assertThat(problems(health, group, 0)).isEmpty();
+        assertThat(problems(health, group, 200_000)).isEmpty();
+
+        producer.beginTransaction();
+        producer.send(record).get();
+        long id =
+            Futures.get(node.admin.describeTransactions(List.of("bookkeeper")).all())
+                .get("bookkeeper")
+                .producerId();
+        ManagedNode.await(
+            () -> node.metric("millrace_consumergroup_blocking_producer", group).getMax() == id);
+        assertThat(problems(health, group, 300_000)).isEmpty();
+        Problem blocked = problems(health, group, 500_000).getFirst();
+        assertThat(blocked.kind()).isEqualTo(ProblemKind.GROUP_BLOCKED);
+        assertThat(blocked.text()).endsWith("producer " + id);
+        assertThat(run(blocked.remedy())).contains("bookkeeper");
+
+        producer.commitTransaction();
+        ManagedNode.await(() -> node.metric("kafka_consumergroup_lag", group).getMax() == 7);
+        assertThat(problems(health, group, 600_000)).isEmpty();
+        assertThat(problems(health, group, 800_000))
+            .extracting(Problem::kind)
+            .containsExactly(ProblemKind.GROUP_STUCK);
+      }
+    }
+  }
+
+  @Test
+  void aStoppedGroupThatLosesRecordsIsNamedEverywhere() throws Exception {
+    node.createTopic("short", 1);
+    node.produce("short", 0, 1_000, Duration.ZERO);
+    node.commit("stopped", "short", 0, 120);
+    node.run("millrace topic trim short --to-offset -1 --execute");
+    String text = "stopped has not committed 880 records";
+    try {
+      ManagedNode.await(() -> node.run("millrace health").out().contains(text));
+      ManagedNode.await(() -> node.get("overview").toString().contains(text));
+      ManagedNode.await(
+          () -> node.metric("millrace_consumergroup_warning", "stopped").getSum() == 1);
+    } finally {
+      Futures.get(node.admin.deleteConsumerGroups(List.of("stopped")).all());
+    }
+  }
+
+  @Test
+  void aJobBetweenItsRunsIsListedButIsNoProblem() throws Exception {
+    node.createTopic("invoices", 1);
+    node.produce("invoices", 0, 5, Duration.ofHours(12));
+    node.commit("nightly", "invoices", 0, 0);
+
+    ManagedNode.await(() -> node.get("overview").path("groups").toString().contains("nightly"));
+    assertThat(node.get("overview").get("troubles").toString()).doesNotContain("nightly");
+  }
+
+  @Test
+  void aTrimEndsTheBlockOfAFutureTimestamp() throws Exception {
+    node.run(
+        "millrace topic create skewed --partitions 1 -c message.timestamp.after.max.ms="
+            + Long.MAX_VALUE);
+    node.produce("skewed", 0, 3, Duration.ofDays(-365));
+    ManagedNode.await(() -> !remedies(ProblemKind.RETENTION_BLOCKED).isEmpty());
+
+    String remedy = remedies(ProblemKind.RETENTION_BLOCKED).getFirst();
+    assertThat(remedy).contains("skewed:0");
+    run(remedy + " --execute");
+    ManagedNode.await(() -> remedies(ProblemKind.RETENTION_BLOCKED).isEmpty());
+  }
+
+  /// A member that has received records.
+  private static KafkaConsumer<String, String> consumer(String group, String topic)
+      throws Exception {
+    Map<String, Object> config = node.connection();
+    config.putAll(Map.of("group.id", group, "client.id", "worker", "enable.auto.commit", false));
+    config.put("auto.offset.reset", "earliest");
+    var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    consumer.subscribe(List.of(topic));
+    ManagedNode.await(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+    return consumer;
+  }
+
+  private static List<Problem> problems(GroupHealth health, String group, long nowMs) {
+    return health.problems(
+        new GroupHealth.Sample(lag(group), List.of(), Map.of(), nowMs), LeaderReports.NONE);
   }
 
   @ParameterizedTest
@@ -204,7 +319,7 @@ class ApplicationHealthTest {
     var group =
         new GroupSnapshot(
             id, GroupType.CLASSIC, GroupState.PREPARING_REBALANCE, "", List.of(), Map.of());
-    var lag = new LagSnapshot(true, 0, List.of(group), List.of(), Map.of(), List.of());
+    var lag = new LagSnapshot(true, 0, List.of(group), List.of(), Map.of());
     var history =
         new GroupRebalances(
             id,
@@ -214,7 +329,9 @@ class ApplicationHealthTest {
 
     assertThat(
             new GroupHealth(_ -> GroupHealth.Retention.NONE)
-                .problems(lag, List.of(history), Map.of(), nowMs))
+                .problems(
+                    new GroupHealth.Sample(lag, List.of(history), Map.of(), nowMs),
+                    LeaderReports.NONE))
         .hasSize(reported ? 1 : 0)
         .allMatch(it ->
             it.text().contains("worker-1") && it.remedy().endsWith("group describe '" + id + "'"));

@@ -1,11 +1,5 @@
 package io.millrace.cli.management;
 
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import java.util.regex.Pattern;
-import java.util.List;
-import java.time.Duration;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,8 +12,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +54,8 @@ class ProbeCommandTest {
       };
       Thread probe = Thread.ofPlatform().start(() -> CommandRun.withInput("", command));
       try {
-        ManagedNode.await(() -> scrape(listener).matches("(?s).*failures_total\\{broker=\"-1\"\\S+ [1-9].*"));
+        ManagedNode.await(
+            () -> scrape(listener).matches("(?s).*failures_total\\{broker=\"-1\"\\S+ [1-9].*"));
       } finally {
         probe.interrupt();
         probe.join();

@@ -72,6 +72,8 @@ final class MetricsReference extends MetricSink {
           entry("millrace_link_.*", "link"),
           entry("millrace_share_limit_reached", "limit"),
           entry("millrace_share_(?!sessions).*", "group topic partition"),
+          entry("millrace_consumergroup_warning", "consumergroup topic kind"),
+          entry(".*_blocking_producer", "consumergroup topic partition"),
           entry("kafka_consumergroup_members|millrace_consumergroup_.*", "consumergroup"),
           entry("kafka_consumer.*", "consumergroup topic partition"),
           entry("kafka_topic_partitions|.*_brokertopicmetrics_(?!.*conversions).*", "topic"),

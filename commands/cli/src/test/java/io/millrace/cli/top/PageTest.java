@@ -76,6 +76,7 @@ class PageTest {
                     "start it",
                     List.of(partition),
                     List.of(2),
+                    List.of(),
                     List.of())),
             List.of(),
             List.of());

@@ -20,6 +20,9 @@ public final class FetchContext {
   private final FetchSessions sessions;
   private final Supplier<Application> reader;
 
+  /// Known from the first full request. Any thread reads it.
+  volatile Application application = Application.UNKNOWN;
+
   private @Nullable FetchSession privateSession;
 
   /// For the private session, from the first full request on.
@@ -76,7 +79,8 @@ public final class FetchContext {
     held = session;
     session.acquireFull(this, request, nowNanos);
     if (charge == null) {
-      charge = sessions.openCharge(reader.get());
+      application = reader.get();
+      charge = sessions.openCharge(application);
     }
     afterSlice(session, request, nowNanos);
   }

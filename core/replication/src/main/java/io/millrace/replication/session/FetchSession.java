@@ -1,6 +1,7 @@
 package io.millrace.replication.session;
 
 import io.millrace.replication.partition.ReadRequest.Isolation;
+import io.millrace.runtime.Application;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.budget.Charge;
 import java.util.function.Consumer;
@@ -211,10 +212,15 @@ public final class FetchSession {
   synchronized void reportPositions(long nowNanos, Consumer<FetchSessions.Position> to) {
     long idleNanos = nowNanos - lastUsedNanos;
     long sinceWithheld = withheldNanos == null ? -1 : nowNanos - withheldNanos;
+    Application reader = connection == null ? Application.UNKNOWN : connection.application;
     for (FetchPartition partition : partitions.all()) {
       to.accept(
           new FetchSessions.Position(
-              partition.key(), partition.requested().fetchOffset, idleNanos, sinceWithheld));
+              partition.key(),
+              partition.requested().fetchOffset,
+              idleNanos,
+              sinceWithheld,
+              reader));
     }
   }
 }

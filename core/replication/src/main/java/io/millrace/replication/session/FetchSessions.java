@@ -41,7 +41,8 @@ public final class FetchSessions {
   ///
   /// @param idleNanos since its last request
   /// @param withheldNanos since a response was last withheld for its quota; -1 if none was
-  public record Position(PartitionKey key, long offset, long idleNanos, long withheldNanos) {}
+  public record Position(
+      PartitionKey key, long offset, long idleNanos, long withheldNanos, Application application) {}
 
   private final Clock clock;
   private final EventLoop expiryLoop;

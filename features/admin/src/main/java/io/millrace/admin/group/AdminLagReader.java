@@ -47,8 +47,7 @@ public final class AdminLagReader {
             failures.size(),
             groups,
             List.of(),
-            ranges.apply(GroupSnapshot.partitions(groups)),
-            List.of());
+            ranges.apply(GroupSnapshot.partitions(groups)));
     // The lookups block, so they have ended when this returns.
     var _ =
         arrivals.update(snapshot, System.currentTimeMillis(), Arrivals.INTERACTIVE_TOLERANCE_MS);

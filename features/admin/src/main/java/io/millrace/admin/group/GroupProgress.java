@@ -23,7 +23,7 @@ public record GroupProgress(List<PartitionLag> partitions) {
         Stream.concat(committed.keySet().stream(), assigned.stream())
             .distinct()
             .sorted(PartitionOffsets.ORDER)
-            .map(it -> new PartitionLag(it, committed.get(it), ranges.get(it), null))
+            .map(it -> new PartitionLag(it, committed.get(it), ranges.get(it), null, null))
             .toList());
   }
 
@@ -33,7 +33,24 @@ public record GroupProgress(List<PartitionLag> partitions) {
         partitions.stream()
             .map(it ->
                 new PartitionLag(
-                    it.partition(), it.committed(), it.range(), lags.get(it.partition())))
+                    it.partition(),
+                    it.committed(),
+                    it.range(),
+                    lags.get(it.partition()),
+                    it.nextRecord()))
+            .toList());
+  }
+
+  GroupProgress withNextRecords(Map<Arrivals.Waiting, NextRecord> known) {
+    return new GroupProgress(
+        partitions.stream()
+            .map(it ->
+                new PartitionLag(
+                    it.partition(),
+                    it.committed(),
+                    it.range(),
+                    it.shareLag(),
+                    known.get(it.position())))
             .toList());
   }
 

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// @param committed null before the first commit
 /// @param range null if the leader did not respond
 /// @param shareLag the lag of a share group, which excludes finished records above the start offset
+/// @param nextRecord null if the leader has not reported it
 public record PartitionLag(
     TopicPartition partition,
     @Nullable Long committed,
     @Nullable LogRange range,
-    @Nullable Long shareLag) {
+    @Nullable Long shareLag,
+    @Nullable NextRecord nextRecord) {
   /// The high watermark minus the committed offset, as in Kafka. Before the first commit all
   /// records count. Null if unknown.
   public @Nullable Long lag() {
@@ -36,6 +38,26 @@ public record PartitionLag(
 
   /// The oldest unread record that still exists; null if there is none, or if it is unknown.
   public Arrivals.@Nullable Waiting next() {
+    if (nextRecord == null || range == null) {
+      return position();
+    }
+    return nextRecord.offset() < range.end()
+        ? new Arrivals.Waiting(partition, nextRecord.offset())
+        : null;
+  }
+
+  /// Whether [#next] is a record. Without the leader's report, a lag of 1 counts as a marker.
+  public boolean hasUnreadRecord() {
+    return next() != null && (nextRecord != null || (lag() instanceof Long records && records > 1));
+  }
+
+  /// The producer whose open transaction keeps [#next] from `read_committed` consumers.
+  public @Nullable Long blockingProducer() {
+    return nextRecord == null ? null : nextRecord.blockingProducer();
+  }
+
+  /// The offset at which the group continues; null at the end of the log, or if it is unknown.
+  Arrivals.@Nullable Waiting position() {
     if (range == null) {
       return null;
     }

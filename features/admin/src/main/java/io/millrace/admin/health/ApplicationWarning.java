@@ -4,22 +4,32 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /// A [Problem] that an application has or causes, as a broker reports it.
 ///
 /// @param kind a [ProblemKind#id]; a later release may add others
-
 public record ApplicationWarning(
-    String kind, String text, String remedy, List<TopicPartition> partitions, List<String> groups) {
+    String kind,
+    String text,
+    String remedy,
+    List<TopicPartition> partitions,
+    List<String> groups,
+    List<String> transactionalIds) {
   static final String CHECK = "applications";
+
+  /// Releases before 0.7 send no transactional ids.
+  public ApplicationWarning {
+    transactionalIds = Objects.requireNonNullElse(transactionalIds, List.of());
+  }
 
   public static final Operation<Operation.NoParameters, ClusterReport<List<ApplicationWarning>>>
       OPERATION =
           Operation.status(
               "application-warnings",
-              "Saturated loops, groups without progress and hanging transactions; up to 10 of a kind per broker.",
+              "Saturated loops, groups without progress, open transactions and blocked retention; up to 10 of a kind per broker.",
               Operation.NoParameters.class,
               new TypeReference<>() {});
 
@@ -29,7 +39,8 @@ public record ApplicationWarning(
         problem.text().replaceAll("\\p{Cc}", "?"),
         problem.remedy(),
         problem.partitions(),
-        problem.groups());
+        problem.groups(),
+        problem.transactionalIds());
   }
 
   static FeatureCheck<?, ?> check() {
@@ -47,6 +58,8 @@ public record ApplicationWarning(
   private Stream<Problem> problemAt(int broker) {
     return Stream.of(ProblemKind.values())
         .filter(known -> known.id().equals(kind))
-        .map(known -> new Problem(known, text, remedy, partitions, List.of(broker), groups));
+        .map(known ->
+            new Problem(
+                known, text, remedy, partitions, List.of(broker), groups, transactionalIds));
   }
 }

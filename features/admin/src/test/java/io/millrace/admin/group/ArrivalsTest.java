@@ -166,7 +166,7 @@ class ArrivalsTest {
 
   private static LagSnapshot snapshot(
       List<GroupSnapshot> groups, Map<TopicPartition, LogRange> ranges) {
-    return new LagSnapshot(true, 0, groups, List.of(), ranges, List.of());
+    return new LagSnapshot(true, 0, groups, List.of(), ranges);
   }
 
   private static GroupSnapshot group(TopicPartition partition, long committed) {

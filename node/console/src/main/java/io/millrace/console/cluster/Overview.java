@@ -96,7 +96,7 @@ final class Overview implements CallHandler {
         complete
             ? groups.visible(call.visitor()).stream().filter(GroupCalls::isBehind).toList()
             : List.of();
-    List<GroupRow> stuck = slow.stream().filter(it -> it.reason() != null).toList();
+    List<GroupRow> stuck = slow.stream().filter(Overview::needsAttention).toList();
     int count = troubles.size() + stuck.size();
     stuck.stream().limit(SLOWEST).map(Overview::trouble).forEach(troubles::add);
     if (stuck.size() > SLOWEST) {
@@ -118,6 +118,11 @@ final class Overview implements CallHandler {
             complete ? slow.stream().limit(SLOWEST).toList() : null,
             sight.cluster() ? today.changes(call.visitor()) : List.of(),
             sight.cluster() && AuditSettings.of(node.config().values().originals()).wanted()));
+  }
+
+  /// Only `health` can tell a failed consumer from a job between its runs.
+  private static boolean needsAttention(GroupRow group) {
+    return group.reason() != null && (group.members() > 0 || group.kind().equals("share"));
   }
 
   private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete) {

@@ -23,9 +23,8 @@ record Sight(Visitor visitor, boolean everything) {
   /// Of a diagnosis of the visitor's topics.
   boolean problem(Problem problem) {
     return (!problem.kind().requiresClusterDescribe() || cluster())
-        && problem.groups().stream()
-            .allMatch(group ->
-                everything || visitor.may(AclOperation.DESCRIBE, ResourceType.GROUP, group));
+        && problem.isVisible(
+            (type, name) -> everything || visitor.may(AclOperation.DESCRIBE, type, name));
   }
 
   /// Whether disks, controllers and changes are told of.

@@ -6,6 +6,7 @@ import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagSnapshot;
+import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.topic.LogRange;
@@ -81,7 +82,7 @@ public final class GroupWatch {
 
   private static GroupView viewOnce(GroupSnapshot group, LagSnapshot snapshot) {
     long nowMs = System.currentTimeMillis();
-    GroupProgress lag = group.progress(snapshot.ranges());
+    GroupProgress lag = snapshot.progress().apply(group);
     var seen = new Progress();
     seen.look(nowMs, group, lag.lag());
     return new Judgement(
@@ -118,14 +119,15 @@ public final class GroupWatch {
     boolean complete =
         snapshot.complete() && snapshot.unreadable().isEmpty() && hasAllCoordinators();
     Map<Waiting, Long> times = snapshot.arrivalTimes();
-    Set<TopicPartition> overdue = overdue(groups, times);
+    Set<TopicPartition> overdue = overdue(snapshot, times);
     Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
     Map<TopicPartition, Long> stable = lastStableOffsets(overdue);
     var windows = windows(groups);
     long nowMs = System.currentTimeMillis();
     List<GroupView> judged = new ArrayList<>();
+    var progressOf = snapshot.progress();
     for (GroupSnapshot group : groups) {
-      GroupProgress lag = group.progress(snapshot.ranges());
+      GroupProgress lag = progressOf.apply(group);
       long behind = lag.lag();
       Progress seen = progress.computeIfAbsent(group.id(), _ -> new Progress());
       long before = seen.committed();
@@ -202,18 +204,17 @@ public final class GroupWatch {
   }
 
   /// Where records have waited for a group with members so long that a reason is due.
-  private static Set<TopicPartition> overdue(List<GroupSnapshot> groups, Map<Waiting, Long> times) {
+  private static Set<TopicPartition> overdue(LagSnapshot snapshot, Map<Waiting, Long> times) {
     long oldMs = System.currentTimeMillis() - Reasons.OLD_MS;
     Set<TopicPartition> overdue = new HashSet<>();
-    for (GroupSnapshot group : groups) {
+    var progressOf = snapshot.progress();
+    for (GroupSnapshot group : snapshot.groups()) {
       if (!group.members().isEmpty()) {
-        group
-            .committed()
-            .forEach((partition, offset) -> {
-              if (times.getOrDefault(new Waiting(partition, offset), Long.MAX_VALUE) <= oldMs) {
-                overdue.add(partition);
-              }
-            });
+        for (PartitionLag lag : progressOf.apply(group).partitions()) {
+          if (lag.committed() != null && times.getOrDefault(lag.next(), Long.MAX_VALUE) <= oldMs) {
+            overdue.add(lag.partition());
+          }
+        }
       }
     }
     return overdue;

@@ -123,7 +123,8 @@ record Judgement(
             reader != null
                 && reader.withheldNanos() >= 0
                 && TimeUnit.NANOSECONDS.toMillis(reader.withheldNanos()) < Reasons.OLD_MS,
-            stable.getOrDefault(partition, -1L)));
+            stable.getOrDefault(partition, -1L),
+            worst.blockingProducer()));
   }
 
   private GroupView.Place place(PartitionLag it, @Nullable Integer member) {

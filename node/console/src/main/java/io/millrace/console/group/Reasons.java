@@ -36,6 +36,7 @@ final class Reasons {
   /// @param idleMs since that reader asked last
   /// @param withheld whether that reader had to wait for a quota lately
   /// @param stable the last stable offset, -1 where it was not asked for
+  /// @param blockingProducer has an open transaction at the next record; null if none is known
   record Signs(
       TopicPartition partition,
       int members,
@@ -49,7 +50,8 @@ final class Reasons {
       long fetched,
       long idleMs,
       boolean withheld,
-      long stable) {}
+      long stable,
+      @Nullable Long blockingProducer) {}
 
   /// Null where the group is in no trouble.
   static @Nullable String of(Signs signs) {
@@ -74,6 +76,10 @@ final class Reasons {
     }
     if (signs.stands < STANDS_MS) {
       return signs.falling ? "Producers write faster than it reads, mostly in" + where : null;
+    }
+    if (signs.blockingProducer != null) {
+      return "It waits for a transaction of producer %s that is open in%s"
+          .formatted(signs.blockingProducer, where);
     }
     if (signs.stable == signs.committed) {
       return "It waits for a transaction that is open in" + where;

@@ -18,6 +18,7 @@ class ReasonsTest {
   private boolean withheld;
   private long idleMs;
   private long stable = 500;
+  private @Nullable Long blockingProducer;
 
   private @Nullable String reason() {
     return Reasons.of(
@@ -34,7 +35,8 @@ class ReasonsTest {
             fetched,
             idleMs,
             withheld,
-            stable));
+            stable,
+            blockingProducer));
   }
 
   @Test
@@ -80,6 +82,8 @@ class ReasonsTest {
     fetched = 100;
     stable = 100;
     assertThat(reason()).startsWith("It waits for a transaction");
+    blockingProducer = 4711L;
+    assertThat(reason()).startsWith("It waits for a transaction of producer 4711");
     memberChanges = 7;
     assertThat(reason()).startsWith("The group has rebalanced");
     members = 0;

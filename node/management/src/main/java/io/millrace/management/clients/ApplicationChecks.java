@@ -2,14 +2,17 @@ package io.millrace.management.clients;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
-import io.millrace.admin.group.LagSnapshot;
+import io.millrace.admin.group.Arrivals;
 import io.millrace.admin.health.ApplicationWarning;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.report.BrokerReports;
+import io.millrace.admin.report.LedPartition;
+import io.millrace.admin.report.ReaderPlace;
 import io.millrace.config.ConfigView;
 import io.millrace.log.config.LogConfig;
 import io.millrace.management.lag.GroupReports;
 import io.millrace.management.lag.LagService;
+import io.millrace.management.lag.LagService.Measurement;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Clock;
@@ -19,8 +22,10 @@ import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -35,6 +40,11 @@ public final class ApplicationChecks implements AutoCloseable {
   /// More names may not fit a request, which then covers all topics.
   private static final int MAX_NAMED_TOPICS = 100;
 
+  /// Further groups wait for the next sample.
+  private static final int MAX_REBALANCED = 500;
+
+  private static final long REBALANCED_PAUSE_NANOS = 1_000_000_000;
+
   private final RequestPath path;
   private final GroupReports groups;
   private final LagService lag;
@@ -43,6 +53,10 @@ public final class ApplicationChecks implements AutoCloseable {
   private final Clock clock;
   private final GroupHealth groupHealth;
   private final PeriodicTask sampling = new PeriodicTask(SAMPLE_INTERVAL_MS, this::sample);
+  private final Set<String> rebalanced = new HashSet<>();
+  private boolean isSamplingRebalanced;
+  private volatile boolean isClosed;
+  private LeaderReports leaders = LeaderReports.NONE;
 
   public ApplicationChecks(
       RequestPath path,
@@ -70,22 +84,65 @@ public final class ApplicationChecks implements AutoCloseable {
   public void start(OperationRegistry registry) {
     transactions.register(registry);
     registry.perBroker(ApplicationWarning.OPERATION, _ -> warnings(), ApplicationChecks::visible);
+    groups.coordinator().rebalances().onEnd(this::onRebalanced);
     sampling.start(groups.loop());
+  }
+
+  /// For the metrics, which do not wait for new [LeaderReports].
+  public List<Problem> groupProblems(Measurement all) {
+    return groupHealth.problems(sampleOf(all), leaders);
   }
 
   /// So that the first call of `health` already knows how long a group has been stuck.
   private void sample() {
-    var _ =
-        lag.snapshot(false)
-            .thenAcceptAsync(it -> groupHealth.observe(it, clock.wallMs()), groups.loop());
+    var _ = lag.withNextRecords().thenComposeAsync(this::updateLeaders, groups.loop());
+  }
+
+  /// A member can join, hang and leave between two samples. Any thread.
+  private void onRebalanced(String group) {
+    groups
+        .loop()
+        .execute(() -> {
+          if (rebalanced.size() < MAX_REBALANCED) {
+            rebalanced.add(group);
+          }
+          if (!isSamplingRebalanced) {
+            sampleRebalanced();
+          }
+        });
+  }
+
+  private void sampleRebalanced() {
+    isSamplingRebalanced = !rebalanced.isEmpty() && !isClosed;
+    if (isSamplingRebalanced) {
+      var _ =
+          lag.withNextRecords(Set.copyOf(rebalanced))
+              .thenAcceptAsync(it -> groupHealth.observe(sampleOf(it)), groups.loop())
+              .whenCompleteAsync(
+                  (_, _) -> groups.loop().schedule(REBALANCED_PAUSE_NANOS, this::sampleRebalanced),
+                  groups.loop());
+      rebalanced.clear();
+    }
+  }
+
+  private GroupHealth.Sample sampleOf(Measurement measured) {
+    return new GroupHealth.Sample(
+        measured.snapshot(),
+        groups.rebalances(measured.members()::containsKey),
+        measured.lastCommitMs(),
+        clock.wallMs());
   }
 
   private CompletableFuture<List<ApplicationWarning>> warnings() {
     var parts =
         List.of(
             saturatedLoop(),
-            lag.snapshot(true).thenComposeAsync(this::groupProblems, groups.loop()),
-            transactions.problems());
+            lag.withArrivals(Arrivals.INTERACTIVE_TOLERANCE_MS)
+                .thenComposeAsync(this::currentGroupProblems, groups.loop()),
+            transactions.problems(),
+            CompletableFuture.completedFuture(
+                RetentionHealth.problems(
+                    transactions.partitions().table().partitions(), MAX_PER_KIND)));
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ ->
             parts.stream()
@@ -98,29 +155,37 @@ public final class ApplicationChecks implements AutoCloseable {
                 .toList());
   }
 
-  private CompletableFuture<List<Problem>> groupProblems(LagSnapshot snapshot) {
-    return logBytes(groupHealth.limitedBySize(snapshot))
-        .thenApplyAsync(
-            bytes ->
-                groupHealth.problems(snapshot, groups.rebalances(_ -> true), bytes, clock.wallMs()),
-            groups.loop());
+  private CompletableFuture<List<Problem>> currentGroupProblems(Measurement all) {
+    return updateLeaders(all).thenApply(_ -> groupProblems(all));
+  }
+
+  private CompletableFuture<Void> updateLeaders(Measurement all) {
+    return leaderReports(groupHealth.topics(sampleOf(all)))
+        .thenAcceptAsync(reports -> leaders = reports, groups.loop());
   }
 
   /// Local and remote segments overlap, so the larger part counts.
-  private CompletableFuture<Map<TopicPartition, Long>> logBytes(List<String> topics) {
+  private CompletableFuture<LeaderReports> leaderReports(List<String> topics) {
     if (topics.isEmpty()) {
-      return CompletableFuture.completedFuture(Map.of());
+      return CompletableFuture.completedFuture(LeaderReports.NONE);
     }
     var request = new BrokerReports.Topics(topics.size() > MAX_NAMED_TOPICS ? List.of() : topics);
-    return rows(BrokerReports.PARTITIONS, request)
-        .thenCombine(
-            rows(BrokerReports.TIERED, new Operation.NoParameters()),
-            (local, remote) -> {
-              Map<TopicPartition, Long> bytes = new HashMap<>();
-              local.forEach(it -> bytes.put(it.id(), it.bytes()));
-              remote.forEach(it -> bytes.merge(it.id(), it.remoteBytes(), Math::max));
-              return bytes;
-            });
+    var local = rows(BrokerReports.PARTITIONS, request);
+    var remote = rows(BrokerReports.TIERED, new Operation.NoParameters());
+    var readers = rows(BrokerReports.FETCH_POSITIONS, new BrokerReports.Topics(topics));
+    return CompletableFuture.allOf(local, remote, readers)
+        .thenApply(_ -> {
+          Map<TopicPartition, Long> bytes = new HashMap<>();
+          local.resultNow().forEach(it -> bytes.put(it.id(), it.bytes()));
+          remote.resultNow().forEach(it -> bytes.merge(it.id(), it.remoteBytes(), Math::max));
+          return new LeaderReports(
+              bytes,
+              local.resultNow().stream()
+                  .filter(it -> it.bytesOut() instanceof Long sent && sent == 0)
+                  .map(LedPartition::id)
+                  .collect(Collectors.toSet()),
+              readers.resultNow().stream().collect(Collectors.groupingBy(ReaderPlace::partition)));
+        });
   }
 
   private <Q, T> CompletableFuture<List<T>> rows(
@@ -151,12 +216,16 @@ public final class ApplicationChecks implements AutoCloseable {
       OperationContext context, List<ApplicationWarning> warnings) {
     return warnings.stream()
         .filter(it -> it.groups().stream().allMatch(id -> context.sees(ResourceType.GROUP, id)))
+        .filter(it ->
+            it.transactionalIds().stream()
+                .allMatch(id -> context.sees(ResourceType.TRANSACTIONAL_ID, id)))
         .filter(it -> it.partitions().stream().allMatch(id -> context.seesTopic(id.topic())))
         .toList();
   }
 
   @Override
   public void close() {
+    isClosed = true;
     sampling.stop();
   }
 }

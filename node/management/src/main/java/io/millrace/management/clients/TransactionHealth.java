@@ -5,11 +5,13 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
+import io.millrace.admin.text.Durations;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.producer.ActiveProducer;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Clock;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.ArrayList;
@@ -21,27 +23,38 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the hanging transactions that block partitions led here, by the rule of `txn list`: a
-/// transaction hangs if it is open before and after all coordinators have denied knowing it.
+/// Finds the transactions that block partitions led here: those that have been open for long, and
+/// those that hang. By the rule of `txn list`, a transaction hangs if it is open before and after
+/// all coordinators have denied knowing it.
 public record TransactionHealth(
     Partitions partitions,
     TransactionCoordinator coordinator,
     BrokerFanOut brokers,
-    Supplier<MetadataImage> image) {
+    Supplier<MetadataImage> image,
+    Clock clock) {
   /// The partitions with most blocked records are examined.
   private static final int MAX_CANDIDATES = 100;
 
-  private static final Operation<Producers, ClusterReport<List<Open>>> OPEN =
+  private static final Operation<Producers, ClusterReport<List<Coordinated>>> OPEN =
       Operation.internal("open-transactions/local", Producers.class, new TypeReference<>() {});
 
   record Producers(List<Long> ids) {}
 
   record Open(long producerId, TopicPartition partition) {}
+
+  /// @param transactionalId null from releases before 0.7, like `openMs`
+  record Coordinated(
+      long producerId,
+      TopicPartition partition,
+      @Nullable String transactionalId,
+      @Nullable Long openMs) {}
 
   private record Blocked(Partition partition, long offset, long end) {}
 
@@ -49,13 +62,20 @@ public record TransactionHealth(
     registry.read(OPEN, (_, producers) -> coordinated(producers).thenApply(brokers::ownReport));
   }
 
-  private CompletableFuture<List<Open>> coordinated(Producers producers) {
+  private CompletableFuture<List<Coordinated>> coordinated(Producers producers) {
     Set<Long> ids = new HashSet<>(producers.ids);
     return coordinator
         .list(it -> ids.contains(it.producerId()))
         .thenApply(found ->
             found.stream()
-                .flatMap(it -> it.partitions().stream().map(id -> new Open(it.producerId(), id)))
+                .flatMap(it ->
+                    it.partitions().stream()
+                        .map(id ->
+                            new Coordinated(
+                                it.producerId(),
+                                id,
+                                it.transactionalId(),
+                                clock.wallMs() - it.startMs())))
                 .toList());
   }
 
@@ -81,10 +101,22 @@ public record TransactionHealth(
               || !report.brokers().keySet().containsAll(coordinators)) {
             return List.of();
           }
-          report.brokers().values().forEach(known -> known.forEach(candidates::remove));
-          return candidates.entrySet().stream()
-              .filter(it -> blockers(it.getValue()).contains(it.getKey()))
-              .map(it -> problem(it.getKey(), it.getValue().offset))
+          Map<String, List<Coordinated>> overdue = new LinkedHashMap<>();
+          for (List<Coordinated> known : report.brokers().values()) {
+            for (Coordinated it : known) {
+              if (candidates.remove(new Open(it.producerId, it.partition)) != null
+                  && it.transactionalId != null
+                  && it.openMs != null
+                  && it.openMs >= StuckGroups.STUCK_MS) {
+                overdue.computeIfAbsent(it.transactionalId, _ -> new ArrayList<>()).add(it);
+              }
+            }
+          }
+          return Stream.concat(
+                  candidates.entrySet().stream()
+                      .filter(it -> blockers(it.getValue()).contains(it.getKey()))
+                      .map(it -> problem(it.getKey(), it.getValue().offset)),
+                  overdue.entrySet().stream().map(it -> overdue(it.getKey(), it.getValue())))
               .toList();
         });
   }
@@ -104,6 +136,18 @@ public record TransactionHealth(
             it -> it.currentTxnStartOffset() >= 0 && it.currentTxnStartOffset() <= blocked.offset)
         .map(it -> new Open(it.producerId(), blocked.partition.topicPartition()))
         .toList();
+  }
+
+  private static Problem overdue(String id, List<Coordinated> partitions) {
+    return Problem.of(
+            ProblemKind.TRANSACTION_OPEN,
+            "a transaction of producer %s (transactional id %s) has been open for over %s, and blocks read_committed consumers"
+                .formatted(
+                    partitions.getFirst().producerId, id, Durations.rounded(StuckGroups.STUCK_MS)),
+            "it is aborted after its transaction.timeout.ms. To review an earlier abort, run: "
+                + new ShellCommand("txn abort", id))
+        .on(partitions.stream().map(Coordinated::partition).toList())
+        .ofTransaction(id);
   }
 
   private static Problem problem(Open open, long offset) {

@@ -5,6 +5,7 @@ import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.group.PartitionLag;
+import io.millrace.admin.health.Problem;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.metrics.Labels;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +41,12 @@ public final class GroupFigures implements MetricSource {
   private static final String COUNTS = "kafka_coordinator_group_groupmetadatamanager_numgroups";
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupFigures.class);
-  private static final Snapshot UNKNOWN = new Snapshot(Map.of(), List.of(), List.of(), 0, false);
+  private static final Snapshot UNKNOWN =
+      new Snapshot(Map.of(), List.of(), List.of(), List.of(), 0, false);
 
   private record Series(Labels labels, PartitionLag lag, @Nullable Long delayMs) {}
+
+  private record Warning(String group, String topic, String kind) {}
 
   private record Group(String id, int members, long expired, long unknown) {}
 
@@ -50,10 +55,12 @@ public final class GroupFigures implements MetricSource {
       Map<String, Long> states,
       List<Group> groups,
       List<Series> series,
+      List<Warning> warnings,
       int omitted,
       boolean complete) {}
 
   private final LagService service;
+  private final Function<LagService.Measurement, List<Problem>> health;
   private final EventLoop loop;
   private final Clock clock;
   private volatile Snapshot snapshot = UNKNOWN;
@@ -62,8 +69,14 @@ public final class GroupFigures implements MetricSource {
   /// The start of the oldest refresh that has no result yet.
   private final AtomicReference<@Nullable Long> pendingSinceNanos = new AtomicReference<>();
 
-  public GroupFigures(LagService service, EventLoop loop, Clock clock) {
+  /// @param health gives the warnings that `health` has about these groups
+  public GroupFigures(
+      LagService service,
+      Function<LagService.Measurement, List<Problem>> health,
+      EventLoop loop,
+      Clock clock) {
     this.service = service;
+    this.health = health;
     this.loop = loop;
     this.clock = clock;
     this.freshUntilNanos = clock.nanos();
@@ -78,14 +91,9 @@ public final class GroupFigures implements MetricSource {
     }
     pendingSinceNanos.compareAndSet(null, startNanos);
     var _ =
-        CompletableFuture.supplyAsync(service::measureAll, loop)
+        CompletableFuture.supplyAsync(() -> service.withArrivals(ARRIVAL_TOLERANCE_MS), loop)
             .thenCompose(started -> started)
-            .thenComposeAsync(
-                measured ->
-                    service
-                        .addArrivals(measured.snapshot(), startNanos, ARRIVAL_TOLERANCE_MS)
-                        .thenAccept(lag -> publish(measured, lag)),
-                loop)
+            .thenAcceptAsync(this::publish, loop)
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.warn("Cannot measure the lag of groups", failure);
@@ -101,7 +109,9 @@ public final class GroupFigures implements MetricSource {
     return snapshot.series.isEmpty() && pendingSinceNanos.get() != null;
   }
 
-  private void publish(LagService.Measurement measured, LagSnapshot lag) {
+  private void publish(LagService.Measurement measured) {
+    LagSnapshot lag = measured.snapshot();
+    var progressOf = lag.progress();
     long nowMs = clock.wallMs();
     Map<Arrivals.Waiting, Long> arrivals = lag.arrivalTimes();
     Map<String, Group> groups = new LinkedHashMap<>();
@@ -110,7 +120,7 @@ public final class GroupFigures implements MetricSource {
     for (GroupSnapshot group : lag.groups()) {
       // Share groups have their own metrics.
       if (group.type() != GroupType.SHARE) {
-        GroupProgress progress = group.progress(lag.ranges());
+        GroupProgress progress = progressOf.apply(group);
         groups.put(
             group.id(),
             new Group(group.id(), group.members().size(), progress.expired(), progress.unknown()));
@@ -125,9 +135,16 @@ public final class GroupFigures implements MetricSource {
             measured.states(),
             List.copyOf(groups.values()),
             series,
+            health.apply(measured).stream().flatMap(GroupFigures::warnings).distinct().toList(),
             lag.omittedGroups(),
             lag.complete());
     freshUntilNanos = clock.nanos() + FRESH_NANOS;
+  }
+
+  private static Stream<Warning> warnings(Problem problem) {
+    String group = problem.groups().getFirst();
+    return problem.partitions().stream()
+        .map(it -> new Warning(group, it.topic(), problem.kind().id()));
   }
 
   private static Labels labels(String group, TopicPartition partition) {
@@ -209,8 +226,20 @@ public final class GroupFigures implements MetricSource {
         out,
         now,
         "kafka_consumer_lag_millis",
-        "Age of the first record that the group has not committed.",
+        "Age of the first record that the group has not committed. Markers and aborted records do not count.",
         Series::delayMs);
+    lags(
+        out,
+        now,
+        "millrace_consumergroup_blocking_producer",
+        "The id of the producer whose open transaction holds the group's next record.",
+        it -> it.lag.blockingProducer());
+    out.family(
+        "millrace_consumergroup_warning",
+        Kind.GAUGE,
+        "1 while `health` has this kind of warning about the group and topic.");
+    now.warnings.forEach(it ->
+        out.sampleAt(Labels.of("consumergroup", it.group, "topic", it.topic, "kind", it.kind), 1));
   }
 
   /// @param states none for all

@@ -54,8 +54,8 @@ public record LagLookups(
             }
           }
           return ranges(GroupSnapshot.partitions(readable))
-              .thenApply(ranges ->
-                  new LagSnapshot(complete, omitted, readable, unreadable, ranges, List.of()));
+              .thenApply(
+                  ranges -> new LagSnapshot(complete, omitted, readable, unreadable, ranges));
         });
   }
 

@@ -9,6 +9,7 @@ import io.millrace.coordination.group.GroupView;
 import io.millrace.runtime.Clock;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.spi.management.OperationRegistry;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,20 +38,35 @@ public final class LagService {
 
   /// @param states the number of groups in each state, including omitted groups
   /// @param members by group, including groups without offsets, such as Connect's
-  record Measurement(
-      LagSnapshot snapshot, Map<String, Long> states, Map<String, Integer> members) {}
+  /// @param lastCommitMs by group; 0 without offsets
+  public record Measurement(
+      LagSnapshot snapshot,
+      Map<String, Long> states,
+      Map<String, Integer> members,
+      Map<String, Long> lastCommitMs) {
+    Measurement with(LagSnapshot extended) {
+      return new Measurement(extended, states, members, lastCommitMs);
+    }
+  }
 
   private final GroupReports groups;
   private final LagLookups lookups;
+  private final NextRecords nextRecords;
   private final Arrivals arrivals;
   private final Clock clock;
   private final long maxPartitions;
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
   private @Nullable CompletableFuture<Measurement> next;
 
-  public LagService(GroupReports groups, LagLookups lookups, Clock clock, long heapBytes) {
+  public LagService(
+      GroupReports groups,
+      LagLookups lookups,
+      NextRecords nextRecords,
+      Clock clock,
+      long heapBytes) {
     this.groups = groups;
     this.lookups = lookups;
+    this.nextRecords = nextRecords;
     this.arrivals = new Arrivals(lookups::firstSince);
     this.clock = clock;
     this.maxPartitions = Math.min(100_000, heapBytes / 4_096);
@@ -58,30 +74,46 @@ public final class LagService {
 
   public void register(OperationRegistry registry) {
     registry.read(OPERATION, (_, query) -> read(query));
+    nextRecords.register(registry);
   }
 
-  /// All groups of this broker.
-  public CompletableFuture<LagSnapshot> snapshot(boolean withArrivals) {
-    return read(new Query(List.of(), List.of(), withArrivals));
+  /// All groups of this broker, with their next records.
+  public CompletableFuture<Measurement> withNextRecords() {
+    return measureAll().thenComposeAsync(it -> addNextRecords(it, true), groups.loop());
+  }
+
+  /// The same for some groups.
+  public CompletableFuture<Measurement> withNextRecords(Set<String> named) {
+    return measure(named, Set.of())
+        .thenComposeAsync(it -> addNextRecords(it, false), groups.loop());
+  }
+
+  /// All groups of this broker, with their next records and the arrival times of those.
+  public CompletableFuture<Measurement> withArrivals(long toleranceMs) {
+    long startNanos = clock.nanos();
+    return withNextRecords()
+        .thenCompose(it -> addArrivals(it.snapshot, startNanos, toleranceMs).thenApply(it::with));
+  }
+
+  private CompletableFuture<Measurement> addNextRecords(Measurement measured, boolean all) {
+    return nextRecords.addTo(measured.snapshot, all).thenApply(measured::with);
   }
 
   private CompletableFuture<LagSnapshot> read(Query query) {
-    long startNanos = clock.nanos();
     long toleranceMs = Arrivals.INTERACTIVE_TOLERANCE_MS;
     if (!query.selectsAll()) {
       return measure(Set.copyOf(query.groups), Set.copyOf(query.topics))
+          .thenCompose(it ->
+              query.arrivals ? addNextRecords(it, false) : CompletableFuture.completedFuture(it))
           .thenApply(it -> arrivals.addTo(it.snapshot, toleranceMs));
     }
-    return measureAll()
-        .thenCompose(it ->
-            query.arrivals
-                ? addArrivals(it.snapshot, startNanos, toleranceMs)
-                : CompletableFuture.completedFuture(it.snapshot));
+    return (query.arrivals ? withArrivals(toleranceMs) : measureAll())
+        .thenApply(Measurement::snapshot);
   }
 
   /// One measurement runs at a time. Callers that arrive meanwhile share the next one, so that each
   /// sees the commits before its call.
-  CompletableFuture<Measurement> measureAll() {
+  private CompletableFuture<Measurement> measureAll() {
     if (next == null) {
       next =
           last.handleAsync(
@@ -96,7 +128,8 @@ public final class LagService {
     return next;
   }
 
-  CompletableFuture<LagSnapshot> addArrivals(LagSnapshot all, long startNanos, long toleranceMs) {
+  private CompletableFuture<LagSnapshot> addArrivals(
+      LagSnapshot all, long startNanos, long toleranceMs) {
     CompletableFuture<Void> updated = arrivals.update(all, clock.wallMs(), toleranceMs);
     long remainingMs = Math.max(0, startNanos + ARRIVALS_TIMEOUT_NANOS - clock.nanos()) / 1_000_000;
     return Deadlines.run(groups.loop(), (int) remainingMs, () -> updated)
@@ -121,11 +154,15 @@ public final class LagService {
             .collect(Collectors.groupingBy(it -> it.listing().groupState(), Collectors.counting()));
     Map<String, Integer> members = new LinkedHashMap<>();
     views.forEach(it -> members.put(it.id(), it.members()));
+    Map<String, Long> lastCommitMs = new HashMap<>();
+    listing.groups().stream()
+        .filter(it -> members.containsKey(it.listing().groupId()))
+        .forEach(it -> lastCommitMs.put(it.listing().groupId(), it.lastCommitMs()));
     List<GroupSnapshot> consumers =
         views.stream().filter(GroupReports::commitsOffsets).map(LagService::snapshot).toList();
     return lookups
         .snapshot(groups.nodeId(), consumers, complete, omitted)
-        .thenApply(snapshot -> new Measurement(snapshot, states, members));
+        .thenApply(snapshot -> new Measurement(snapshot, states, members, lastCommitMs));
   }
 
   private static GroupSnapshot snapshot(GroupView group) {

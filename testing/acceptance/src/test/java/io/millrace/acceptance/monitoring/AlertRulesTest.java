@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @OnlyMillrace
 class AlertRulesTest {
   private static final String HEALTHY = "none";
+  private static final String TEMPORARY = "ends";
 
   private static final Map<String, String> CONFLUENT_NAMES =
       Map.of(
@@ -76,6 +77,11 @@ class AlertRulesTest {
   }
 
   private static Map<String, Object> check(String alert, String clusters) {
+    if (alert.equals(TEMPORARY)) {
+      String all = "ALERTS{" + clusters + "}";
+      String query = all + " or absent(count_over_time(" + all + "[1h]))";
+      return Map.of("expr", query, "eval_time", "70m", "exp_samples", List.of());
+    }
     return alert.equals(HEALTHY)
         ? check("count_over_time(ALERTS{" + clusters + "}[1h])", List.of())
         : check(

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,9 +47,15 @@ public final class RebalanceHistory {
   private final SequencedMap<String, Entry> groups = new LinkedHashMap<>();
   private long logMinute;
   private int logLines;
+  private Consumer<String> onEnd = _ -> {};
 
   public RebalanceHistory(Clock clock) {
     this.clock = clock;
+  }
+
+  /// @param listener gets each group that has become stable or empty. It must not block
+  public synchronized void onEnd(Consumer<String> listener) {
+    onEnd = listener;
   }
 
   synchronized boolean isOpen(String group) {
@@ -109,6 +116,7 @@ public final class RebalanceHistory {
         it.durationMs == null
             ? new Event(it.timeMs, it.member, it.reason, Math.max(0, nowMs - it.timeMs))
             : it);
+    onEnd.accept(group);
   }
 
   synchronized void forget(Predicate<String> selected) {
