@@ -43,7 +43,7 @@ public final class ApplicationChecks implements AutoCloseable {
   /// Further groups wait for the next sample.
   private static final int MAX_REBALANCED = 500;
 
-  private static final long REBALANCED_PAUSE_NANOS = 1_000_000_000;
+  private static final long MIN_PAUSE_NANOS = 1_000_000_000;
 
   private final RequestPath path;
   private final GroupReports groups;
@@ -115,14 +115,20 @@ public final class ApplicationChecks implements AutoCloseable {
   private void sampleRebalanced() {
     isSamplingRebalanced = !rebalanced.isEmpty() && !isClosed;
     if (isSamplingRebalanced) {
+      long startNanos = clock.nanos();
       var _ =
           lag.withNextRecords(Set.copyOf(rebalanced))
               .thenAcceptAsync(it -> groupHealth.observe(sampleOf(it)), groups.loop())
               .whenCompleteAsync(
-                  (_, _) -> groups.loop().schedule(REBALANCED_PAUSE_NANOS, this::sampleRebalanced),
+                  (_, _) -> groups.loop().schedule(pauseNanos(startNanos), this::sampleRebalanced),
                   groups.loop());
       rebalanced.clear();
     }
+  }
+
+  /// Even a few groups are found by listing all, so this limits its share of the time.
+  private long pauseNanos(long startNanos) {
+    return Math.max(MIN_PAUSE_NANOS, 10 * (clock.nanos() - startNanos));
   }
 
   private GroupHealth.Sample sampleOf(Measurement measured) {
