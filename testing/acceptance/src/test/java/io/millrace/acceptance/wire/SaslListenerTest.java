@@ -3,15 +3,21 @@ package io.millrace.acceptance.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -131,6 +137,26 @@ class SaslListenerTest {
                 .expectSuccess()
                 .lines())
         .containsExactly("first", "second");
+  }
+
+  @Test
+  void theLoadGeneratorAuthenticatesAgainInsteadOfLosingItsConnections() throws IOException {
+    String options =
+        "load --producers 4 --partitions 2 --groups 1 --consumers 2 --rate 20 --warm-up 0 --duration 10 --json";
+    List<String> words = new ArrayList<>(List.of(options.split(" ")));
+    words.addAll(List.of("-b", CLIENTS));
+    Object[] settings = signedInAs("PLAIN", "admin", "of-admin");
+    for (int i = 0; i < settings.length; i += 2) {
+      words.addAll(List.of("-X", settings[i] + "=" + settings[i + 1]));
+    }
+
+    Program.Ended ended = Commands.run(words);
+
+    JsonNode report = new ObjectMapper().readTree(ended.out());
+    assertThat(report.at("/check/acknowledged").asLong()).as(ended.err()).isPositive();
+    assertThat(report.at("/check/unread").asLong(-1)).isZero();
+    // Each of 8 connections would lose a request in each of 3 sessions. A stall may cost a few.
+    assertThat(report.at("/result/retries").asLong(-1)).isBetween(0L, 8L);
   }
 
   @Test

@@ -11,8 +11,10 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// QUEUED      -> CONNECTING   few enough handshakes with this broker are under way
 /// CONNECTING  -> NEGOTIATING  TCP, TLS and SASL are complete; it sends ApiVersions
 /// NEGOTIATING -> READY        the response has arrived
+/// READY       -> RENEWING     its SASL session is about to expire; requests wait
+/// RENEWING    -> READY        it has authenticated again
 /// any         -> CLOSED       an I/O error or a time-out
 /// ```
 abstract class Connection {
@@ -41,7 +45,8 @@ abstract class Connection {
     QUEUED,
     CONNECTING,
     NEGOTIATING,
-    READY
+    READY,
+    RENEWING
   }
 
   final LoadLoop loop;
@@ -87,7 +92,7 @@ abstract class Connection {
 
   /// Whether it can carry load without further preparation.
   boolean isReady() {
-    return state == State.READY;
+    return state == State.READY || state == State.RENEWING;
   }
 
   final int inFlight() {
@@ -109,10 +114,19 @@ abstract class Connection {
     if (state == State.CLOSED && isNeeded()) {
       state = State.QUEUED;
       loop.handshakes.request(this);
-    } else if (state == State.READY && stream != null && !stream.isBlocked()) {
-      ByteBuffer out = loop.out.clear();
-      writeRequests(out);
+    } else if (state == State.READY
+        && channel != null
+        && stream != null
+        && stream.isBetweenFrames()) {
       try {
+        if (channel.maybeBeginClientReauthentication(System::nanoTime)) {
+          state = State.RENEWING;
+          waitingSinceNanos = LoadLoop.nowNanos();
+          reauthenticate(channel);
+          return;
+        }
+        ByteBuffer out = loop.out.clear();
+        writeRequests(out);
         if (out.position() > 0) {
           stream.write(out.flip());
         }
@@ -135,7 +149,9 @@ abstract class Connection {
 
   final void onSelected(SelectionKey key) {
     try {
-      if (stream != null) {
+      if (state == State.RENEWING && channel != null) {
+        reauthenticate(channel);
+      } else if (stream != null) {
         if (key.isWritable()) {
           stream.onWritable();
         }
@@ -164,6 +180,24 @@ abstract class Connection {
       ByteBuffer out = loop.out.clear();
       loop.requests.other(out, (short) 0, nextCorrelationId(), new ApiVersionsRequestData());
       stream.write(out.flip());
+    }
+  }
+
+  /// Kafka's authenticator reads the socket meanwhile, and keeps the responses to earlier requests.
+  private void reauthenticate(KafkaChannel renewing) throws IOException {
+    SelectionKey key = renewing.selectionKey();
+    do {
+      renewing.prepare();
+    } while (!renewing.ready()
+        && renewing.hasBytesBuffered()
+        && (key.interestOps() & SelectionKey.OP_WRITE) == 0);
+    if (renewing.ready()) {
+      state = State.READY;
+      key.interestOps(SelectionKey.OP_READ);
+      Stream.generate(renewing::pollResponseReceivedDuringReauthentication)
+          .takeWhile(Optional::isPresent)
+          .forEach(response -> onFrame(response.orElseThrow().payload()));
+      loop.wake(this);
     }
   }
 
@@ -196,7 +230,8 @@ abstract class Connection {
     long waitedNanos = nowNanos - waitingSinceNanos;
     if (state == State.CLOSED) {
       loop.wake(this);
-    } else if ((state == State.CONNECTING || inFlight() > 0) && waitedNanos > OVERDUE_NANOS) {
+    } else if ((state == State.CONNECTING || state == State.RENEWING || inFlight() > 0)
+        && waitedNanos > OVERDUE_NANOS) {
       loop.leaders.requestRefresh();
       if (waitedNanos > TIMEOUT_NANOS || hasMoved()) {
         fail(new IOException("no response for " + waitedNanos / 1_000_000 + " ms"));

@@ -24,9 +24,9 @@ final class FramedStream {
     this.transport = transport;
   }
 
-  /// Whether an earlier write is incomplete.
-  boolean isBlocked() {
-    return isBlocked;
+  /// Whether no frame is partly written or partly read.
+  boolean isBetweenFrames() {
+    return !isBlocked && (unread == null || unread.position() == 0);
   }
 
   void write(ByteBuffer frames) throws IOException {
