@@ -45,7 +45,8 @@ public final class PartitionReassign extends PlannedCommand {
   @Option(
       names = "--replication-factor",
       paramLabel = "N",
-      description = "Add replicas until each partition has N, spread over racks and brokers.")
+      description =
+          "Add or remove replicas until each partition has N, spread over racks and brokers.")
   @Nullable Integer factor;
 
   public PartitionReassign(Console console) {
@@ -79,7 +80,7 @@ public final class PartitionReassign extends PlannedCommand {
           target.put(partition, cluster.replicasToBe(partition));
         }
       }
-      target.putAll(raise(cluster, factor));
+      target.putAll(withFactor(cluster, factor));
     } else {
       cluster.partitions(partitions).forEach(partition -> target.put(partition, replicas));
     }
@@ -88,11 +89,15 @@ public final class PartitionReassign extends PlannedCommand {
     return finish(admin, ManualPlan.of(cluster, target, execution.throttle >= 0));
   }
 
-  private Map<TopicPartition, List<Integer>> raise(ObservedCluster cluster, int wanted) {
+  private Map<TopicPartition, List<Integer>> withFactor(ObservedCluster cluster, int wanted) {
     Map<TopicPartition, List<Integer>> current = new LinkedHashMap<>();
     cluster.partitions(partitions).forEach(it -> current.put(it, cluster.replicasToBe(it)));
     try {
-      return ReplicationFactor.raise(cluster, current, wanted);
+      var target = new LinkedHashMap<>(ReplicationFactor.lower(cluster, current, wanted));
+      if (target.size() < current.size()) {
+        target.putAll(ReplicationFactor.raise(cluster, current, wanted));
+      }
+      return target;
     } catch (InvalidReplicationFactorException e) {
       throw CommandFailure.usage(
           String.valueOf(e.getMessage()), "choose another factor, or name brokers with --replicas");

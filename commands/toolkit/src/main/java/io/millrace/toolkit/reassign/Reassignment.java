@@ -159,7 +159,14 @@ public final class Reassignment {
   private boolean anyCanProceed(Collection<PartitionReassignment> pending) {
     List<Integer> alive =
         Failures.await("brokers", admin.describeCluster().nodes()).stream().map(Node::id).toList();
-    return pending.stream().anyMatch(each -> alive.containsAll(each.addingReplicas()));
+    return pending.stream().anyMatch(each -> alive.containsAll(awaitedReplicas(each)));
+  }
+
+  /// The controller lowers a replication factor only once all remaining replicas are in sync.
+  private static List<Integer> awaitedReplicas(PartitionReassignment move) {
+    return move.removingReplicas().size() > move.addingReplicas().size()
+        ? move.replicas().stream().filter(id -> !move.removingReplicas().contains(id)).toList()
+        : move.addingReplicas();
   }
 
   /// Waits a moment for the cluster, which copies meanwhile.

@@ -72,7 +72,13 @@ final class ReplicaRules {
   private static @Nullable String effect(
       List<Integer> current, List<Integer> target, long minInSync, Facts facts) {
     if (target.size() < current.size()) {
-      return "get fewer replicas.";
+      return target.size() < minInSync
+          ? "get fewer replicas than min.insync.replicas, so acks=all is acknowledged with fewer than "
+              + minInSync
+              + " copies."
+          : target.size() == minInSync
+              ? "get fewer replicas, and acks=all fails while any one of them is down. Keep more replicas than min.insync.replicas."
+              : "get fewer replicas.";
     }
     Collection<Long> before = replicasPerRegion(current, facts);
     Collection<Long> after = replicasPerRegion(target, facts);

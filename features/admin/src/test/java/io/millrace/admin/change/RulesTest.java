@@ -47,6 +47,7 @@ class RulesTest {
           configure-topic tiered remote.log.copy.disable=true   | weakens-guarantee | Uploads
           configure-broker default log.cleanup.policy=compact   | loses-records     | last record
           reassign t 0=1,2                                      | weakens-guarantee | fewer replicas
+          reassign t 0=1                                        | weakens-guarantee | fewer than 2 copies
           reassign t 0=1,2,4                                    | weakens-guarantee | fewer regions
           reassign t 0=1,2,3,4                                  | weakens-guarantee | no eligible leader
           remove-broker 3                                       | weakens-guarantee | broker drain 3

@@ -215,6 +215,21 @@ class OperationsTest {
   }
 
   @Test
+  void aLowerReplicationFactorIsReviewedAndKeepsTheLeader() throws IOException {
+    String topic = topic("lowered", 1, 3);
+    int leader = CLUSTER.partition(topic).path("leader").asInt();
+
+    assertThat(CLUSTER.millrace("partition", "reassign", topic, "--replication-factor", "1"))
+        .contains("fewer replicas");
+    assertThat(CLUSTER.partition(topic).path("replicas")).hasSize(3);
+
+    execute("reassign", topic, "--replication-factor", "1");
+    Await.untilTrue(
+        "one replica is left", () -> CLUSTER.partition(topic).path("replicas").size() == 1);
+    assertThat(CLUSTER.partition(topic).path("replicas").toString()).isEqualTo("[" + leader + "]");
+  }
+
+  @Test
   void cancelRemovesKafkasThrottleOfACompletedReassignment() {
     String topic = topic("leftover", 2, 3);
     String sources = "leader.replication.throttled.replicas=0:1,1:1";
