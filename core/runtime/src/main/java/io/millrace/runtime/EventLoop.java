@@ -24,7 +24,8 @@ public interface EventLoop extends Executor {
     execute(step);
   }
 
-  /// Runs `step` on this loop once, not before `delayNanos` have passed.
+  /// Runs `step` on this loop once, not before `delayNanos` have passed. Any delay is allowed, also
+  /// [Long#MAX_VALUE].
   Timer schedule(long delayNanos, Runnable step);
 
   /// Measured only by loops with real sockets. Any thread.

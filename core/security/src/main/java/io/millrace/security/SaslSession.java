@@ -1,6 +1,7 @@
 package io.millrace.security;
 
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import java.util.Arrays;
@@ -303,8 +304,8 @@ public final class SaslSession {
   private long sessionMs(SaslServer server, long nowMs) {
     long most = listener.mechanisms().maxSessionMs(server.getMechanismName());
     if (server.getNegotiatedProperty(CREDENTIAL_END) instanceof Long endMs) {
-      return Math.clamp(endMs - nowMs, 0, most);
+      most = Math.clamp(endMs - nowMs, 0, most);
     }
-    return most == Long.MAX_VALUE ? FOR_EVER : most;
+    return most > Delays.NEVER_MS ? FOR_EVER : most;
   }
 }

@@ -29,6 +29,7 @@ final class CrossChecks {
     identity(values, roles, problems);
     storage(values, problems);
     timing(values, problems, warnings);
+    RangeChecks.run(values, roles, problems);
     connections(values, problems);
     PluginChecks.checkClasses(values, problems);
     groups(values, problems);

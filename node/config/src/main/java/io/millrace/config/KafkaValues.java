@@ -1,5 +1,6 @@
 package io.millrace.config;
 
+import io.millrace.runtime.Delays;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Reconfigurable;
@@ -72,7 +73,7 @@ public final class KafkaValues extends AbstractKafkaConfig {
 
   /// Milliseconds for which records are kept, -1 for ever.
   public long retentionMs() {
-    Long millis = getLong(ServerLogConfigs.LOG_RETENTION_TIME_MILLIS_CONFIG);
+    Long millis = super.getLong(ServerLogConfigs.LOG_RETENTION_TIME_MILLIS_CONFIG);
     Integer minutes = getInt(ServerLogConfigs.LOG_RETENTION_TIME_MINUTES_CONFIG);
     long result;
     if (millis != null) {
@@ -87,10 +88,10 @@ public final class KafkaValues extends AbstractKafkaConfig {
 
   /// Milliseconds after which unflushed records are flushed.
   public long flushMs() {
-    Long millis = getLong(ServerLogConfigs.LOG_FLUSH_INTERVAL_MS_CONFIG);
+    Long millis = super.getLong(ServerLogConfigs.LOG_FLUSH_INTERVAL_MS_CONFIG);
     return millis != null
         ? millis
-        : getLong(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG);
+        : super.getLong(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG);
   }
 
   /// Where `__cluster_metadata-0` lies.
@@ -100,8 +101,21 @@ public final class KafkaValues extends AbstractKafkaConfig {
   }
 
   private long millisOrHours(String millisKey, String hoursKey) {
-    Long millis = getLong(millisKey);
+    Long millis = super.getLong(millisKey);
     return millis != null ? millis : getInt(hoursKey) * 3_600_000L;
+  }
+
+  /// A duration is at most [Delays#NEVER_MS], so that no deadline overflows, here or in Kafka's
+  /// libraries. [#get] and the defaults of topics have the value as it was set.
+  @Override
+  public Long getLong(String key) {
+    Long value = super.getLong(key);
+    if (value != null && key.endsWith(".ms")) {
+      return Math.clamp(value, -Delays.NEVER_MS, Delays.NEVER_MS);
+    } else if (value != null && key.endsWith(".seconds")) {
+      return Math.min(value, Delays.NEVER_MS / 1_000);
+    }
+    return value;
   }
 
   /// Any value in its own type, null where it is unset and has no default.

@@ -1,5 +1,6 @@
 package io.millrace.virtual;
 
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.scheduling.LoopScheduler;
@@ -78,7 +79,8 @@ final class VirtualLoop implements EventLoop {
 
   @Override
   public Timer schedule(long delayNanos, Runnable step) {
-    Deadline deadline = new Deadline(step, node.clock().nanos() + Math.max(0, delayNanos));
+    Deadline deadline =
+        new Deadline(step, node.clock().nanos() + Math.clamp(delayNanos, 0, Delays.NEVER_NANOS));
     await(deadline);
     return deadline;
   }

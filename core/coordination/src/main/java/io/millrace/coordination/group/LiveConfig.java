@@ -9,7 +9,7 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
 /// The coordinator's configuration as Kafka's classes read it: most keys once, when they are made;
 /// those that can be changed while the node runs (assignment intervals, the cached buffer) again
-/// and again. All of the latter are integers or booleans.
+/// and again.
 final class LiveConfig extends AbstractConfig {
   private final Supplier<? extends AbstractConfig> current;
 
@@ -25,6 +25,11 @@ final class LiveConfig extends AbstractConfig {
   @Override
   public Integer getInt(String key) {
     return current.get().getInt(key);
+  }
+
+  @Override
+  public Long getLong(String key) {
+    return current.get().getLong(key);
   }
 
   @Override

@@ -71,6 +71,10 @@ final class ConfigurationRules implements ConfigurationValidator {
         defaults.put(entry.name(), entry.value());
       }
     }
+    // Any negative retention of a node means no limit, also in hours or minutes.
+    defaults.computeIfPresent(
+        TopicConfig.RETENTION_MS_CONFIG,
+        (_, ms) -> ms.toString().strip().startsWith("-") ? "-1" : ms);
     return defaults;
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.metadata.peer;
 
 import io.millrace.metadata.peer.PeerFailure.Kind;
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
@@ -79,7 +80,7 @@ final class StandingSignIn implements SignIn.Asker {
   public void onSignedIn(long sessionMs) {
     underWay = null;
     refusal = null;
-    if (sessionMs > 0) {
+    if (sessionMs > 0 && sessionMs <= Delays.NEVER_MS) {
       // As early as Kafka's clients do.
       long renewalMs = Math.max(sessionMs * 85 / 100, SHORTEST_MS);
       renewal = loop.schedule(renewalMs * 1_000_000, this::begin);

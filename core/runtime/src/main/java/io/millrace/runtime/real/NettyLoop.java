@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.LoopLoad;
@@ -80,7 +81,8 @@ final class NettyLoop implements EventLoop {
   @Override
   public Timer schedule(long delayNanos, Runnable step) {
     ScheduledFuture<?> future =
-        netty.schedule(() -> run(step), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+        netty.schedule(
+            () -> run(step), Math.clamp(delayNanos, 0, Delays.NEVER_NANOS), TimeUnit.NANOSECONDS);
     return () -> future.cancel(false);
   }
 

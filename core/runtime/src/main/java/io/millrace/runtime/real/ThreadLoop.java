@@ -1,5 +1,6 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Timer;
@@ -58,7 +59,7 @@ final class ThreadLoop implements EventLoop {
   public Timer schedule(long delayNanos, Runnable step) {
     lock.lock();
     try {
-      long at = System.nanoTime() + Math.max(0, delayNanos);
+      long at = System.nanoTime() + Math.clamp(delayNanos, 0, Delays.NEVER_NANOS);
       Deadline deadline = new Deadline(at, sequence++, step);
       deadlines.add(deadline);
       changed.signal();

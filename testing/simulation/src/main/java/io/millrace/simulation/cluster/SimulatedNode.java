@@ -116,6 +116,11 @@ public final class SimulatedNode {
         .toList();
   }
 
+  /// The settings of its next start.
+  public Map<String, String> properties() {
+    return new TreeMap<>(properties);
+  }
+
   /// Its configuration, as offline commands see it.
   public FormatRequest formatRequest() {
     try {

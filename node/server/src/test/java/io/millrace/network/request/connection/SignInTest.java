@@ -44,10 +44,14 @@ class SignInTest {
   private final WireStage stage = new WireStage(1, ApiTable.builder().build());
 
   SignInTest() {
+    listen(PORT, SESSION_MS);
+  }
+
+  private void listen(int port, long sessionMs) {
     SaslHandlers sasl = new SaslHandlers(stage.server.clock());
     stage.listen(
         CLIENTS,
-        PORT,
+        port,
         ApiTable.builder()
             .serve(ApiKeys.API_VERSIONS, (_, _, out) -> out.respond(new ApiVersionsResponseData()))
             .serve(
@@ -66,7 +70,7 @@ class SignInTest {
                     "sasl.enabled.mechanisms",
                     List.of("PLAIN", "SCRAM-SHA-256"),
                     "plain.connections.max.reauth.ms",
-                    SESSION_MS,
+                    sessionMs,
                     "plain.sasl.jaas.config",
                     new Password(
                         PlainLoginModule.class.getName()
@@ -192,6 +196,18 @@ class SignInTest {
 
     stage.until(() -> idle.closed && other.closed && faithful.frames.size() == 5);
     assertThat(faithful.closed).isFalse();
+  }
+
+  @Test
+  void aSessionTooLongForNanosecondsNeverEnds() {
+    listen(PORT + 1, Long.MAX_VALUE - 1);
+    Client client = stage.connect("client", PORT + 1);
+    assertThat(signIn(client, "alice", "secret").sessionLifetimeMs()).isZero();
+
+    client.send(heartbeat());
+
+    stage.until(() -> client.frames.size() == 3);
+    assertThat(client.closed).isFalse();
   }
 
   @Test

@@ -1,0 +1,74 @@
+package io.millrace.config;
+
+/// Refuses values that Kafka's definitions allow, but with which no node can work.
+final class RangeChecks {
+
+  /// A shorter timeout ends before a response can arrive, and the node only retries.
+  private static final int MIN_TIMEOUT_MS = 50;
+
+  /// A quorum's first election waits up to twice this long.
+  private static final int MAX_ELECTION_TIMEOUT_MS = 300_000;
+
+  /// Every change of the metadata waits this long, also a broker's registration.
+  private static final int MAX_QUORUM_LINGER_MS = 1_000;
+
+  /// The minimum of `segment.bytes`, below which an internal topic cannot be created.
+  private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
+  private static final String HEARTBEAT = "broker.heartbeat.interval.ms";
+  private static final String SESSION = "broker.session.timeout.ms";
+
+  private final KafkaValues values;
+  private final Problems problems;
+
+  private RangeChecks(KafkaValues values, Problems problems) {
+    this.values = values;
+    this.problems = problems;
+  }
+
+  static void run(KafkaValues values, Roles roles, Problems problems) {
+    var checks = new RangeChecks(values, problems);
+    checks.atLeast(HEARTBEAT, 1);
+    checks.atLeast(SESSION, MIN_TIMEOUT_MS);
+    checks.atLeast("request.timeout.ms", MIN_TIMEOUT_MS);
+    checks.atLeast("controller.quorum.request.timeout.ms", MIN_TIMEOUT_MS);
+    checks.atLeast("controller.quorum.fetch.timeout.ms", MIN_TIMEOUT_MS);
+    checks.atLeast("controller.quorum.election.timeout.ms", MIN_TIMEOUT_MS);
+    checks.atMost("controller.quorum.election.timeout.ms", MAX_ELECTION_TIMEOUT_MS);
+    checks.atMost("controller.quorum.append.linger.ms", MAX_QUORUM_LINGER_MS);
+    checks.atLeast("log.flush.interval.ms", 0);
+    checks.atLeast("log.flush.scheduler.interval.ms", 0);
+    checks.atLeast("offset.metadata.max.bytes", 0);
+    checks.atLeast("offsets.topic.segment.bytes", MIN_SEGMENT_BYTES);
+    checks.atLeast("transaction.state.log.segment.bytes", MIN_SEGMENT_BYTES);
+    checks.atLeast("share.coordinator.state.topic.segment.bytes", MIN_SEGMENT_BYTES);
+    checks.below("group.coordinator.append.linger.ms", "offsets.commit.timeout.ms");
+    checks.below("share.coordinator.append.linger.ms", "share.coordinator.write.timeout.ms");
+    // Only a controller knows the session timeout that applies.
+    if (roles.combined() && values.originals().containsKey(HEARTBEAT)) {
+      checks.below(HEARTBEAT, SESSION);
+    }
+  }
+
+  private void atLeast(String key, long min) {
+    if (values.get(key) instanceof Number value && value.longValue() < min) {
+      problems.add(key, value, "must be at least " + min, "Raise it, or remove it for the default");
+    }
+  }
+
+  private void atMost(String key, long max) {
+    if (values.get(key) instanceof Number value && value.longValue() > max) {
+      problems.add(key, value, "must be at most " + max, "Lower it, or remove it for the default");
+    }
+  }
+
+  private void below(String key, String timeoutKey) {
+    int timeoutMs = values.getInt(timeoutKey);
+    problems.require(
+        values.getInt(key) < timeoutMs,
+        key,
+        values.getInt(key),
+        "must be less than " + timeoutKey + "=" + timeoutMs,
+        "Lower it, or raise the timeout");
+  }
+}
