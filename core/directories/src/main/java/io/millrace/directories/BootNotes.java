@@ -86,7 +86,7 @@ public final class BootNotes {
   private static boolean holdsNoLog(Disk disk, Path directory) throws IOException {
     for (String name : disk.list(directory)) {
       if (disk.isDirectory(directory.resolve(name))
-          && !name.startsWith(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+          && !name.equals(Topic.CLUSTER_METADATA_TOPIC_PARTITION.toString())) {
         return false;
       }
     }

@@ -149,7 +149,7 @@ final class DirectoryLoad {
   private record Folder(Path path, TopicPartition partition, DirectoryStart start) {}
 
   private static @Nullable TopicPartition partitionOpenedAtStart(String name) {
-    TopicPartition partition = name.startsWith(".") ? null : partitionOf(name);
+    TopicPartition partition = partitionOf(name);
     return partition == null || partition.topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
         ? null
         : partition;
@@ -158,9 +158,7 @@ final class DirectoryLoad {
   /// Sees to what is in a directory beside the logs.
   private void setAside(LogDirectory directory, String name) throws IOException {
     Path path = directory.path().resolve(name);
-    if (!world.disk().isDirectory(path)
-        || name.startsWith(".")
-        || name.equals(LogFiles.REMOTE_CACHE)) {
+    if (!world.disk().isDirectory(path) || name.equals(LogFiles.REMOTE_CACHE)) {
       return;
     }
     TopicPartition copied = FutureLogs.partitionOf(name);
@@ -175,7 +173,7 @@ final class DirectoryLoad {
           && partitionOfMarked(name) instanceof TopicPartition partition) {
         owner.trash().addStray(directory, path, partition);
       }
-    } else if (partitionOf(name) == null) {
+    } else if (partitionOf(name) == null && !name.startsWith(".")) {
       LOG.warn("{} is not a partition folder and is ignored", path);
     }
   }
@@ -213,11 +211,22 @@ final class DirectoryLoad {
     return partitionOf(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
   }
 
+  /// Whether a folder, marked or not, may belong to this topic.
+  static boolean mayBelongTo(String name, String topic) {
+    if (partitionOf(name) instanceof TopicPartition partition) {
+      return partition.topic().equals(topic);
+    }
+    return partitionOfMarked(name) instanceof TopicPartition marked
+        && (name.length() == FutureLogs.MAX_NAME
+            ? topic.startsWith(marked.topic())
+            : topic.equals(marked.topic()));
+  }
+
   /// The name of a folder on its way out: `topic-partition.uniqueId-suffix`, at most 255 long.
   static String markedName(TopicPartition partition, java.util.UUID unique, String suffix) {
     String id = unique.toString().replace("-", "");
     String tail = "-" + partition.partition() + "." + id + suffix;
-    int room = 255 - tail.length();
+    int room = FutureLogs.MAX_NAME - tail.length();
     String topic = partition.topic();
     return (topic.length() > room ? topic.substring(0, room) : topic) + tail;
   }

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -145,10 +145,10 @@ final class FolderRemoval {
 
   /// Ends the delay of a topic's folders and files.
   void expedite(LogDirectory directory, String topic) {
-    Pattern folder = Pattern.compile(Pattern.quote(topic) + "-\\d+(\\.\\p{XDigit}+-delete)?");
     delayedIn(directory).stream()
         .filter(path ->
-            folder.matcher(directory.path().relativize(path).getName(0).toString()).matches())
+            DirectoryLoad.mayBelongTo(
+                directory.path().relativize(path).getName(0).toString(), topic))
         .filter(this::takeDelayed)
         .forEach(path -> removeNow(directory, path));
   }
@@ -181,6 +181,6 @@ final class FolderRemoval {
         return;
       }
     }
-    loop.schedule(delayMs * 1_000_000L, step);
+    loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), step);
   }
 }

@@ -52,8 +52,15 @@ public final class FutureLogs {
   }
 
   /// A copy that an earlier process began.
-  public record Found(
-      TopicPartition partition, Uuid topicId, LogDirectory directory, Path folder) {}
+  ///
+  /// @param partition as the folder names it, which may abbreviate a long topic name
+  public record Found(TopicPartition partition, Uuid topicId, LogDirectory directory, Path folder) {
+
+    /// The same copy with its partition's full name.
+    public Found of(TopicPartition named) {
+      return new Found(named, topicId, directory, folder);
+    }
+  }
 
   /// The partition that a folder is to become; null when its name is no such name.
   static @Nullable TopicPartition partitionOf(String name) {
@@ -62,11 +69,6 @@ public final class FutureLogs {
     return name.endsWith(SUFFIX) && dot > 0 && name.charAt(dot) == '.'
         ? DirectoryLoad.partitionOf(name.substring(0, dot))
         : null;
-  }
-
-  /// Whether the topic's name leaves room for a copy's.
-  public static boolean fits(TopicPartition partition) {
-    return partition.toString().length() + 1 + UNIQUE_DIGITS + SUFFIX.length() <= MAX_NAME;
   }
 
   void found(Found copy) {

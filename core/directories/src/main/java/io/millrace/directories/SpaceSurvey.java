@@ -56,11 +56,15 @@ record SpaceSurvey(Disk disk, LogDirectories owner, LogDirectory directory) {
   }
 
   private static boolean isOwn(String name) {
-    return name.startsWith(".millrace")
+    return (name.startsWith(".millrace") && !isTopicFolder(name))
         || name.endsWith("checkpoint")
         || name.equals("meta.properties")
         || name.equals(Topic.CLUSTER_METADATA_TOPIC_PARTITION.toString())
         || name.equals(LogFiles.REMOTE_CACHE);
+  }
+
+  private static boolean isTopicFolder(String name) {
+    return DirectoryLoad.partitionOf(name) != null || name.endsWith(FolderRemoval.STRAY_SUFFIX);
   }
 
   private boolean hasRecords(Path folder) {

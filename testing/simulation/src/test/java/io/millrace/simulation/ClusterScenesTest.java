@@ -19,9 +19,11 @@ import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
+import io.millrace.simulation.scene.SettingLimitScenes;
 import io.millrace.simulation.scene.SilentPeerScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
+import io.millrace.simulation.scene.TopicNameScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
 import io.millrace.simulation.scene.TrashScenes;
 import io.millrace.simulation.scene.TrashTransactionScenes;
@@ -48,6 +50,28 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> memberRecords() {
     return SharedLoader.scenes(MemberRecordScenes.class);
+  }
+
+  @Tag("slow")
+  @TestFactory
+  Stream<DynamicTest> topicNames() {
+    return SharedLoader.scenes(TopicNameScenes.class);
+  }
+
+  @Tag("slow")
+  @TestFactory
+  Stream<DynamicTest> longDurations() {
+    return SharedLoader.scenes(SettingLimitScenes.class).filter(ClusterScenesTest::isOfDurations);
+  }
+
+  @Tag("long")
+  @TestFactory
+  Stream<DynamicTest> settingLimits() {
+    return SharedLoader.scenes(SettingLimitScenes.class).filter(scene -> !isOfDurations(scene));
+  }
+
+  private static boolean isOfDurations(DynamicTest scene) {
+    return scene.getDisplayName().startsWith("longDurations");
   }
 
   @TestFactory

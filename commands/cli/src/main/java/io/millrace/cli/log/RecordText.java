@@ -76,14 +76,17 @@ enum RecordText {
   /// Every control record's value has been written in this version so far.
   private static final short CONTROL_VERSION = 0;
 
+  /// Follows the topic in the name of a partition's folder, also of a renamed one.
+  private static final String FOLDER_SUFFIX = "-\\d+(\\.\\w+-[a-z]+)?";
+
   /// How the records of this file are read, by the name of its directory.
   static RecordText of(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     String partition = directory == null ? "" : String.valueOf(directory.getFileName());
-    if (partition.startsWith("__cluster_metadata-")) {
+    if (partition.matches("__cluster_metadata" + FOLDER_SUFFIX)) {
       return METADATA;
     }
-    return partition.startsWith("__consumer_offsets-") ? GROUPS : USER;
+    return partition.matches("__consumer_offsets" + FOLDER_SUFFIX) ? GROUPS : USER;
   }
 
   /// Adds what a data record says to `row`.

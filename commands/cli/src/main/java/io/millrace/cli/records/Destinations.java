@@ -1,5 +1,6 @@
 package io.millrace.cli.records;
 
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.cli.client.ClientWarnings.Warning;
 import io.millrace.toolkit.CommandFailure;
@@ -99,7 +100,8 @@ final class Destinations {
       ConfigEntry creates = settings == null ? null : settings.get("auto.create.topics.enable");
       if (creates != null && "false".equals(creates.value())) {
         throw CommandFailure.failed(
-            "topic " + topic + " does not exist", "create it: millrace topic create " + topic);
+            "topic " + topic + " does not exist",
+            "create it: " + new ShellCommand("topic create", topic));
       }
     } catch (ExecutionException | KafkaException _) {
       // Who may not see the setting waits for the topic.

@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.management.hot.advice.HotReport;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
@@ -21,7 +22,7 @@ final class PlacementFile {
       throw new CommandFailure(
           ExitCode.FAILED,
           "topic " + topic + ": no busy keys are known",
-          "keys are counted where a partition is hot: millrace topic hot " + topic);
+          "keys are counted where a partition is hot: " + new ShellCommand("topic hot", topic));
     }
     List<String> lines = new ArrayList<>();
     lines.add("# Partitions of the busiest keys of " + topic + ".");

@@ -1,5 +1,6 @@
 package io.millrace.toolkit.load;
 
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.DisposableTopics;
 import io.millrace.toolkit.client.Failures;
@@ -117,7 +118,7 @@ final class LoadTopic {
     } catch (CommandFailure e) {
       throw CommandFailure.failed(
           e.message(),
-          "its records expire after an hour; delete it: millrace topic delete " + name);
+          "its records expire after an hour; delete it: " + new ShellCommand("topic delete", name));
     }
   }
 }

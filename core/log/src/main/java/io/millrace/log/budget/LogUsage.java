@@ -1,5 +1,6 @@
 package io.millrace.log.budget;
 
+import io.millrace.log.config.SystemTopics;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.budget.Charge;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class LogUsage {
   public void join(DirectorySpace space, ProducerBudget budget, String topic, Runnable onActive) {
     this.space = space;
     // Tiered storage needs its internal topic to free disk space.
-    this.internal = topic.startsWith("__");
+    this.internal = SystemTopics.contains(topic);
     this.onActive = onActive;
     this.budget = budget;
     charge = budget.open(topic);

@@ -60,7 +60,7 @@ public final class DirectoryInspection {
     Map<TopicPartition, Long> starts = checkpoint(OffsetCheckpoint.LOG_START_OFFSETS);
     Map<TopicPartition, Long> watermarks = checkpoint(OffsetCheckpoint.HIGH_WATERMARKS);
     for (String name : disk.list(path)) {
-      if (disk.isDirectory(path.resolve(name)) && !name.startsWith(".")) {
+      if (disk.isDirectory(path.resolve(name))) {
         TopicPartition partition = partition(name);
         if (partition == null) {
           noteFolder(name);
@@ -140,7 +140,9 @@ public final class DirectoryInspection {
     Matcher marked = ON_ITS_WAY.matcher(name);
     Path folder = path.resolve(name);
     if (!marked.matches()) {
-      findings.add(Finding.note(folder, "is not a partition folder and is ignored"));
+      if (!name.startsWith(".")) {
+        findings.add(Finding.note(folder, "is not a partition folder and is ignored"));
+      }
       return;
     }
     findings.add(

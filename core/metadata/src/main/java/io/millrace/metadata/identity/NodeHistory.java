@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// listener it keeps the metadata of another incarnation from all others. Any thread.
 public final class NodeHistory {
   private static final Logger LOG = LoggerFactory.getLogger(NodeHistory.class);
-  private static final Pattern PARTITION = Pattern.compile("(?!__cluster_metadata-).+-\\d+");
+  private static final Pattern PARTITION = Pattern.compile("(?!__cluster_metadata-0$).+-\\d+");
 
   private final Map<Path, ClusterMarker> markers = new LinkedHashMap<>();
   private boolean used;

@@ -107,8 +107,10 @@ final class DirectoryMove {
         clearUp();
         return ENDED;
       }
+      // Before the throttle, because only the copy's folder records the move across a restart.
+      HostedLog to = opened();
       long delay = quota.delayNanos();
-      return delay > 0 ? Math.min(delay, MAX_THROTTLE_NANOS) : copyPiece(opened());
+      return delay > 0 ? Math.min(delay, MAX_THROTTLE_NANOS) : copyPiece(to);
     } catch (IOException e) {
       directories.fail(target, e);
       halt();

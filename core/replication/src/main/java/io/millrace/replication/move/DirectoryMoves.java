@@ -4,6 +4,7 @@ import io.millrace.directories.FutureLogs;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.limits.ReplicationQuota;
 import io.millrace.replication.partition.Partition;
@@ -53,9 +54,6 @@ public final class DirectoryMoves {
   /// @return the error that AlterReplicaLogDirs answers
   public Errors request(TopicTable hosted, TopicPartition partition, String path) {
     LogDirectory target = directories.directory(path);
-    if (!FutureLogs.fits(partition)) {
-      return Errors.INVALID_TOPIC_EXCEPTION;
-    }
     if (target == null) {
       return Errors.LOG_DIR_NOT_FOUND;
     }
@@ -80,9 +78,9 @@ public final class DirectoryMoves {
   /// Goes on with the moves that the last stop interrupted, and clears up what nobody wants.
   public void resume(TopicTable hosted) {
     for (FutureLogs.Found found : directories.futures().takeFound()) {
-      Partition partition = hosted.partition(found.partition());
-      if (partition != null && partition.id().topicId().equals(found.topicId())) {
-        resume(partition, found);
+      if (hosted.topic(found.topicId()) instanceof HostedTopic topic
+          && topic.partition(found.partition().partition()) instanceof Partition partition) {
+        resume(partition, found.of(partition.topicPartition()));
       } else {
         directories.futures().remove(found);
       }

@@ -9,6 +9,7 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.plan.Risk.Kind;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
+import io.millrace.log.config.SystemTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class RecordRules {
     }
     Risk loss = loss(change, change.offsets(), usage);
     return Review.of(
-            isRoutine(change) || change.topic().startsWith("__")
+            isRoutine(change) || SystemTopics.contains(change.topic())
                 ? Undo.erasureOfRecords(loss, facts)
                 : Undo.ofTrim(loss, change.resource(), facts))
         .and(unread(change.topic(), change.offsets(), usage));

@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.log.config.SystemTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ public record ImageFacts(
         count += topic.partitions().size();
         if (anyDiskFull
             || required.test(topic.name())
-            || InternalTopicHealth.isInternal(topic.name())
+            || SystemTopics.contains(topic.name())
             || !topic.partitions().values().stream()
                 .allMatch(it -> isHealthy(it, directories.keySet()))) {
           topics.put(topic.name(), describe(topic, brokers, gone));

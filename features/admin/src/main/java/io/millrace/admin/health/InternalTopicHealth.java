@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.log.config.SystemTopics;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.internals.Topic;
 
@@ -11,16 +12,11 @@ public final class InternalTopicHealth {
 
   private InternalTopicHealth() {}
 
-  /// By naming convention, because Kafka's own flag does not cover `__remote_log_metadata`.
-  public static boolean isInternal(String topic) {
-    return topic.startsWith("__");
-  }
-
   static void check(HealthSnapshot snapshot, Findings findings) {
     ClusterFacts cluster = snapshot.cluster();
     int target = Math.min(RECOMMENDED_REPLICAS, cluster.assignableBrokers().size());
     for (TopicDescription topic : cluster.topics().values()) {
-      if (isInternal(topic.name())) {
+      if (SystemTopics.contains(topic.name())) {
         int replicas =
             topic.partitions().stream().mapToInt(it -> it.replicas().size()).min().orElse(target);
         if (replicas < target) {

@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import io.millrace.admin.text.ShellCommand;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -52,11 +53,23 @@ enum RegionRisk {
     List<String> named = topics.stream().limit(MAX_TOPICS_IN_REMEDY).toList();
     String command =
         this == TOO_FEW_REPLICAS
-            ? remedy.replace("TOPIC", String.join(" ", named))
-            : String.join(" && ", named.stream().map(it -> remedy.replace("TOPIC", it)).toList());
+            ? command(named)
+            : String.join(" && ", named.stream().map(it -> command(List.of(it))).toList());
     int omitted = topics.size() - named.size();
     return (this == SINGLE_REGION_ACKS ? "once the replicas span three regions: " : "")
         + command
         + (omitted == 0 ? "" : "  # and " + omitted + " more: run health again");
+  }
+
+  private String command(List<String> topics) {
+    String[] parts = remedy.substring("millrace ".length()).split(" TOPIC ", 2);
+    var command = new ShellCommand(parts[0]).arguments(topics);
+    List<String> rest = List.of(parts[1].split(" "));
+    if (this == TOO_FEW_REPLICAS) {
+      rest.forEach(command::flag);
+    } else {
+      command.arguments(rest);
+    }
+    return command.toString();
   }
 }

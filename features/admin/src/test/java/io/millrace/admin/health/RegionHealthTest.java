@@ -74,6 +74,16 @@ class RegionHealthTest {
         .isEqualTo("millrace partition balance --execute");
   }
 
+  @Test
+  void aTopicInARemedyIsNotTakenForAnOption() {
+    var partitions = List.of(new TopicPartition("-orders", 0));
+
+    assertThat(RegionRisk.TOO_FEW_REPLICAS.toProblem(List.of("eu"), partitions).remedy())
+        .isEqualTo("millrace partition reassign --replication-factor 3 --execute -- -orders");
+    assertThat(RegionRisk.MIN_RACKS_TOO_HIGH.toProblem(List.of("eu"), partitions).remedy())
+        .isEqualTo("millrace config set topic -- -orders min.insync.racks=2");
+  }
+
   private static String remedy(RegionRisk risk, int topics) {
     var partitions = IntStream.range(0, topics).mapToObj(i -> new TopicPartition("t" + i, 0));
     return risk.toProblem(List.of("eu"), partitions.toList()).remedy();

@@ -10,6 +10,7 @@ import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.BackupStatus;
 import io.millrace.admin.recovery.RecoveryOperations.StorePlan;
 import io.millrace.admin.text.Redaction;
+import io.millrace.log.config.SystemTopics;
 import io.millrace.runtime.Invariant;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.ChangeHandler;
@@ -84,7 +85,8 @@ public final class Backups {
   }
 
   public static boolean hasUserTopics(MetadataImage image) {
-    return image.topics().topicsByName().keySet().stream().anyMatch(name -> !name.startsWith("__"));
+    return image.topics().topicsByName().keySet().stream()
+        .anyMatch(name -> !SystemTopics.contains(name));
   }
 
   /// The definitions are still worth saving while a cluster is partly down.

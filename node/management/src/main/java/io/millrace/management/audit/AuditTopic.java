@@ -1,5 +1,6 @@
 package io.millrace.management.audit;
 
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.metadata.peer.BrokerClient;
 import io.millrace.metadata.peer.Leaders;
 import io.millrace.metadata.peer.NoResponseException;
@@ -98,7 +99,7 @@ public final class AuditTopic {
     }
     TopicImage topic = image.get().topics().getTopic(name);
     if (topic == null) {
-      retry("there is no such topic: millrace topic create " + name);
+      retry("there is no such topic: " + new ShellCommand("topic create", name));
       return;
     }
     int partition = nodeId % topic.partitions().size();

@@ -2,6 +2,7 @@ package io.millrace.management.hot.advice;
 
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.management.hot.PartitionTraffic;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class HotHealth {
               Problem.of(
                       ProblemKind.HOT_PARTITION,
                       text.apply(report, partition),
-                      "for remedies: millrace topic hot " + topic)
+                      "for remedies: " + new ShellCommand("topic hot", topic))
                   .on(List.of(new TopicPartition(topic, partition.partition()))));
         }
       }

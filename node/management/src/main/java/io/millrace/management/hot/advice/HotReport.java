@@ -1,6 +1,7 @@
 package io.millrace.management.hot.advice;
 
 import io.millrace.admin.client.Futures;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.management.hot.KeyTraffic;
 import io.millrace.management.hot.PartitionTraffic;
 import io.millrace.management.hot.RecordKey;
@@ -239,10 +240,7 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
               "pin the " + (pinned == 1 ? "busiest key" : pinned + " busiest keys"),
               loads.afterPinning(pinned).fullest(),
               compacted ? STALE_VALUES : "order within a key breaks once",
-              "millrace topic hot "
-                  + traffic.topic()
-                  + " --plan "
-                  + pinned
+              new ShellCommand("topic hot", traffic.topic()).option("--plan", pinned)
                   + " > placement.properties"));
     }
     List<KeyTraffic> guilty = guilty(hot.getFirst());
@@ -268,7 +266,9 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
             doubled + " partitions",
             loads.afterDoubling().fullest(),
             "order within a key breaks once",
-            "millrace topic alter " + traffic.topic() + " --partitions " + doubled));
+            new ShellCommand("topic alter", traffic.topic())
+                .option("--partitions", doubled)
+                .toString()));
     return cures;
   }
 
