@@ -224,7 +224,7 @@ final class NodeConfigParser {
 
   private boolean isOwn(String server) {
     int colon = server.lastIndexOf(':');
-    String host = server.substring(0, Math.max(colon, 0));
+    String host = MetricsAddress.parse(server).map(MetricsAddress::host).orElse("");
     String port = server.substring(colon + 1);
     return words(SocketServerConfigs.LISTENERS_CONFIG).stream()
         .anyMatch(listener ->

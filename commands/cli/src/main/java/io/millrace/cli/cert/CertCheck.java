@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,7 +97,7 @@ final class CertCheck implements Callable<Integer> {
       Facts facts = Facts.of(own.certificate(), Instant.now());
       List<String> problems = problems(own.host(), own.fits(), facts);
       problems.addAll(own.problems());
-      print(own.listener() + "://" + own.host() + ":" + own.port(), facts, problems);
+      print(own.listener() + "://" + Utils.formatAddress(own.host(), own.port()), facts, problems);
       status = problems.isEmpty() ? status : ExitCode.FAILED;
     }
     return status;

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 
 /// `millrace quorum describe`.
@@ -125,7 +126,7 @@ public final class QuorumDescribe extends AdminCommand {
     return node == null
         ? List.of()
         : node.endpoints().stream()
-            .map(each -> each.listener() + "://" + each.host() + ":" + each.port())
+            .map(each -> each.listener() + "://" + Utils.formatAddress(each.host(), each.port()))
             .toList();
   }
 

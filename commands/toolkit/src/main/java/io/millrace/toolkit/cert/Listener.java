@@ -20,6 +20,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The certificates that a listener shows.
@@ -54,7 +55,7 @@ public record Listener(
       if (witness.chain.isEmpty()) {
         throw new CommandFailure(
             plainly(e) ? ExitCode.FAILED : ExitCode.UNREACHABLE,
-            "no certificate from " + host + ":" + port + ": " + e.getMessage(),
+            "no certificate from " + Utils.formatAddress(host, port) + ": " + e.getMessage(),
             "is this a listener with TLS?",
             e);
       }

@@ -37,6 +37,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
 
 /// How a cluster is at one moment, as its brokers say: who is there, who leads, what lacks replicas
 /// or a leader, and how much is still to be copied.
@@ -352,7 +353,7 @@ public record ClusterHealth(
             .sum();
     return new Broker(
         node.id(),
-        node.host() + ":" + node.port(),
+        Utils.formatAddress(node.host(), node.port()),
         node.hasRack() ? node.rack() : "",
         state,
         tally.leaders,

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +68,12 @@ final class BrokerRestarts {
       LOG.warn(
           "Broker {} at {} has the log directories of the broker at {}, and may be a copy. It is refused until that broker's session expires",
           former.id(),
-          request.listeners().stream().map(it -> it.host() + ":" + it.port()).toList(),
-          former.listeners().values().stream().map(it -> it.host() + ":" + it.port()).toList());
+          request.listeners().stream()
+              .map(it -> Utils.formatAddress(it.host(), it.port()))
+              .toList(),
+          former.listeners().values().stream()
+              .map(it -> Utils.formatAddress(it.host(), it.port()))
+              .toList());
     }
     return false;
   }

@@ -65,7 +65,7 @@ public final class LeaderConnection {
       return;
     }
     PeerConnection current = connection;
-    if (current != null && !current.address().equals(leader.host() + ":" + leader.port())) {
+    if (current != null && !current.leadsTo(leader.host(), leader.port())) {
       // The same voter under another address.
       drop();
       current = null;

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -162,11 +163,10 @@ public final class BrokerEvidence implements ImageListener {
       }
     } else if (fenced.remove(broker.id(), broker.epoch())) {
       LOG.warn(
-          "Broker {} refused connections at {}:{} but is alive: from now on, only missed"
+          "Broker {} refused connections at {} but is alive: from now on, only missed"
               + " heartbeats will fence it",
           broker.id(),
-          broker.endpoint().host(),
-          broker.endpoint().port());
+          Utils.formatAddress(broker.endpoint().host(), broker.endpoint().port()));
       exempt.put(broker.id(), broker.epoch());
     }
   }

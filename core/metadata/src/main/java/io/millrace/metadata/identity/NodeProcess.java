@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /// One run of a node.
 ///
@@ -20,7 +21,7 @@ public record NodeProcess(int nodeId, Uuid directoryId, int location, String add
       Disk disk, QuorumSettings settings, NodeIdentity identity, QuorumEndpoints endpoints) {
     String address =
         Stream.concat(endpoints.broker().stream(), endpoints.controller().stream())
-            .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+            .map(endpoint -> Utils.formatAddress(endpoint.host(), endpoint.port()))
             .collect(Collectors.joining(","));
     int location =
         Objects.hash(

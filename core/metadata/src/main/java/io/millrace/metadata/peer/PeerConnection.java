@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.jspecify.annotations.Nullable;
 
@@ -188,7 +189,7 @@ public final class PeerConnection {
 
   /// Where it leads to, `host:port`.
   public String address() {
-    return host + ":" + port;
+    return Utils.formatAddress(host, port);
   }
 
   /// Whether it leads there.

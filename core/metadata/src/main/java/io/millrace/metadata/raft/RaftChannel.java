@@ -30,6 +30,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftClients;
@@ -207,7 +208,7 @@ final class RaftChannel implements NetworkChannel {
 
   private PeerConnection connection(Peers peers, Node to) {
     return connections.computeIfAbsent(
-        to.host() + ":" + to.port(), address -> connection(peers, address, to));
+        Utils.formatAddress(to.host(), to.port()), address -> connection(peers, address, to));
   }
 
   private PeerConnection connection(Peers peers, String address, Node to) {

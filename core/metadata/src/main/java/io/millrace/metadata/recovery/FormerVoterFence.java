@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -72,7 +73,7 @@ public final class FormerVoterFence implements ImageListener {
   }
 
   private void send(String host, int port, ApiMessage request) {
-    String address = host + ":" + port;
+    String address = Utils.formatAddress(host, port);
     if (inFlight.add(address)) {
       connections
           .computeIfAbsent(

@@ -138,13 +138,17 @@ final class NettyNetwork implements Network {
     InetSocketAddress address =
         host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
-      throw new UnknownHostException("cannot listen on " + host + ":" + port + ": unknown host");
+      throw new UnknownHostException(
+          "cannot listen on " + NetUtil.toSocketAddressString(host, port) + ": unknown host");
     }
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       BindException e =
           new BindException(
-              "cannot listen on " + host + ":" + port + ": " + message(bound.cause()));
+              "cannot listen on "
+                  + NetUtil.toSocketAddressString(host, port)
+                  + ": "
+                  + message(bound.cause()));
       e.initCause(bound.cause());
       throw e;
     }
@@ -215,7 +219,10 @@ final class NettyNetwork implements Network {
     resolvers.execute(() -> {
       try {
         failover.connect(
-            host + ":" + port, List.of(InetAddress.getAllByName(host)), attempt, handler::onClose);
+            NetUtil.toSocketAddressString(host, port),
+            List.of(InetAddress.getAllByName(host)),
+            attempt,
+            handler::onClose);
       } catch (UnknownHostException e) {
         loop.execute(() -> handler.onClose(e));
       }

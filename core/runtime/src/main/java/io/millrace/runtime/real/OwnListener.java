@@ -13,6 +13,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.BindException;
@@ -59,7 +60,8 @@ public final class OwnListener implements AutoCloseable {
     InetSocketAddress address =
         host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
-      throw new UnknownHostException("cannot listen on " + host + ":" + port + ": unknown host");
+      throw new UnknownHostException(
+          "cannot listen on " + NetUtil.toSocketAddressString(host, port) + ": unknown host");
     }
     Transport transport = Transport.best();
     EventLoopGroup group =
@@ -93,9 +95,7 @@ public final class OwnListener implements AutoCloseable {
       BindException e =
           new BindException(
               "cannot listen on "
-                  + host
-                  + ":"
-                  + port
+                  + NetUtil.toSocketAddressString(host, port)
                   + (cause == null ? "" : ": " + cause.getMessage()));
       e.initCause(cause);
       throw e;

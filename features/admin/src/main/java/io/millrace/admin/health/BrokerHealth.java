@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// What is wrong with brokers and controllers: who is away, who is silent, whose clock is off.
@@ -74,7 +75,7 @@ final class BrokerHealth {
     Node node = cluster.brokers().get(broker);
     return node == null || node.host().isEmpty()
         ? "" + broker
-        : broker + " (" + node.host() + ":" + node.port() + ")";
+        : broker + " (" + Utils.formatAddress(node.host(), node.port()) + ")";
   }
 
   private List<Problem> problems(QuorumStatus status) {

@@ -3,6 +3,7 @@ package io.millrace.admin.health;
 import io.millrace.admin.health.QuorumView.Member;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.text.Durations;
+import io.millrace.admin.text.ShellWords;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -113,7 +114,7 @@ final class QuorumHealth {
 
   private String addCommand(int id) {
     return "millrace quorum add %s --endpoint %s"
-        .formatted(id, observerControllers.getOrDefault(id, "HOST:PORT"));
+        .formatted(id, ShellWords.word(observerControllers.getOrDefault(id, "HOST:PORT")));
   }
 
   private String duration(long sinceMs) {

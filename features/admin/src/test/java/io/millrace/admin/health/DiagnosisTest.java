@@ -34,6 +34,7 @@ class DiagnosisTest {
   private final Map<Integer, Map<String, LogDirDescription>> directories = new HashMap<>();
   private final List<Integer> fenced = new ArrayList<>();
   private String topic = "orders";
+  private String host = "host";
   private final Map<String, Observation<FeatureCheck.Result>> features = new HashMap<>();
   private Observation<StoredRecords> stored = reportsFrom(1, 2, 3);
   private long clockOffsetMs;
@@ -54,6 +55,15 @@ class DiagnosisTest {
     assertThat(diagnosis.whole()).isTrue();
     assertThat(diagnosis.lines())
         .containsExactly("healthy: all 1 partitions can be written and read");
+  }
+
+  @Test
+  void anIpv6AddressHasBrackets() {
+    host = "fd00::";
+    fenced.add(3);
+    partition(1, 1, 2);
+
+    assertThat(judge().lines()).anyMatch(line -> line.contains("broker 3 ([fd00::3]:9092)"));
   }
 
   @Test
@@ -207,6 +217,7 @@ class DiagnosisTest {
   @ValueSource(strings = {"__consumer_offsets", "__transaction_state", "__remote_log_metadata"})
   void anInternalTopicNeedsAsManyReplicasAsTheBrokersAllow(String internal) {
     partitions.add(new TopicPartitionInfo(0, node(1), List.of(node(1)), List.of(node(1))));
+    topic = "__orders";
     assertThat(judge().problems()).isEmpty();
 
     topic = internal;
@@ -275,7 +286,7 @@ class DiagnosisTest {
   }
 
   private Node node(int id) {
-    return new Node(id, "host" + id, 9092, null, fenced.contains(id));
+    return new Node(id, host + id, 9092, null, fenced.contains(id));
   }
 
   /// The next partition of `orders`, with replicas on all three brokers.

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +99,7 @@ final class BrokerRows {
             .filter(it -> !it.listener().equals(nodes))
             .findFirst()
             .orElse(broker.listeners().get(nodes));
-    return at == null ? "" : at.host() + ":" + at.port();
+    return at == null ? "" : Utils.formatAddress(at.host(), at.port());
   }
 
   private List<Disk> disks(int broker, Map<String, LogDirDescription> dirs) {

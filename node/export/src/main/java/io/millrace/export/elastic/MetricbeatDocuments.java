@@ -5,6 +5,7 @@ import io.millrace.export.figures.MetricSnapshot;
 import io.millrace.export.figures.Sample;
 import io.millrace.management.json.JsonLine;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -37,7 +38,7 @@ public final class MetricbeatDocuments {
         ? ""
         : broker.listeners().values().stream()
             .findFirst()
-            .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+            .map(endpoint -> Utils.formatAddress(endpoint.host(), endpoint.port()))
             .orElse("");
   }
 

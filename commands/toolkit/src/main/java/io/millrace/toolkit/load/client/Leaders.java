@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The leader of each partition. Its own thread asks the cluster again when a client has met an
@@ -56,7 +57,10 @@ final class Leaders implements AutoCloseable {
 
     @Override
     public String toString() {
-      return "broker " + id + " at " + address.getHostString() + ":" + address.getPort();
+      return "broker "
+          + id
+          + " at "
+          + Utils.formatAddress(address.getHostString(), address.getPort());
     }
   }
 

@@ -7,6 +7,7 @@ import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.runtime.metrics.Names;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -38,7 +39,11 @@ public record BrokerFigures(
     if (registration != null && !registration.listeners().isEmpty()) {
       var endpoint = registration.listeners().values().iterator().next();
       out.sample(
-          1, "id", Integer.toString(nodeId), "address", endpoint.host() + ":" + endpoint.port());
+          1,
+          "id",
+          Integer.toString(nodeId),
+          "address",
+          Utils.formatAddress(endpoint.host(), endpoint.port()));
     }
     topics(out);
     out.single(
