@@ -2,6 +2,7 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.plan.Risk;
@@ -40,12 +41,19 @@ public final class LinkHealth {
               ProblemKind.LINK_FAILING,
               "has stopped mirroring " + Counts.of(failed, "topic"),
               "status"));
-    } else if (link.problems().stream().anyMatch(it -> it.contains(LinkStatus.CAN_SKIP))) {
+    } else if (link.problemKinds().contains(LinkProblem.Kind.CAN_SKIP)) {
       problems.add(
           problem(
               link,
               ProblemKind.LINK_FAILING,
               "has copied offsets with which groups can skip records; link mesh prevents that",
+              "status"));
+    } else if (link.problemKinds().contains(LinkProblem.Kind.WORKERS)) {
+      problems.add(
+          problem(
+              link,
+              ProblemKind.LINK_FAILING,
+              "has workers that can repeat or miss records",
               "status"));
     } else if (!link.problems().isEmpty()) {
       problems.add(
@@ -62,7 +70,7 @@ public final class LinkHealth {
       problems.add(
           problem(link, ProblemKind.LINK_BROKEN, "no longer protects new records", "status"));
     }
-    if (link.problems().stream().anyMatch(it -> it.contains(LinkStatus.TWO_PRIMARIES))) {
+    if (link.problemKinds().contains(LinkProblem.Kind.TWO_PRIMARIES)) {
       problems.add(
           problem(
               link, ProblemKind.LINK_BROKEN, "has two primaries, and needs a decision", "status"));

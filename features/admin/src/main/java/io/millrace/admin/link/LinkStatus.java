@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param atomicity of transactions at a failover
 /// @param waitingFor the condition for leaving a transitional state
 /// @param problems errors that need attention; empty for a healthy link
+/// @param problemKinds the distinct kinds of those problems
 /// @param skipped selected topics and groups that are not copied, each with the reason
 /// @param history the latest entries of the ledger, oldest first
 public record LinkStatus(
@@ -28,13 +29,17 @@ public record LinkStatus(
     String atomicity,
     @Nullable String waitingFor,
     List<String> problems,
+    List<LinkProblem.Kind> problemKinds,
     List<String> skipped,
     List<LinkedTopicStatus> topics,
     List<LinkGap> gaps,
     List<LedgerEntry> history) {
 
-  /// Earlier releases send neither gaps nor history.
+  /// Earlier releases send no kinds, gaps or history.
   public LinkStatus {
+    problemKinds =
+        Objects.requireNonNullElse(
+            problemKinds, LinkProblem.kinds(problems.stream().map(LinkProblem::parse)));
     gaps = Objects.requireNonNullElse(gaps, List.of());
     history = Objects.requireNonNullElse(history, List.of());
   }

@@ -3,6 +3,7 @@ package io.millrace.admin.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LinkHealthTest {
-  private static LinkStatus link(LinkState state, @Nullable Long rpoMs, String... problems) {
+  private static LinkStatus link(LinkState state, @Nullable Long rpoMs, LinkProblem... problems) {
     var topic = new LinkStatus.LinkedTopicStatus("payroll", 1, null, null, rpoMs, List.of());
     return new LinkStatus(
         LinkSpec.of("dr", "eu", List.of()),
@@ -27,7 +28,8 @@ class LinkHealthTest {
         rpoMs,
         LinkStatus.PER_PARTITION,
         null,
-        List.of(problems),
+        LinkProblem.texts(List.of(problems)),
+        LinkProblem.kinds(Stream.of(problems)),
         List.of(),
         List.of(topic),
         List.of(),
@@ -52,15 +54,36 @@ class LinkHealthTest {
 
   @Test
   void aFailureThatStopsTheCopyIsAnErrorButAllowsRestarts() {
-    assertThat(LinkHealth.problems(link(LinkState.MIRRORING, 60_001L, "unreachable")))
+    assertThat(
+            LinkHealth.problems(
+                link(LinkState.MIRRORING, 60_001L, LinkProblem.other("unreachable"))))
         .map(Problem::kind)
         .anyMatch(ProblemKind::isError)
         .noneMatch(ProblemKind::blocksRestart);
   }
 
   @Test
+  void twoPrimariesAreAnErrorEvenIfTheTextIsWithheld() {
+    var withheld = new LinkProblem(LinkProblem.Kind.TWO_PRIMARIES, "(withheld)");
+
+    assertThat(LinkHealth.problems(link(LinkState.PRIMARY, null, withheld)))
+        .map(Problem::kind)
+        .contains(ProblemKind.LINK_BROKEN);
+  }
+
+  @Test
+  void theStatusOfAnEarlierReleaseGetsItsKindsFromItsTexts() {
+    LinkStatus status = link(LinkState.PRIMARY, null, LinkProblem.twoPrimaries("Choose one."));
+    String released = ApiJson.write(status).replace("problem_kinds", "omitted");
+
+    assertThat(ApiJson.read(LinkStatus.class, released)).isEqualTo(status);
+  }
+
+  @Test
   void namesNoTopic() {
-    assertThat(LinkHealth.problems(link(LinkState.MIRRORING, 1L, "payroll-0 fails")))
+    assertThat(
+            LinkHealth.problems(
+                link(LinkState.MIRRORING, 1L, LinkProblem.other("payroll-0 fails"))))
         .extracting(Problem::text)
         .containsExactly("link dr reports 1 error");
   }

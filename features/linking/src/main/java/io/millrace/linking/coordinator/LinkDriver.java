@@ -2,6 +2,7 @@ package io.millrace.linking.coordinator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.atomicity.CutTracker;
 import io.millrace.linking.atomicity.OffsetGate;
@@ -68,7 +69,7 @@ final class LinkDriver {
   private final Map<String, String> errors = new TreeMap<>();
 
   /// The same for steps that have failed twice in a row. Elections cause single failures.
-  private final Map<String, String> problems = new TreeMap<>();
+  private final Map<String, LinkProblem> problems = new TreeMap<>();
 
   private TopicSelection selection =
       new TopicSelection(Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
@@ -134,27 +135,31 @@ final class LinkDriver {
   }
 
   LinkProgress progress() {
-    List<String> all = new ArrayList<>(problems.values());
+    List<LinkProblem> all = new ArrayList<>(problems.values());
     all.addAll(observer.problems());
+    List<String> others = new ArrayList<>();
     if (!selection.unprotected().isEmpty()) {
-      all.add(
+      others.add(
           selection.unprotected().size()
               + " skipped topic(s) would be missing after a failover. Remove the cause, or exclude them from the link.");
     }
     if ((link.state().fetches() || link.state() == LinkState.PAUSED)
         && !groups.denied().isEmpty()) {
-      all.add(
+      others.add(
           groups.denied().size()
               + " skipped group(s) would have no offsets after a failover. Grant DESCRIBE on them, or exclude them from the link.");
     }
     if (link.state().fetches() || link.state() == LinkState.PAUSED) {
-      all.addAll(checks.problems());
+      others.addAll(checks.problems());
       all.addAll(groups.problems());
-      all.addAll(new AclSync(host, link).describeRevoked());
+      others.addAll(new AclSync(host, link).describeRevoked());
     }
+    List<LinkProblem> distinct =
+        Stream.concat(all.stream(), others.stream().map(LinkProblem::other)).distinct().toList();
     return new LinkProgress(
         switchover.waitingFor(),
-        all.stream().distinct().toList(),
+        LinkProblem.texts(distinct),
+        distinct,
         Stream.concat(selection.describeSkipped().stream(), groups.describeSkipped().stream())
             .toList(),
         selection.failures(),
@@ -326,7 +331,8 @@ final class LinkDriver {
             problems.remove(step);
           } else if (!stopped) {
             String reason = Requests.reason(failure);
-            if (errors.put(step, reason) != null && problems.put(step, reason) == null) {
+            if (errors.put(step, reason) != null
+                && problems.put(step, LinkProblem.parse(reason)) == null) {
               LOG.warn(
                   "Link {}: {}",
                   link.name(),

@@ -3,6 +3,7 @@ package io.millrace.linking.operation;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
@@ -84,6 +85,7 @@ public record StatusReader(LinkHost host) {
                         "shown in the mirror cluster",
                         null,
                         List.of(problem),
+                        List.of(LinkProblem.Kind.OTHER),
                         List.of(),
                         List.of(),
                         List.of(),
@@ -170,6 +172,10 @@ public record StatusReader(LinkHost host) {
         Atomicity.describe(image, link, context::sees),
         progress.waitingFor() instanceof String condition ? access.message(condition) : null,
         problems,
+        LinkProblem.kinds(
+            Stream.concat(
+                progress.allProblems().stream(),
+                problems.stream().skip(progress.problems().size()).map(LinkProblem::other))),
         access.lines(progress.skipped()),
         visible,
         new Gaps(image, link).all().stream().filter(gap -> context.seesTopic(gap.topic())).toList(),
@@ -230,6 +236,7 @@ public record StatusReader(LinkHost host) {
             new LinkProgress(
                 null,
                 List.of("The link's coordinator has not reported."),
+                null,
                 List.of(),
                 Map.of(),
                 0,

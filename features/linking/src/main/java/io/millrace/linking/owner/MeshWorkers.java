@@ -2,6 +2,7 @@ package io.millrace.linking.owner;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
@@ -87,7 +88,7 @@ public record MeshWorkers(
   }
 
   /// @param stateMs how long the link has been in this state
-  public List<String> problems(LinkState state, long stateMs) {
+  public List<LinkProblem> problems(LinkState state, long stateMs) {
     boolean settled = stateMs > MOVE_MS;
     boolean mirrors = state == LinkState.MIRRORING || state == LinkState.PAUSED;
     return Stream.of(
@@ -115,6 +116,7 @@ public record MeshWorkers(
                 "These workers have offsets in topics that this region owns, but do not read them: ",
                 "Extend their pattern, or delete those offsets."))
         .flatMap(Optional::stream)
+        .map(text -> new LinkProblem(LinkProblem.Kind.WORKERS, text))
         .toList();
   }
 

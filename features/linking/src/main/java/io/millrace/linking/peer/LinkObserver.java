@@ -3,8 +3,8 @@ package io.millrace.linking.peer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.LedgerEntry;
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkState;
-import io.millrace.admin.link.LinkStatus;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Gaps;
@@ -43,7 +43,7 @@ public final class LinkObserver {
   private final RestoreDetector restores;
   private SourceView source = SourceView.NONE;
   private List<String> thirdPrimaries = List.of();
-  private List<String> workerProblems = List.of();
+  private List<LinkProblem> workerProblems = List.of();
   private long unmirroredOffsets;
   private int unknownSwitchOffsets;
   private long respondedNanos;
@@ -90,33 +90,38 @@ public final class LinkObserver {
     return link.state().acceptsWrites() ? 0 : source.rpoMs();
   }
 
-  public List<String> problems() {
-    List<String> problems = new ArrayList<>(RemoteCommit.of(host.image(), link).problems(link));
+  public List<LinkProblem> problems() {
+    List<LinkProblem> problems = new ArrayList<>();
+    RemoteCommit.of(host.image(), link)
+        .problems(link)
+        .forEach(it -> problems.add(LinkProblem.other(it)));
     if (link.state().acceptsWrites() && link.prefix().isEmpty()) {
       Stream.concat(thirdPrimaries.stream(), source.otherPrimaries().stream())
           .distinct()
           .forEach(cluster ->
               problems.add(
-                  LinkStatus.TWO_PRIMARIES
-                      + " Cluster "
-                      + cluster
-                      + " is also a primary of these topics. "
-                      + (link.isMesh()
-                          ? "In the region whose records must stay, repeat the failover with --accept loses-records."
-                          : "Choose one history: in the other cluster, export the new records, and delete the link and its topics.")));
+                  LinkProblem.twoPrimaries(
+                      "Cluster "
+                          + cluster
+                          + " is also a primary of these topics. "
+                          + (link.isMesh()
+                              ? "In the region whose records must stay, repeat the failover with --accept loses-records."
+                              : "Choose one history: in the other cluster, export the new records, and delete the link and its topics."))));
     }
     problems.addAll(workerProblems);
     if (unmirroredOffsets > 0) {
       problems.add(
-          "The source cannot be fenced, and has "
-              + unmirroredOffsets
-              + " offset(s) that were not mirrored. Stop its producers, copy the records that the report lists, and delete the link.");
+          LinkProblem.other(
+              "The source cannot be fenced, and has "
+                  + unmirroredOffsets
+                  + " offset(s) that were not mirrored. Stop its producers, copy the records that the report lists, and delete the link."));
     }
     if (unknownSwitchOffsets > 0) {
       problems.add(
-          "The source cannot be fenced, and the switch offset of "
-              + unknownSwitchOffsets
-              + " partition(s) is unknown. Check the source for writes since the switch, and delete the link.");
+          LinkProblem.other(
+              "The source cannot be fenced, and the switch offset of "
+                  + unknownSwitchOffsets
+                  + " partition(s) is unknown. Check the source for writes since the switch, and delete the link."));
     }
     return problems;
   }

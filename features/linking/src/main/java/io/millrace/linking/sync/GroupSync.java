@@ -2,6 +2,7 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.atomicity.OffsetGate;
@@ -102,7 +103,7 @@ public final class GroupSync {
     return Stream.concat(shares.denied().stream(), denied.stream()).toList();
   }
 
-  public List<String> problems() {
+  public List<LinkProblem> problems() {
     return regional.problems();
   }
 

@@ -2,8 +2,8 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.link.LinkProblem;
 import io.millrace.admin.link.LinkState;
-import io.millrace.admin.link.LinkStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupSurvey;
@@ -28,7 +28,7 @@ final class RegionalGroups {
 
   private final LinkHost host;
 
-  private final List<String> problems = new ArrayList<>();
+  private final List<LinkProblem> problems = new ArrayList<>();
   private long overflowEndNanos = Long.MIN_VALUE;
 
   RegionalGroups(LinkHost host) {
@@ -40,7 +40,7 @@ final class RegionalGroups {
     overflowEndNanos = host.nanos() + OVERFLOW_NANOS;
   }
 
-  List<String> problems() {
+  List<LinkProblem> problems() {
     return problems;
   }
 
@@ -48,7 +48,8 @@ final class RegionalGroups {
     problems.clear();
     if (host.nanos() < overflowEndNanos) {
       problems.add(
-          "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh.");
+          LinkProblem.other(
+              "The link has too many group offsets to keep for a failover. Narrow its group filter, or use link mesh."));
     }
 
     if (!link.isMesh()
@@ -62,8 +63,9 @@ final class RegionalGroups {
                           && (!link.prefix().isEmpty() || canSkip.contains(group.id())))
                   .map(GroupActivity::id)
                   .toList(),
-              LinkStatus.CAN_SKIP + " They have offsets that were copied from the other region: ",
+              "They have offsets that were copied from the other region: ",
               "If they read the mirrors in this cluster, use link mesh, and delete those offsets.")
+          .map(LinkProblem::canSkip)
           .ifPresent(problems::add);
     }
   }

@@ -213,6 +213,7 @@ final class History {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             List.of());
     model.onStatus(cluster, tick(), List.of(status));
     return status;
