@@ -9,6 +9,7 @@ import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.FaultLog.Leader;
 import io.millrace.simulation.scenario.FaultLog.Restore;
+import io.millrace.simulation.scenario.Topology;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,14 +49,16 @@ public final class FaultHistory {
     replicaRestores.put(cluster, log);
   }
 
-  /// Whether a replica may have returned to a backup from before the accepted command.
-  boolean restoresReplicaDuring(String cluster, Attempt command) {
+  /// Whether a replica of the partition has returned to a backup from before the accepted command,
+  /// and did so after that was sent.
+  boolean restoreUndoes(String cluster, Attempt command, TopicPartition partition) {
+    String folder = Topology.sharedName(partition.toString());
     return replicaRestores.get(cluster) instanceof FaultLog log
-        && log.injections().stream()
-            .filter(it ->
-                it.kind() == FaultKind.RESTORE_NODE || it.kind() == FaultKind.RESTORE_DIRECTORY)
+        && log.replicaRestores().stream()
             .anyMatch(it ->
-                it.fromNanos() < command.acceptedNanos && it.untilNanos() > command.sentNanos);
+                it.folders().stream().map(Topology::sharedName).anyMatch(folder::equals)
+                    && it.backupNanos() < command.acceptedNanos
+                    && command.sentNanos < it.restoreNanos());
   }
 
   Stream<Injection> all() {

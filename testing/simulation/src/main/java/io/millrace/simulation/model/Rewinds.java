@@ -62,7 +62,7 @@ record Rewinds(Model model, String cluster) {
   boolean mayUndo(Attempt trim, TopicPartition partition) {
     OperatorHistory operator = model.operator;
     return model.faults.restores(cluster).anyMatch(it -> it.restoreNanos() > trim.sentNanos)
-        || model.faults.restoresReplicaDuring(cluster, trim)
+        || model.faults.restoreUndoes(cluster, trim, partition)
         || commands(partition).stream().anyMatch(it -> operator.doneNanos(it) > trim.sentNanos)
         || (operator.mayMirror(cluster)
             && (!trim.atPrimary

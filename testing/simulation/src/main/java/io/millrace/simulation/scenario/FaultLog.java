@@ -34,6 +34,11 @@ public final class FaultLog {
     }
   }
 
+  /// One node, or a part of its disk, has returned to a backup.
+  ///
+  /// @param folders the names of the folders at or below the restored path
+  public record ReplicaRestore(Set<String> folders, long backupNanos, long restoreNanos) {}
+
   /// A node has begun to lead a partition in a leader epoch.
   ///
   /// @param node an index, as in [Fault]
@@ -42,6 +47,7 @@ public final class FaultLog {
   private final List<Leader> leaders = new ArrayList<>();
   private final List<Injection> injections = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
+  private final List<ReplicaRestore> replicaRestores = new ArrayList<>();
 
   public void onInjected(Fault fault, long nanos) {
     boolean isOpen = fault.kind().isIncident() || fault.kind().isLong();
@@ -58,6 +64,10 @@ public final class FaultLog {
     restores.add(restore);
   }
 
+  public void onReplicaRestored(ReplicaRestore restore) {
+    replicaRestores.add(restore);
+  }
+
   public void onLeader(Leader leader) {
     leaders.add(leader);
   }
@@ -72,5 +82,9 @@ public final class FaultLog {
 
   public List<Restore> restores() {
     return restores;
+  }
+
+  public List<ReplicaRestore> replicaRestores() {
+    return replicaRestores;
   }
 }
