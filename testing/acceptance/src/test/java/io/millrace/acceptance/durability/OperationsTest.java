@@ -219,7 +219,7 @@ class OperationsTest {
     String topic = topic("lowered", 1, 3);
     int leader = CLUSTER.partition(topic).path("leader").asInt();
 
-    assertThat(CLUSTER.millrace("partition", "reassign", topic, "--replication-factor", "1"))
+    assertThat(CLUSTER.run("partition", "reassign", topic, "--replication-factor", "1").err())
         .contains("fewer replicas");
     assertThat(CLUSTER.partition(topic).path("replicas")).hasSize(3);
 
