@@ -3,6 +3,8 @@ package io.millrace.cli.cluster;
 import static io.millrace.cli.command.CommandGroup.described;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.init.ClusterInit;
+import io.millrace.cli.profile.Profiles;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
@@ -13,7 +15,9 @@ public final class ClusterCommands {
 
   /// The group with its commands.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("cluster", "Run a local cluster of real processes, and inject faults.")
+    return CommandGroup.of(
+            "cluster", "Set up a cluster on your hosts, or run a local one with faults.")
+        .addSubcommand(new ClusterInit(console, Profiles::ofUser))
         .addSubcommand(new ClusterStart(console))
         .addSubcommand(new ClusterStatus(console))
         .addSubcommand(

@@ -35,7 +35,8 @@ final class ConfigurationCheck {
   ///
   /// @return an exit status: 0 where a start would go on from here
   /// @throws CommandFailure naming everything that is wrong with the configuration
-  static int run(Console console, Map<String, String> properties, FormatOptions format) {
+  static int run(Console console, Map<String, String> properties, FormatChoices choices) {
+    FormatOptions format = choices.options();
     NodeConfig config;
     try {
       config = NodeConfig.parse(properties, Map.of(), StoredNodeIds::in);
@@ -51,7 +52,8 @@ final class ConfigurationCheck {
     directories.add(config.metadataLogDir());
     boolean usable = directories.stream().allMatch(directory -> obstacle(directory) == null);
     if (usable) {
-      checkDirectories(config, format);
+      FirstStart first = choices.firstStart;
+      checkDirectories(config, first == null ? format : first.check(config, format));
     }
     console.line("The configuration is valid: node " + config.nodeId() + ", " + config.roles());
     console.line("  listeners " + config.properties().getOrDefault("listeners", "by default"));

@@ -51,6 +51,8 @@ public final class FormatChoices implements PlainStart.Options {
       description = "First start: a SCRAM user to create. Repeatable.")
   List<String> users = new ArrayList<>();
 
+  @Nullable FirstStart firstStart;
+
   private List<ScramUser> environmentUsers = List.of();
 
   /// Takes from the environment what the command line leaves open.

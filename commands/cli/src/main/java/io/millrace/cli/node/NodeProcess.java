@@ -9,6 +9,7 @@ import io.millrace.console.WebConsole;
 import io.millrace.export.Exports;
 import io.millrace.export.jmx.JmxOptions;
 import io.millrace.export.jmx.JmxView;
+import io.millrace.server.FormatOptions;
 import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.NodeView;
@@ -115,7 +116,13 @@ final class NodeProcess {
         exports.startSenders();
       }
       JmxView jmx = new JmxView(new JmxOptions(System.getProperties()));
-      Node node = Node.start(config, format.options(), List.of(exports, jmx));
+      FirstStart first = format.firstStart;
+      FormatOptions options =
+          first == null ? format.options() : first.options(config, format.options());
+      Node node = Node.start(config, options, List.of(exports, jmx));
+      if (first != null) {
+        first.record(config);
+      }
       exports.startMetrics(node.view());
       jmx.publish(node.view(), Version::kafka);
       return node;

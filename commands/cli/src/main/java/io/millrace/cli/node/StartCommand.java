@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run a node from a Kafka-style properties file, in the foreground, until SIGTERM.",
-      "A standalone node formats an empty data directory; other nodes need --cluster-id."
+      "A standalone node formats an empty data directory. Other nodes need --cluster-id,",
+      "or the first-start.properties of `millrace cluster init` beside the file."
     })
 public final class StartCommand implements Callable<Integer>, PlainStart.Options {
 
@@ -95,9 +96,10 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
     Path fileWithSecrets = properties.keySet().stream().anyMatch(Secrets::has) ? config : null;
     List<String> advice = applyOverrides(properties);
     advice.addAll(SecretAdvice.on(fileWithSecrets, properties, assignments));
+    format.firstStart = config == null ? null : FirstStart.beside(config);
     if (check) {
       advice.forEach(log::warn);
-      return ConfigurationCheck.run(console, properties, format.options());
+      return ConfigurationCheck.run(console, properties, format);
     }
     return NodeProcess.run(
         console,

@@ -29,7 +29,7 @@ public record Profiles(Path file, String current, SortedMap<String, Profile> byN
   }
 
   /// Those of a file; none where there is no file.
-  static Profiles load(Path file) {
+  public static Profiles load(Path file) {
     SortedMap<String, Profile> found = new TreeMap<>();
     if (!Files.exists(file)) {
       return new Profiles(file, "", found);
@@ -69,7 +69,7 @@ public record Profiles(Path file, String current, SortedMap<String, Profile> byN
     new Profiles(file, name, byName).save();
   }
 
-  void save() {
+  public void save() {
     Map<String, Object> profiles = new LinkedHashMap<>();
     byName.forEach((name, profile) -> profiles.put(name, profile.toJson()));
     try {

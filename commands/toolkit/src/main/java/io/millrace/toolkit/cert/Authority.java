@@ -83,6 +83,11 @@ public final class Authority {
   /// @param hosts names and addresses at which clients reach the server; empty for a client
   /// @return the file with both
   public Path issue(String name, List<String> hosts, int days) {
+    return issue(name, hosts, days, directory.resolve(name + ".pem"));
+  }
+
+  /// The same into a given file.
+  public Path issue(String name, List<String> hosts, int days, Path file) {
     List<X509Certificate> own = Pem.certificates(certificate());
     PrivateKey signs = Pem.key(key(), own.getFirst());
     List<String> extensions =
@@ -97,7 +102,6 @@ public final class Authority {
           store.generate(SUBJECT, name, days, extensions, SIGNER);
           return store.entry(SUBJECT);
         });
-    Path file = directory.resolve(name + ".pem");
     try {
       OwnerFile.write(
           file,

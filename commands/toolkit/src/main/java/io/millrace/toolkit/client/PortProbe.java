@@ -95,6 +95,19 @@ public final class PortProbe {
     }
   }
 
+  /// Sends one request on a new connection, without SASL.
+  ///
+  /// @throws IOException if the port does not respond to it in time
+  public AbstractResponse request(AbstractRequest request, int timeoutMs) throws IOException {
+    try (Socket plain = connect();
+        Socket socket = secured(plain)) {
+      socket.setSoTimeout(timeoutMs);
+      return exchange(socket, request);
+    } catch (Mismatch e) {
+      throw new IOException(e);
+    }
+  }
+
   private void check(Socket plain, boolean thorough) throws Mismatch {
     try (Socket socket = secured(plain)) {
       requireBroker(socket);

@@ -1,0 +1,46 @@
+package io.millrace.cli.init;
+
+import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.cert.Hosts;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A `HOST[=RACK]` of the command line.
+///
+/// @param rack empty for none
+record HostSpec(String host, String rack) {
+
+  /// @throws CommandFailure if one is invalid, or a host is named twice
+  static List<HostSpec> parse(List<String> words) {
+    List<HostSpec> specs = new ArrayList<>();
+    for (String word : words) {
+      String[] parts = word.split("=", 2);
+      var spec = new HostSpec(parts[0], parts.length == 2 ? parts[1] : "");
+      if (!isHost(spec.host) || (parts.length == 2 && !spec.rack.matches("[\\w./-]+"))) {
+        throw CommandFailure.usage(
+            "'" + word + "' is not HOST or HOST=RACK",
+            "give a name or an address without a port, such as h1.example.com or 10.0.0.5=zone-a");
+      }
+      if (specs.stream().anyMatch(it -> it.is(spec.host))) {
+        throw CommandFailure.usage(spec.host + " is named twice", "a host runs one node");
+      }
+      specs.add(spec);
+    }
+    return specs;
+  }
+
+  boolean is(String otherHost) {
+    return host.equalsIgnoreCase(otherHost);
+  }
+
+  private static boolean isHost(String host) {
+    try {
+      return Hosts.alternativeName(host).startsWith("ip:")
+          ? !InetAddress.ofLiteral(host).isAnyLocalAddress()
+          : host.matches("(?i)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
+    } catch (CommandFailure | IllegalArgumentException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.millrace.cli.init;
+
+import static java.util.stream.Collectors.joining;
+
+import io.millrace.admin.text.Hosts;
+import io.millrace.cli.init.Plan.Listener;
+import io.millrace.cli.init.Plan.Node;
+import io.millrace.cli.node.FirstStart;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/// The text of a node's `server.properties` and [FirstStart] file.
+record NodeFiles(Plan plan, Node node) {
+  /// All nodes' certificates have this name, so an added broker needs no change on the others.
+  static final String NODE = "node";
+
+  static final String ADMIN = "admin";
+
+  private static final int METRICS_PORT = 9404;
+  private static final int MAX_PEERS = 5;
+
+  /// @param metricsToken unused in a cluster without security
+  String serverProperties(String metricsToken) {
+    List<String> lines = new ArrayList<>();
+    Map<String, String> overrides = new LinkedHashMap<>(node.settings());
+    String defaults =
+        identity() + listeners() + durability() + monitoring(metricsToken) + security();
+    for (String line : defaults.lines().toList()) {
+      String key = line.split("=", 2)[0];
+      String override = overrides.remove(key);
+      lines.add(override == null ? line : key + "=" + expand(override));
+    }
+    if (!overrides.isEmpty()) {
+      lines.add("\n# From --set");
+      overrides.forEach((key, value) -> lines.add(key + "=" + expand(value)));
+    }
+    return String.join("\n", lines) + "\n";
+  }
+
+  private String expand(String value) {
+    return escape(value.replace("{id}", String.valueOf(node.id())).replace("{host}", node.host()));
+  }
+
+  static String escape(String value) {
+    return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+  }
+
+  private String identity() {
+    return """
+    # Written by `millrace cluster init` for %s.
+    process.roles=%s
+    node.id=%s
+    %slog.dirs=/var/lib/millrace
+    """
+        .formatted(
+            node.host(),
+            node.roles(),
+            node.id(),
+            node.rack().isEmpty() ? "" : "broker.rack=" + node.rack() + "\n");
+  }
+
+  private String listeners() {
+    List<Listener> used =
+        Stream.of(Listener.values())
+            .filter(it -> it == Listener.CONTROLLER || node.broker())
+            .filter(it -> it != Listener.PASSWORDS || plan.options().secure())
+            .toList();
+    List<Listener> bound =
+        used.stream().filter(it -> it != Listener.CONTROLLER || node.controller()).toList();
+    return """
+
+    listeners=%s
+    advertised.listeners=%s
+    listener.security.protocol.map=%s
+    %scontroller.listener.names=CONTROLLER
+    controller.quorum.bootstrap.servers=%s
+    """
+        .formatted(
+            join(bound, it -> it + "://" + bindAddress(plan.port(it))),
+            join(bound, it -> it + "://" + plan.address(node, it)),
+            join(used, it -> it + ":" + protocol(it)),
+            node.broker() ? "inter.broker.listener.name=NODES\n" : "",
+            plan.addresses(plan.controllers(), Listener.CONTROLLER));
+  }
+
+  private static String join(List<Listener> listeners, Function<Listener, String> text) {
+    return listeners.stream().map(text).collect(joining(","));
+  }
+
+  /// All interfaces, because a host's own name often resolves to a loopback address on that host,
+  /// or to an address behind NAT.
+  private String bindAddress(int port) {
+    return Utils.formatAddress(Hosts.isLoopback(node.host()) ? node.host() : "", port);
+  }
+
+  private String protocol(Listener listener) {
+    if (!plan.options().secure()) {
+      return "PLAINTEXT";
+    }
+    return listener == Listener.PASSWORDS ? "SASL_SSL" : "SSL";
+  }
+
+  private String durability() {
+    int replicas = plan.options().replicas();
+    return """
+
+    default.replication.factor=%s
+    min.insync.replicas=%s
+    auto.create.topics.enable=false
+    change.consent.required=true
+    balancer.mode=repair
+    """
+        .formatted(replicas, Math.max(1, replicas - 1));
+  }
+
+  private String monitoring(String metricsToken) {
+    String listener = "\nmetrics.listener=" + bindAddress(METRICS_PORT) + "\n";
+    if (!plan.options().secure()) {
+      return listener;
+    }
+    return listener
+        + """
+        metrics.ssl.listener.name=%s
+        metrics.bearer.auth.token=%s
+        audit.log.file=/var/log/millrace/audit.log
+        """
+            .formatted(node.broker() ? Listener.CLIENTS : Listener.CONTROLLER, metricsToken);
+  }
+
+  private String security() {
+    if (!plan.options().secure()) {
+      return "";
+    }
+    String passwords =
+        """
+        listener.name.passwords.sasl.enabled.mechanisms=SCRAM-SHA-512
+        listener.name.passwords.connections.max.reauth.ms=3600000
+        """;
+    return """
+
+    ssl.keystore.type=PEM
+    ssl.keystore.location=%1$s/%2$s.pem
+    ssl.truststore.type=PEM
+    ssl.truststore.location=%1$s/ca.pem
+    ssl.client.auth=required
+    %4$sauthorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+    super.users=User:CN=%2$s;User:CN=%3$s
+    """
+        .formatted(expand(plan.options().configDir()), NODE, ADMIN, node.broker() ? passwords : "");
+  }
+
+  String firstStart() {
+    List<Node> controllers = plan.controllers();
+    String voters =
+        IntStream.range(0, controllers.size())
+            .mapToObj(i ->
+                "%s@%s:%s"
+                    .formatted(
+                        controllers.get(i).id(),
+                        plan.address(controllers.get(i), Listener.CONTROLLER),
+                        plan.directoryIds().get(i)))
+            .collect(joining(","));
+    List<Node> peers =
+        (node.controller() ? controllers : plan.brokers())
+            .stream().filter(it -> it.id() != node.id()).limit(MAX_PEERS).toList();
+    return FirstStart.text(
+        plan.clusterId(),
+        node.controller() ? voters : "",
+        plan.addresses(peers, node.controller() ? Listener.CONTROLLER : Listener.NODES));
+  }
+}
