@@ -67,6 +67,16 @@ final class Container implements AutoCloseable {
     return ended.out();
   }
 
+  /// Repeats a script until it succeeds.
+  void await(String script) {
+    Await.until(
+        script,
+        Duration.ofMinutes(3),
+        Duration.ofSeconds(1),
+        () -> exec(List.of("sh", "-c", script)).run(),
+        ended -> ended.exitCode() == 0);
+  }
+
   /// Produces the record `one` to the topic `orders`, and consumes it.
   ///
   /// @param client options of kcat

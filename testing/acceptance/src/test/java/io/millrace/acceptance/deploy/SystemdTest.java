@@ -2,10 +2,7 @@ package io.millrace.acceptance.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The Debian package on a Debian that systemd runs.
@@ -21,7 +18,7 @@ class SystemdTest {
     Container host =
         new Container(podman, "--systemd=always", "--network=none", "--memory=2g", volume)
             .start(Podman.BASE, "/lib/systemd/systemd");
-    await(host, "systemctl is-active multi-user.target");
+    host.await("systemctl is-active multi-user.target");
     host.shell("rm -r /opt/java; dpkg -i /millrace.deb");
     assertThat(host.shell("systemctl show -P ActiveState millrace")).isEqualTo("inactive\n");
 
@@ -51,19 +48,9 @@ class SystemdTest {
   }
 
   private static void awaitStarts(Container host, int count) {
-    await(
-        host,
+    host.await(
         "journalctl -u millrace | tee /tmp/log; [ $(grep -c 'ready on' /tmp/log) = "
             + count
             + " ]");
-  }
-
-  private static void await(Container host, String script) {
-    Await.until(
-        script,
-        Duration.ofMinutes(3),
-        Duration.ofSeconds(1),
-        () -> host.exec(List.of("sh", "-c", script)).run(),
-        ended -> ended.exitCode() == 0);
   }
 }
