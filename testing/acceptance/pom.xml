@@ -17,10 +17,8 @@
     <!-- Which broker the suite judges: millrace, or kafka to check the tests themselves. -->
     <acceptance.broker>millrace</acceptance.broker>
     <acceptance.kills>5</acceptance.kills>
-    <acceptance.faults>6</acceptance.faults>
-    <acceptance.namespaces>false</acceptance.namespaces>
-    <!-- Random faults run on demand only: -Pchaos, or -Dacceptance.excluded=none for six over proxies. -->
-    <acceptance.excluded>chaos</acceptance.excluded>
+    <!-- Tags that -Dacceptance=true leaves out, such as podman. -->
+    <acceptance.excluded>none</acceptance.excluded>
     <!-- The tag of the tests that run without -Dacceptance=true. -->
     <acceptance.first>smoke</acceptance.first>
     <acceptance.jdk.only>true</acceptance.jdk.only>
@@ -31,6 +29,7 @@
     <old.clients.3>3.9.1</old.clients.3>
     <old.clients.dir>${project.build.directory}/clients</old.clients.dir>
     <acceptance.skip>true</acceptance.skip>
+    <kafkajs.skip>${acceptance.skip}</kafkajs.skip>
   </properties>
 
   <dependencies>
@@ -329,7 +328,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${acceptance.skip}</skip>
+              <skip>${kafkajs.skip}</skip>
               <workingDirectory>${project.basedir}/clients/kafkajs</workingDirectory>
               <executable>sh</executable>
               <arguments>
@@ -394,8 +393,6 @@
           <systemPropertyVariables>
             <acceptance.broker>${acceptance.broker}</acceptance.broker>
             <acceptance.kills>${acceptance.kills}</acceptance.kills>
-            <acceptance.faults>${acceptance.faults}</acceptance.faults>
-            <acceptance.namespaces>${acceptance.namespaces}</acceptance.namespaces>
             <acceptance.seed>${acceptance.seed}</acceptance.seed>
             <acceptance.basedir>${project.basedir}</acceptance.basedir>
             <acceptance.target>${project.build.directory}</acceptance.target>
@@ -419,7 +416,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <skip>${acceptance.skip}</skip>
-              <excludedGroups>smoke,exclusive,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>smoke,exclusive,parity,${acceptance.excluded},${tests.excluded}</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -430,7 +427,7 @@
               <skip>${acceptance.skip}</skip>
               <forkCount>1</forkCount>
               <groups>exclusive</groups>
-              <excludedGroups>smoke,soak,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>smoke,soak,parity,${acceptance.excluded},${tests.excluded}</excludedGroups>
             </configuration>
           </execution>
         </executions>
@@ -476,12 +473,12 @@
       <properties><acceptance.kills>50</acceptance.kills></properties>
     </profile>
     <profile>
-      <!-- Fifty faults in network namespaces; needs root and about ten minutes. -->
-      <id>chaos</id>
+      <!-- The comparison with Kafka under faults in place of the smoke tests; -Dparity.seeds=1-100. -->
+      <id>parity</id>
       <properties>
-        <acceptance.faults>50</acceptance.faults>
-        <acceptance.namespaces>true</acceptance.namespaces>
-        <acceptance.excluded>none</acceptance.excluded>
+        <acceptance.first>parity</acceptance.first>
+        <acceptance.jdk.only>false</acceptance.jdk.only>
+        <kafkajs.skip>false</kafkajs.skip>
       </properties>
     </profile>
   </profiles>

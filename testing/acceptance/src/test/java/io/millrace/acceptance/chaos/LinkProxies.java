@@ -1,169 +1,156 @@
 package io.millrace.acceptance.chaos;
 
+import static io.millrace.acceptance.harness.Clients.at;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.Stream;
 
-/// Links of our own making, for any user on any Linux. Node b binds 127.1.b.b; the connections of
-/// node a to it go to 127.1.a.b, where a [Link] stands. All nodes are told the same names, and each
-/// has a hosts file of its own (`jdk.net.hosts.file`) that leads the names to its own links.
-final class LinkProxies implements Wires {
-  private record Direction(int from, int to, Plane plane) {}
+/// The network of a [ProxiedCluster]. A cut is silent: nothing is refused or closed, and the bytes
+/// that were sent meanwhile arrive when it ends.
+///
+/// Node b binds 127.1.b.b, and the connections of node a to it go to a [Link] at 127.1.a.b. Each
+/// endpoint has a hosts file that resolves the nodes' names to its own links. Clients reach node b
+/// at 127.2.n.b, where n counts its changes of address. One thread calls all methods.
+public final class LinkProxies implements AutoCloseable {
+  /// The endpoint that stands for all clients.
+  public static final int CLIENTS = 0;
 
-  private record Way(int from, int to, Plane plane) {}
+  public static final String DOMAIN = ".millrace.test";
 
-  private static final String DOMAIN = ".millrace.test";
+  private record Route(int from, int to, Plane plane) {}
 
   private final Path directory;
-  private final int nodes;
-  private final Map<Plane, Integer> ports = Wires.freePorts();
-  private final Map<Direction, Gate> gates = new LinkedHashMap<>();
-  private final Map<Way, Link> links = new LinkedHashMap<>();
+  private final List<Integer> nodes;
+  private final ToIntBiFunction<Integer, Plane> ports;
+  private final Map<Route, Gate> gates = new LinkedHashMap<>();
+  private final Map<Route, Link> links = new LinkedHashMap<>();
+  private final int[] addressChanges;
 
   /// @param directory for the hosts files
-  LinkProxies(Path directory, int nodes) {
+  LinkProxies(Path directory, List<Integer> nodes, ToIntBiFunction<Integer, Plane> ports) {
     this.directory = directory;
     this.nodes = nodes;
-    for (int to = 1; to <= nodes; to++) {
+    this.ports = ports;
+    addressChanges = new int[nodes.size() + 1];
+    for (int to : nodes) {
       link(CLIENTS, to, Plane.CLIENT);
-      for (int from = 1; from <= nodes; from++) {
+      for (int from : nodes) {
         if (from != to) {
           link(from, to, Plane.BROKER);
           link(from, to, Plane.CONTROLLER);
         }
       }
     }
-    for (int node = 1; node <= nodes; node++) {
-      writeHosts(node);
-    }
+    writeHostsFiles();
+  }
+
+  /// The name by which a node is known on a plane.
+  static String hostName(int node, Plane plane) {
+    return (plane == Plane.CLIENT ? "broker-" : "node-") + node + DOMAIN;
+  }
+
+  static String boundAddress(int node) {
+    return "127.1." + node + "." + node;
+  }
+
+  private String address(int from, int to) {
+    return (from == CLIENTS ? "127.2." + addressChanges[to] : "127.1." + from) + "." + to;
   }
 
   private void link(int from, int to, Plane plane) {
     links.put(
-        new Way(from, to, plane),
+        new Route(from, to, plane),
         new Link(
-            Wires.address(literal(from, to)),
-            Wires.address(literal(to, to)),
-            port(plane),
+            InetAddress.ofLiteral(address(from, to)),
+            InetAddress.ofLiteral(boundAddress(to)),
+            ports.applyAsInt(to, plane),
             gate(from, to, plane),
             gate(to, from, plane)));
   }
 
   private Gate gate(int from, int to, Plane plane) {
-    return gates.computeIfAbsent(new Direction(from, to, plane), _ -> new Gate());
+    return gates.computeIfAbsent(new Route(from, to, plane), _ -> new Gate());
   }
 
-  private static String literal(int from, int to) {
-    return "127.1." + from + "." + to;
+  public Path hostsFile(int endpoint) {
+    return directory.resolve("hosts-" + endpoint);
   }
 
-  private Path hosts(int node) {
-    return directory.resolve("hosts-" + node);
+  private void writeHostsFiles() {
+    writeHostsFile(CLIENTS);
+    nodes.forEach(this::writeHostsFile);
   }
 
-  private void writeHosts(int node) {
-    StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
+  private void writeHostsFile(int endpoint) {
     try {
-      text.append("127.0.0.1 ").append(InetAddress.getLocalHost().getHostName()).append('\n');
-    } catch (UnknownHostException _) {
-      // Then nobody can ask for it either.
-    }
-    for (int other = 1; other <= nodes; other++) {
-      text.append(literal(node, other)).append(" node-").append(other).append(DOMAIN).append('\n');
-    }
-    try {
-      Files.writeString(hosts(node), text);
+      String machine = InetAddress.getLocalHost().getHostName();
+      var text = new StringBuilder("127.0.0.1 localhost " + machine + "\n");
+      for (int node : nodes) {
+        text.append(address(CLIENTS, node) + " " + hostName(node, Plane.CLIENT) + "\n");
+        if (endpoint != CLIENTS) {
+          text.append(address(endpoint, node) + " " + hostName(node, Plane.BROKER) + "\n");
+        }
+      }
+      Path next = Files.writeString(directory.resolve("hosts.next"), text);
+      Files.move(next, hostsFile(endpoint), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  @Override
+  /// Holds back the requests and responses that one endpoint sends to another on a plane.
   public void cut(int from, int to, Plane plane) {
-    Objects.requireNonNull(gates.get(new Direction(from, to, plane)), "no such way").shut();
+    at(gates, new Route(from, to, plane)).shut();
   }
 
-  @Override
-  public void delay(int from, int to, int delayMs) {
-    gates.forEach((direction, gate) -> {
-      if (direction.from == from && direction.to == to) {
+  void delay(int from, int to, int delayMs) {
+    gates.forEach((route, gate) -> {
+      if (route.from == from && route.to == to) {
         gate.delay(delayMs);
       }
     });
   }
 
-  @Override
-  public void reset(int one, int other) {
-    links.forEach((way, link) -> {
-      if ((way.from == one && way.to == other) || (way.from == other && way.to == one)) {
-        link.reset();
-      }
-    });
-  }
-
-  @Override
+  /// Ends all cuts and delays.
   public void heal() {
     gates.values().forEach(Gate::open);
   }
 
-  @Override
-  public void dies(int node) {
-    links.forEach((way, link) -> {
-      if (way.to == node) {
-        link.refuse();
-      }
-    });
+  /// Gives a stopped node another address for clients, under the same name.
+  public void changeAddress(int node) {
+    addressChanges[node]++;
+    link(CLIENTS, node, Plane.CLIENT);
+    writeHostsFiles();
   }
 
-  @Override
-  public void lives(int node) {
-    links.forEach((way, link) -> {
-      if (way.to == node) {
-        link.accept();
-      }
-    });
+  public void accept(int node, Plane plane) {
+    linksTo(node, plane).forEach(Link::accept);
   }
 
-  @Override
-  public String boundHost(int node) {
-    return literal(node, node);
+  /// Refuses new connections to a node. Open ones stay.
+  public void refuse(int node, Plane plane) {
+    linksTo(node, plane).forEach(Link::refuse);
   }
 
-  @Override
-  public String advertisedHost(int node, Plane plane) {
-    return plane == Plane.CLIENT ? literal(CLIENTS, node) : "node-" + node + DOMAIN;
-  }
-
-  @Override
-  public int port(Plane plane) {
-    return Objects.requireNonNull(ports.get(plane));
-  }
-
-  @Override
-  public List<String> commandPrefix(int node) {
-    return List.of();
-  }
-
-  @Override
-  public List<String> jvmOptions(int node) {
-    return List.of("-Djdk.net.hosts.file=" + hosts(node));
+  private Stream<Link> linksTo(int node, Plane plane) {
+    return links.entrySet().stream()
+        .filter(link -> link.getKey().to == node && link.getKey().plane == plane)
+        .map(Map.Entry::getValue);
   }
 
   @Override
   public void close() {
-    links
-        .values()
-        .forEach(link -> {
-          link.refuse();
-          link.reset();
-        });
+    links.values().forEach(Link::refuse);
+    links.values().forEach(Link::reset);
     heal();
   }
 }

@@ -38,12 +38,17 @@ public final class Authority {
 
   /// Puts a new key with a new certificate into a node's or a client's store.
   public Path renew(String name) {
+    return renew(name, "IP:127.0.0.1");
+  }
+
+  /// The same for another host, given as a subject alternative name.
+  public Path renew(String name, String host) {
     Path key = directory.resolve(name + ".key");
     Path certificate = directory.resolve(name + ".crt");
     openssl(
         NEW_KEY
-            + "-subj /CN=%s -addext subjectAltName=IP:127.0.0.1 -CA %s -CAkey %s -keyout %s -out %s"
-                .formatted(name, ca(), directory.resolve("ca.key"), key, certificate));
+            + "-subj /CN=%s -addext subjectAltName=%s -CA %s -CAkey %s -keyout %s -out %s"
+                .formatted(name, host, ca(), directory.resolve("ca.key"), key, certificate));
     try {
       Path store = store(name);
       FileTime before = Files.exists(store) ? Files.getLastModifiedTime(store) : null;

@@ -1,0 +1,152 @@
+package io.millrace.acceptance.parity;
+
+import io.millrace.acceptance.parity.Counts.Key;
+import io.millrace.acceptance.parity.Counts.Metric;
+import io.millrace.acceptance.parity.Observation.Kind;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a [History] into [Counts]. Harm to a record belongs to the event during which it was sent,
+/// and an error or a replay to the event during which it happened.
+final class Counting {
+  private record StalledSecond(String client, long second) {}
+
+  private final History history;
+  private final List<Observation> observations;
+  private final Counts counts = new Counts();
+  private final Set<StalledSecond> stalled = new HashSet<>();
+
+  // By the value of a record.
+  private final Map<String, Observation> sent = new HashMap<>();
+  private final Map<String, Observation> outcomes = new HashMap<>();
+  private final Set<String> storedValues = new HashSet<>();
+
+  private Counting(History history) {
+    this.history = history;
+    observations =
+        history.observations().stream()
+            .sorted(Comparator.comparingLong(Observation::timeMs))
+            .toList();
+  }
+
+  static Counts count(History history, List<GroupSpec> groups) {
+    var counting = new Counting(history);
+    counting.observations.forEach(counting::index);
+    counting.countStoredRecords();
+    counting.sent.values().forEach(counting::countOutcome);
+    groups.forEach(counting::countDeliveries);
+    return counting.counts;
+  }
+
+  private void index(Observation it) {
+    switch (it.kind()) {
+      case SENT -> sent.put(it.detail(), it);
+      case ACKED, ABORTED, FAILED -> outcomes.putIfAbsent(it.detail(), it);
+      case ERROR -> add(it.timeMs(), it.client(), Metric.ERRORS);
+      case READ, DONE -> {}
+    }
+  }
+
+  private void countStoredRecords() {
+    Map<String, Long> highest = new HashMap<>();
+    for (StoredRecord record : history.stored()) {
+      long sentMs = sentMs(record);
+      String sequence = record.partition() + " " + record.producer();
+      if (!storedValues.add(record.value()) || hasOutcome(record.value(), Kind.ABORTED)) {
+        add(sentMs, record.producer(), Metric.DUPLICATED);
+      } else if (highest.merge(sequence, record.number(), Math::max) > record.number()) {
+        add(sentMs, record.producer(), Metric.REORDERED);
+      }
+    }
+  }
+
+  private void countOutcome(Observation send) {
+    Observation outcome = outcomes.get(send.detail());
+    stall(send.client(), send.timeMs(), progressMs(outcome));
+    if (outcome == null) {
+      add(send.timeMs(), send.client(), Metric.ERRORS);
+    } else if (outcome.kind() == Kind.ACKED && !storedValues.contains(send.detail())) {
+      add(send.timeMs(), send.client(), Metric.LOST);
+    }
+  }
+
+  /// Giving up is no progress: that wait lasts until the producer's next acknowledgement.
+  private long progressMs(@Nullable Observation outcome) {
+    if (outcome == null) {
+      return history.endMs();
+    }
+    if (outcome.kind() != Kind.FAILED) {
+      return outcome.timeMs();
+    }
+    return observed(outcome.client(), Kind.ACKED)
+        .mapToLong(Observation::timeMs)
+        .filter(timeMs -> timeMs >= outcome.timeMs())
+        .findFirst()
+        .orElse(history.endMs());
+  }
+
+  private void countDeliveries(GroupSpec group) {
+    Map<StoredRecord, Long> deliveredMs = new HashMap<>();
+    for (Observation read : observed(group.name(), Kind.READ).toList()) {
+      boolean again =
+          deliveredMs.putIfAbsent(StoredRecord.parse(read.detail()), read.timeMs()) != null;
+      if (again && !group.replaysByDesign()) {
+        add(read.timeMs(), group.name(), Metric.REPLAYED);
+      }
+    }
+    // Skipping is no faster than reading: a record waits until the group has passed its offset.
+    Map<String, Long> passedMs = new HashMap<>();
+    for (StoredRecord record : history.stored().reversed()) {
+      Long readMs = deliveredMs.remove(record);
+      if (readMs != null) {
+        passedMs.merge(record.partition(), readMs, Math::min);
+      } else if (!group.skipsByDesign()
+          && !(group.fromEnd() && history.eventAt(sentMs(record)) == 0)) {
+        add(sentMs(record), group.name(), Metric.SKIPPED);
+      }
+      if (hasOutcome(record.value(), Kind.ACKED) && passedMs.containsKey(record.partition())) {
+        stall(
+            group.name(), outcomes.get(record.value()).timeMs(), passedMs.get(record.partition()));
+      }
+    }
+    // A record without an outcome can have been stored after the final read.
+    deliveredMs.keySet().stream()
+        .filter(record -> outcomes.containsKey(record.value()))
+        .forEach(record -> add(sentMs(record), group.name(), Metric.LOST));
+  }
+
+  private Stream<Observation> observed(String client, Kind kind) {
+    return observations.stream().filter(it -> it.kind() == kind && it.client().equals(client));
+  }
+
+  /// Counts each second of the clock that lies wholly in a wait, once per client.
+  private void stall(String client, long fromMs, long untilMs) {
+    for (long second = Math.ceilDiv(fromMs, 1000); second < untilMs / 1000; second++) {
+      if (history.eventAt(second * 1000) > 0 && stalled.add(new StalledSecond(client, second))) {
+        add(second * 1000, client, Metric.STALLED_SECONDS);
+      }
+    }
+  }
+
+  private boolean hasOutcome(String value, Kind kind) {
+    return outcomes.containsKey(value) && outcomes.get(value).kind() == kind;
+  }
+
+  private long sentMs(StoredRecord record) {
+    Observation send = sent.get(record.value());
+    if (send == null) {
+      throw new AssertionError("no producer sent the record " + record);
+    }
+    return send.timeMs();
+  }
+
+  private void add(long timeMs, String client, Metric metric) {
+    counts.add(new Key(history.eventAt(timeMs), client, metric), 1);
+  }
+}

@@ -1,0 +1,41 @@
+package io.millrace.acceptance.parity;
+
+import java.util.List;
+
+/// What happens to the nodes in one event. [FaultInjector] carries it out.
+sealed interface Fault {
+
+  record None() implements Fault {}
+
+  record Pause(List<Integer> nodes, int seconds) implements Fault {}
+
+  /// Separates these nodes from the others, or from each other if there are no others.
+  record Cut(List<Integer> nodes, Traffic traffic, int seconds) implements Fault {}
+
+  /// @param seconds until they start again
+  record Kill(List<Integer> nodes, int seconds) implements Fault {}
+
+  /// Restarts each node when all replicas are in sync.
+  record RollingRestart(List<Integer> nodes) implements Fault {}
+
+  /// Stops all nodes at once, and then starts them.
+  record FullRestart() implements Fault {}
+
+  /// A broker restarts, and its name then resolves to another address for clients.
+  record NewAddress(int broker) implements Fault {}
+
+  /// A broker restarts, and its clients are refused for some seconds after it serves.
+  record LateLoadBalancer(int broker, int seconds) implements Fault {}
+
+  /// What a cut holds back.
+  enum Traffic {
+    NODES,
+    NODES_AND_CLIENTS,
+    REPLICATION,
+    CONTROLLER,
+    /// Only what the other nodes send.
+    INBOUND,
+    /// Only what is sent to the other nodes.
+    OUTBOUND
+  }
+}

@@ -1,0 +1,124 @@
+package io.millrace.acceptance.parity;
+
+import static io.millrace.acceptance.parity.ProducerSpec.RECORDS_PER_SECOND;
+
+import io.millrace.acceptance.parity.Counts.Key;
+import io.millrace.acceptance.parity.Counts.Metric;
+import io.millrace.acceptance.parity.Scenario.Library;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/// Decides whether Millrace is worse than Kafka in a scenario.
+///
+/// A count is too high if it exceeds one and a half times Kafka's by more than its [#slack]. It
+/// fails the scenario if it is too high in two runs on Millrace, compared with each of two runs on
+/// Kafka. A broken guarantee of the Java producer fails at once, whatever Kafka does.
+///
+/// @param judgesTime false on a machine that may be busy
+record Verdict(Scenario scenario, boolean judgesTime) {
+
+  record Excess(Key key, List<Long> kafka, List<Long> millrace) {
+    @Override
+    public String toString() {
+      return "event %d, %s, %s: Millrace %s, Kafka %s"
+          .formatted(key.event(), key.client(), key.metric(), millrace, kafka);
+    }
+  }
+
+  /// The counts that fail the scenario. Each function makes the run with that number, and is called
+  /// for a second run only if that can change the result.
+  List<Excess> excesses(IntFunction<Counts> runKafka, IntFunction<Counts> runMillrace) {
+    List<Counts> kafka = new ArrayList<>(List.of(runKafka.apply(1)));
+    List<Counts> millrace = new ArrayList<>(List.of(runMillrace.apply(1)));
+    if (brokenGuarantees(millrace).isEmpty() && !tooHigh(kafka, millrace).isEmpty()) {
+      millrace.add(runMillrace.apply(2));
+    }
+    List<Key> failed = brokenGuarantees(millrace);
+    if (failed.isEmpty() && !tooHigh(kafka, millrace).isEmpty()) {
+      kafka.add(runKafka.apply(2));
+      failed = tooHigh(kafka, millrace);
+    }
+    return failed.stream()
+        .map(key -> new Excess(key, all(kafka, key), all(millrace, key)))
+        .toList();
+  }
+
+  private static List<Long> all(List<Counts> runs, Key key) {
+    return runs.stream().map(counts -> counts.get(key)).toList();
+  }
+
+  private List<Key> brokenGuarantees(List<Counts> runs) {
+    return runs.getLast().keys().stream()
+        .filter(key -> producer(key).filter(it -> it.library() == Library.JAVA).isPresent())
+        .filter(key -> slack(key) == 0)
+        .toList();
+  }
+
+  private List<Key> tooHigh(List<Counts> kafka, List<Counts> millrace) {
+    return millrace.getFirst().keys().stream()
+        .filter(key -> judgesTime || key.metric() != Metric.STALLED_SECONDS)
+        .filter(key -> !isAccepted(key))
+        .filter(key -> {
+          long reference = kafka.stream().mapToLong(it -> it.get(key)).max().orElseThrow();
+          return millrace.stream().allMatch(it -> it.get(key) > reference * 3 / 2 + slack(key));
+        })
+        .toList();
+  }
+
+  /// How much two runs on the same broker may differ.
+  private int slack(Key key) {
+    return producer(key)
+        .map(producer -> slack(producer, key.metric()))
+        .or(() -> group(key).map(group -> slack(group, key.metric())))
+        .orElse(0);
+  }
+
+  /// Without a guarantee, a fault may affect the records of one second.
+  private static int slack(ProducerSpec producer, Metric metric) {
+    return switch (metric) {
+      case LOST -> producer.waitsForAllReplicas() ? 0 : RECORDS_PER_SECOND;
+      case DUPLICATED, REORDERED -> producer.deduplicates() ? 0 : RECORDS_PER_SECOND;
+      case ERRORS -> 2;
+      case STALLED_SECONDS -> 4;
+      case SKIPPED, REPLAYED -> 0;
+    };
+  }
+
+  /// Automatic commits, heartbeats and metadata refreshes are up to five seconds apart. A group
+  /// that starts from the end skips its share of those seconds in a new partition.
+  private int slack(GroupSpec group, Metric metric) {
+    int oneSecond = RECORDS_PER_SECOND * scenario.producers().size();
+    return switch (metric) {
+      case REPLAYED ->
+          switch (group.commits()) {
+            case AUTOMATIC -> 5 * oneSecond;
+            case EACH_BATCH, FIRST_TOPIC -> oneSecond;
+            case NEVER -> 0;
+          };
+      case SKIPPED -> group.fromEnd() ? oneSecond : 0;
+      case ERRORS -> 3;
+      case STALLED_SECONDS -> 8;
+      case LOST, DUPLICATED, REORDERED -> 0;
+    };
+  }
+
+  private boolean isAccepted(Key key) {
+    if (key.event() == 0 || producer(key).isEmpty()) {
+      return false;
+    }
+    Fault fault = scenario.events().get(key.event() - 1).fault();
+    return Stream.of(AcceptedDifference.values())
+        .anyMatch(it -> it.explains(fault, producer(key).orElseThrow(), key.metric()));
+  }
+
+  private Optional<ProducerSpec> producer(Key key) {
+    return scenario.producers().stream().filter(it -> it.name().equals(key.client())).findAny();
+  }
+
+  private Optional<GroupSpec> group(Key key) {
+    return scenario.groups().stream().filter(it -> it.name().equals(key.client())).findAny();
+  }
+}

@@ -1,0 +1,113 @@
+package io.millrace.acceptance.parity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.chaos.Topology;
+import io.millrace.acceptance.harness.Smoke;
+import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.parity.ProducerSpec.Delivery;
+import io.millrace.acceptance.parity.Scenario.Event;
+import io.millrace.acceptance.parity.Scenario.Library;
+import io.millrace.acceptance.parity.Scenario.Security;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Each list has the counts of the runs on one broker. A verdict that asks for more runs fails.
+@Smoke
+class VerdictTest {
+  private static final Scenario SCENARIO =
+      new Scenario(
+          0,
+          new Topology(3, 3, false, false),
+          Security.PLAINTEXT,
+          List.of(),
+          "",
+          List.of(
+              new ProducerSpec("java", Library.JAVA, Delivery.DEFAULT, false, false),
+              new ProducerSpec("python", Library.LIBRDKAFKA, Delivery.DEFAULT, false, false),
+              new ProducerSpec("acks-1", Library.JAVA, Delivery.ACKS_1, false, false)),
+          List.of(),
+          List.of(
+              new Event(new Fault.Pause(List.of(2, 3), 8), List.of()),
+              new Event(new Fault.NewAddress(1), List.of())));
+
+  @Test
+  void aCountWithinTheToleranceNeedsNoSecondRun() {
+    assertThat(judge(List.of("1 python DUPLICATED 20"), List.of("1 python DUPLICATED 40")))
+        .isEmpty();
+  }
+
+  @Test
+  void anExcessInBothRunsFails() {
+    assertThat(
+            judge(
+                List.of("1 python DUPLICATED 20", ""),
+                List.of("1 python DUPLICATED 41", "1 python DUPLICATED 508")))
+        .containsExactly("event 1, python, DUPLICATED: Millrace [41, 508], Kafka [20, 0]");
+  }
+
+  @Test
+  void anExcessPassesUnlessTheSameOneRepeatsAndKafkaNeverHasIt() {
+    String excess = "1 python DUPLICATED 508";
+    assertThat(judge(List.of(""), List.of(excess, "2 python DUPLICATED 508"))).isEmpty();
+    assertThat(judge(List.of("", excess), List.of(excess, excess))).isEmpty();
+  }
+
+  @Test
+  void aBrokenGuaranteeFailsWithoutARepeatEvenIfKafkaBreaksItToo() {
+    for (String count : List.of("1 java LOST 1", "1 java DUPLICATED 1", "1 java REORDERED 1")) {
+      assertThat(judge(List.of(count), List.of(count))).hasSize(1);
+    }
+    assertThat(judge(List.of(""), List.of("1 java ERRORS 9", "2 java LOST 1"))).hasSize(1);
+    assertThat(judge(List.of(""), List.of("1 acks-1 LOST 1"))).isEmpty();
+  }
+
+  @Test
+  void oneFailedAdminCallIsAnExcess() {
+    String failed = "1 operator ERRORS 1";
+    assertThat(judge(List.of("", ""), List.of(failed, failed))).hasSize(1);
+  }
+
+  @Test
+  void aGainInOneEventDoesNotHideALossInAnother() {
+    String kafka = "1 java STALLED_SECONDS 60";
+    String millrace = "2 java STALLED_SECONDS 10";
+    assertThat(judge(List.of(kafka, kafka), List.of(millrace, millrace))).hasSize(1);
+  }
+
+  @Test
+  void stallsDoNotCountOnABusyMachine() {
+    var verdict = new Verdict(SCENARIO, false);
+    assertThat(verdict.excesses(_ -> new Counts(), _ -> Counts.parse("2 java STALLED_SECONDS 99")))
+        .isEmpty();
+  }
+
+  @Test
+  void anAcceptedDifferenceCoversOnlyItsOwnFaultClientAndMetric() {
+    assertThat(judge(List.of(""), List.of("1 acks-1 STALLED_SECONDS 8"))).isEmpty();
+    for (String other :
+        List.of(
+            "2 acks-1 STALLED_SECONDS 8", "1 java STALLED_SECONDS 8", "1 acks-1 DUPLICATED 80")) {
+      assertThat(judge(List.of("", ""), List.of(other, other))).hasSize(1);
+    }
+  }
+
+  @Test
+  void everyAcceptedDifferenceIsDocumented() throws IOException {
+    String page = Files.readString(Suite.basedir().resolve("../../docs/differences.md"));
+    for (AcceptedDifference difference : AcceptedDifference.values()) {
+      assertThat(page).as("docs/differences.md").contains("\n| " + difference.row + " |");
+    }
+  }
+
+  private static List<String> judge(List<String> kafka, List<String> millrace) {
+    return new Verdict(SCENARIO, true)
+            .excesses(
+                run -> Counts.parse(kafka.get(run - 1)), run -> Counts.parse(millrace.get(run - 1)))
+            .stream()
+            .map(Verdict.Excess::toString)
+            .toList();
+  }
+}
