@@ -191,7 +191,7 @@ groups:
             max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset)
             unless max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset)
               == max by (strimzi_io_cluster, consumergroup, topic, partition) (kafka_consumergroup_current_offset offset 1h))
-          unless max by (strimzi_io_cluster, consumergroup) (max_over_time(kafka_consumergroup_members[1h])) > 0
+          unless max by (strimzi_io_cluster, consumergroup) (millrace_consumergroup_stopped) == 1
 
       # The second part covers consumers that assign their own partitions, and brokers of release 0.6.
       - alert: KafkaGroupStandsStill

@@ -193,7 +193,9 @@ class ApplicationHealthTest {
 
       consumer.commitSync(Map.of(partition, new OffsetAndMetadata(2)));
       assertThat(problems(health, group, 500_000)).isEmpty();
+      assertThat(node.metric("millrace_consumergroup_stopped", group).getMax()).isZero();
     }
+    ManagedNode.await(() -> node.metric("millrace_consumergroup_stopped", group).getMax() == 1);
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
 import io.millrace.admin.text.Durations;
-import io.millrace.admin.text.ShellCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -246,8 +245,7 @@ final class StuckGroups {
             ProblemKind.GROUP_BLOCKED,
             "group %s has waited for over %s for an open transaction of producer %s"
                 .formatted(facts.id(), Durations.rounded(STUCK_MS), producer),
-            "that producer must commit or abort. To see its transaction, run: "
-                + new ShellCommand("txn list"))
+            "that producer must commit or abort. To see its transaction, run: millrace txn list")
         .inGroup(facts.id());
   }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -42,7 +43,7 @@ public final class GroupFigures implements MetricSource {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupFigures.class);
   private static final Snapshot UNKNOWN =
-      new Snapshot(Map.of(), List.of(), List.of(), List.of(), 0, false);
+      new Snapshot(Map.of(), List.of(), Set.of(), List.of(), List.of(), 0, false);
 
   private record Series(Labels labels, PartitionLag lag, @Nullable Long delayMs) {}
 
@@ -54,6 +55,7 @@ public final class GroupFigures implements MetricSource {
   private record Snapshot(
       Map<String, Long> states,
       List<Group> groups,
+      Set<String> stopped,
       List<Series> series,
       List<Warning> warnings,
       int omitted,
@@ -134,6 +136,7 @@ public final class GroupFigures implements MetricSource {
         new Snapshot(
             measured.states(),
             List.copyOf(groups.values()),
+            measured.stopped(),
             series,
             health.apply(measured).stream().flatMap(GroupFigures::warnings).distinct().toList(),
             lag.omittedGroups(),
@@ -190,6 +193,12 @@ public final class GroupFigures implements MetricSource {
         "Groups without lag metrics because of the series limit. Inactive groups are omitted first.",
         now.omitted);
     perGroup(out, now, "kafka_consumergroup_members", "Members of the group.", Group::members);
+    perGroup(
+        out,
+        now,
+        "millrace_consumergroup_stopped",
+        "1 if the group has had members, and has none now.",
+        it -> now.stopped.contains(it.id) ? 1 : 0);
     perGroup(
         out,
         now,

@@ -38,14 +38,16 @@ public final class LagService {
 
   /// @param states the number of groups in each state, including omitted groups
   /// @param members by group, including groups without offsets, such as Connect's
+  /// @param stopped the groups that have had members, and have none now
   /// @param lastCommitMs by group; 0 without offsets
   public record Measurement(
       LagSnapshot snapshot,
       Map<String, Long> states,
       Map<String, Integer> members,
+      Set<String> stopped,
       Map<String, Long> lastCommitMs) {
     Measurement with(LagSnapshot extended) {
-      return new Measurement(extended, states, members, lastCommitMs);
+      return new Measurement(extended, states, members, stopped, lastCommitMs);
     }
   }
 
@@ -154,6 +156,11 @@ public final class LagService {
             .collect(Collectors.groupingBy(it -> it.listing().groupState(), Collectors.counting()));
     Map<String, Integer> members = new LinkedHashMap<>();
     views.forEach(it -> members.put(it.id(), it.members()));
+    Set<String> stopped =
+        views.stream()
+            .filter(it -> it.members() == 0 && !it.protocol().isEmpty())
+            .map(GroupView::id)
+            .collect(Collectors.toSet());
     Map<String, Long> lastCommitMs = new HashMap<>();
     listing.groups().stream()
         .filter(it -> members.containsKey(it.listing().groupId()))
@@ -162,7 +169,7 @@ public final class LagService {
         views.stream().filter(GroupReports::commitsOffsets).map(LagService::snapshot).toList();
     return lookups
         .snapshot(groups.nodeId(), consumers, complete, omitted)
-        .thenApply(snapshot -> new Measurement(snapshot, states, members, lastCommitMs));
+        .thenApply(snapshot -> new Measurement(snapshot, states, members, stopped, lastCommitMs));
   }
 
   private static GroupSnapshot snapshot(GroupView group) {
