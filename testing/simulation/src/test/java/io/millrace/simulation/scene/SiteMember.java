@@ -1,5 +1,8 @@
 package io.millrace.simulation.scene;
 
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 
 import io.millrace.simulation.client.Requests;
@@ -28,14 +31,24 @@ record SiteMember(Site site, String group, String id, int epoch, long position) 
 
   /// As a static member.
   static SiteMember joinClassic(Site site, String group, long position) {
+    return joinClassic(site, group, position, "plain", new byte[0]);
+  }
+
+  /// The same with a consumer's subscription. Its session lasts a minute without heartbeats.
+  static SiteMember subscribe(Site site, String group, long position) {
+    var subscription = new ConsumerPartitionAssignor.Subscription(List.of(ORDERS.topic()));
+    return joinClassic(site, group, position, ConsumerProtocol.PROTOCOL_TYPE, Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)));
+  }
+
+  private static SiteMember joinClassic(Site site, String group, long position, String protocolType, byte[] metadata) {
     var request =
         new JoinGroupRequestData()
             .setGroupId(group)
             .setGroupInstanceId("instance")
-            .setProtocolType("plain")
+            .setProtocolType(protocolType)
             .setSessionTimeoutMs(60_000)
             .setRebalanceTimeoutMs(60_000);
-    request.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
+    request.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range").setMetadata(metadata));
     var joined = (JoinGroupResponseData) site.send(request);
     site.send(
         new SyncGroupRequestData()

@@ -66,11 +66,11 @@ public final class WorkerScenes {
     var pair = new LinkPair(1).mirroring(Map.of());
     var east = new SiteAdmin(pair.clusters, pair.east);
     east.commit("billing", LinkPair.ORDERS, 0);
-    var member = SiteMember.join(pair.east, "billing", 0);
+    var member = SiteMember.subscribe(pair.east, "billing", 0);
 
     pair.reverseTo(pair.west);
     new SiteAdmin(pair.clusters, pair.west).commit("billing", LinkPair.ORDERS, 1);
-    pair.await(() -> east.committed("billing") == 1);
+    pair.runSeconds(3);
     pair.reverseTo(pair.east);
 
     assertThat(member.commit()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);

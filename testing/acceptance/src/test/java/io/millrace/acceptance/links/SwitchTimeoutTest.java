@@ -1,0 +1,35 @@
+package io.millrace.acceptance.links;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.LinkedNode;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+@OnlyMillrace
+class SwitchTimeoutTest {
+  @AutoClose private final LinkedNode east = new LinkedNode();
+  @AutoClose private final LinkedNode west = new LinkedNode();
+
+  @Test
+  void theSourceAcceptsWritesAgainIfTheMirrorCannotCatchUp() {
+    LinkedNode.startPair(east, west);
+    String topic = east.clients().topic("orders", 1);
+    Topics.write(east.clients(), topic, "mirrored", 1);
+    west.execute("create peer");
+    Topics.awaitEqual(east.clients(), west.clients(), topic);
+    east.run("quota set client default consumer_byte_rate=1000").expectSuccess();
+    Topics.write(east.clients(), topic, "x".repeat(100_000), 30);
+
+    var result =
+        Commands.run(
+            List.of("link", "reverse", "peer", "--execute", "--timeout=10", "-b", west.node.bootstrap()));
+
+    assertThat(result.err()).contains("to reach offset 31", "the source accepts writes again");
+    assertThat(result.exitCode()).isEqualTo(3);
+    assertThat(west.run("link status peer").out()).contains("MIRRORING");
+    Topics.write(east.clients(), topic, "accepted", 1);
+  }
+}
