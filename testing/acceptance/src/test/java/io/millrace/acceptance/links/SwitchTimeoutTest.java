@@ -1,9 +1,10 @@
 package io.millrace.acceptance.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.millrace.acceptance.harness.OnlyMillrace;
+
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.OnlyMillrace;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,14 @@ class SwitchTimeoutTest {
 
     var result =
         Commands.run(
-            List.of("link", "reverse", "peer", "--execute", "--timeout=10", "-b", west.node.bootstrap()));
+            List.of(
+                "link",
+                "reverse",
+                "peer",
+                "--execute",
+                "--timeout=10",
+                "-b",
+                west.node.bootstrap()));
 
     assertThat(result.err()).contains("to reach offset 31", "the source accepts writes again");
     assertThat(result.exitCode()).isEqualTo(3);

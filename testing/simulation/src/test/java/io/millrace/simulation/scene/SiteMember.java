@@ -1,19 +1,19 @@
 package io.millrace.simulation.scene;
 
-import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
-import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.link.Site;
 import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /// A group member at a fixed position in `orders`, in a cluster of one node.
 record SiteMember(Site site, String group, String id, int epoch, long position) {
@@ -37,10 +37,16 @@ record SiteMember(Site site, String group, String id, int epoch, long position) 
   /// The same with a consumer's subscription. Its session lasts a minute without heartbeats.
   static SiteMember subscribe(Site site, String group, long position) {
     var subscription = new ConsumerPartitionAssignor.Subscription(List.of(ORDERS.topic()));
-    return joinClassic(site, group, position, ConsumerProtocol.PROTOCOL_TYPE, Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)));
+    return joinClassic(
+        site,
+        group,
+        position,
+        ConsumerProtocol.PROTOCOL_TYPE,
+        Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)));
   }
 
-  private static SiteMember joinClassic(Site site, String group, long position, String protocolType, byte[] metadata) {
+  private static SiteMember joinClassic(
+      Site site, String group, long position, String protocolType, byte[] metadata) {
     var request =
         new JoinGroupRequestData()
             .setGroupId(group)
@@ -48,7 +54,12 @@ record SiteMember(Site site, String group, String id, int epoch, long position) 
             .setProtocolType(protocolType)
             .setSessionTimeoutMs(60_000)
             .setRebalanceTimeoutMs(60_000);
-    request.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range").setMetadata(metadata));
+    request
+        .protocols()
+        .add(
+            new JoinGroupRequestData.JoinGroupRequestProtocol()
+                .setName("range")
+                .setMetadata(metadata));
     var joined = (JoinGroupResponseData) site.send(request);
     site.send(
         new SyncGroupRequestData()
