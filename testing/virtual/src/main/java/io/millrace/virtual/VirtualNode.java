@@ -165,7 +165,12 @@ public final class VirtualNode implements World {
 
   /// Gives each connection loop a step that takes this long. The other threads continue.
   public void occupyLoops(long nanos) {
-    loops.forEach(loop -> loop.execute(() -> scheduler.elapse(nanos)));
+    loops.forEach(loop -> occupy(loop, nanos));
+  }
+
+  /// Gives one loop a step that takes this long.
+  public void occupy(EventLoop loop, long nanos) {
+    loop.execute(() -> scheduler.elapse(nanos));
   }
 
   /// Moves the machine's wall clock.

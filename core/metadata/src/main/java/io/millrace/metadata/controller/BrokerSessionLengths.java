@@ -26,7 +26,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 ///   interval is as long as the shortest one.
 /// - A silent broker has the longest session if a partition would otherwise commit records that one
 ///   more failure can destroy, or elect a replica outside its ISR. So has one whose partitions have
-///   no other replica.
+///   no other replica, and every silent broker while the controller is slow ([QueueDelays]).
 ///
 /// Any thread.
 final class BrokerSessionLengths {

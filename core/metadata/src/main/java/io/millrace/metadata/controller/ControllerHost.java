@@ -52,7 +52,6 @@ import org.apache.kafka.controller.IsrRequirements;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.RegionReassignments;
-import org.apache.kafka.controller.metrics.QuorumControllerMetrics;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -106,6 +105,7 @@ public final class ControllerHost implements AutoCloseable {
   private final BrokerRestarts restarts;
   private final InterruptedStarts interruptedStarts = new InterruptedStarts();
   private final MetricsRegistry metrics;
+  private final QueueDelays queue;
   private final DelegationTokenCache tokens;
   private final List<AutoCloseable> policies = new ArrayList<>();
   private volatile boolean closed;
@@ -126,6 +126,7 @@ public final class ControllerHost implements AutoCloseable {
       RestartClaims restartClaims,
       Supplier<MetadataImage> image,
       MetricsRegistry metrics,
+      QueueDelays queue,
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
@@ -157,6 +158,7 @@ public final class ControllerHost implements AutoCloseable {
             (broker, epoch, nanos) ->
                 BrokerSessions.lastHeard(controller, broker, epoch, time, -nanos));
     this.metrics = metrics;
+    this.queue = queue;
     this.tokens = tokens;
   }
 
@@ -179,6 +181,7 @@ public final class ControllerHost implements AutoCloseable {
     KafkaConfigSchema schema = configSchema();
     MetricsRegistry registry = new MetricsRegistry();
     int sessionTimeoutMs = config.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
+    var queue = new QueueDelays(registry, time, sessionTimeoutMs, clock);
     DelegationTokenCache tokens = new ExpirableTokens(world.clock());
     var topicPolicy =
         Plugins.create(
@@ -212,7 +215,7 @@ public final class ControllerHost implements AutoCloseable {
             .setSessionTimeoutNs(sessionTimeoutMs * 1_000_000L)
             .setLeaderImbalanceCheckIntervalNs(leaderImbalanceCheckNs(config))
             .setMaxIdleIntervalNs(maxIdleNs(config))
-            .setMetrics(new QuorumControllerMetrics(Optional.of(registry), time, sessionTimeoutMs))
+            .setMetrics(queue)
             .setConfigurationValidator(new ConfigurationRules(config, schema, refusals))
             .setSupportedConfigChecker(RegionSettings.supportedConfigs())
             .setStaticConfig(config.originals())
@@ -242,6 +245,7 @@ public final class ControllerHost implements AutoCloseable {
               new RestartClaims(config),
               image,
               registry,
+              queue,
               tokens);
       topicPolicy.ifPresent(host.policies::add);
       configPolicy.ifPresent(host.policies::add);
@@ -316,7 +320,18 @@ public final class ControllerHost implements AutoCloseable {
   }
 
   private void extendNeededSessions() {
-    if (!sessions.isAlone() && !sessions.silent().isEmpty()) {
+    if (sessions.isAlone()) {
+      return;
+    }
+    boolean slow = controller.isActive() && queue.isSlow();
+    Set<Integer> silent = sessions.silent();
+    if (slow) {
+      // Not through the queue, where the expiry of these sessions may come first.
+      silent.stream()
+          .map(latestImage.get().cluster()::broker)
+          .filter(broker -> broker != null && !broker.fenced())
+          .forEach(sessions::extendToLongest);
+    } else if (!silent.isEmpty()) {
       requirements.findNeeded(sessions::silent, sessions::extendToLongest);
     }
   }
