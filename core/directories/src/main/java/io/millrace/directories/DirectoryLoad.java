@@ -43,6 +43,8 @@ final class DirectoryLoad {
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.log.directory.DirectoryLoad");
 
+  private static final String UNASSIGNED = "is not assigned to this broker in the metadata";
+
   private final World world;
   private final LogDirectoriesConfig config;
   private final LogDirectories owner;
@@ -331,7 +333,7 @@ final class DirectoryLoad {
       Uuid stored = topicId(folder.path());
       Uuid topicId = identify(directory, folder, stored);
       if (topicId == null || !verdict.belongsHere(partition, topicId, directory)) {
-        markStray(directory, folder, stored, "is not assigned to this broker in the metadata");
+        markStray(directory, folder, stored, UNASSIGNED);
       } else if (hasLostAllSegments(directory, folder, topicId)) {
         markStray(directory, folder, stored, "has lost all its segments");
       } else if (hasLostTiering(directory, folder)) {
@@ -360,6 +362,12 @@ final class DirectoryLoad {
         && isListed(directory, folder, stored)) {
       owner.trash().addMissed(directory, stray, partition, storedState(directory, folder, stored));
     } else if (!owner.unlisted().contains(stray)) {
+      if (reason.equals(UNASSIGNED) && !verdict.isRestored()) {
+        DirectoryCheckpoints checkpoints = owner.checkpoints(directory);
+        long committed =
+            Math.min(checkpoints.highWatermark(partition), checkpoints.recoveryPoint(partition));
+        owner.trash().onUnassigned(stray, new TopicIdPartition(stored, partition), committed);
+      }
       owner.trash().addStray(directory, stray, partition);
     }
   }

@@ -60,6 +60,12 @@ public interface DirectoryTrash {
       LogDirectory directory, Path folder, TopicPartition partition, LogOpenState state)
       throws IOException {}
 
+  /// Announces a new `-stray` folder of an existing topic that is no longer assigned to its
+  /// directory, before [#addStray].
+  ///
+  /// @param committedOffset the folder's records below it are committed and flushed
+  default void onUnassigned(Path folder, TopicIdPartition partition, long committedOffset) {}
+
   /// Adds any other `-stray` folder, which may be deleted together with its topic.
   default void addStray(LogDirectory directory, Path folder, TopicPartition partition) {}
 

@@ -272,6 +272,11 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
+  public void onUnassigned(Path folder, TopicIdPartition partition, long committedOffset) {
+    strays.markIfMoved(folder, partition, committedOffset);
+  }
+
+  @Override
   public void addStray(LogDirectory directory, Path folder, TopicPartition partition) {
     if (!disk.exists(folder.resolve(TrashNote.FILE))) {
       strays.add(directory, folder, partition);

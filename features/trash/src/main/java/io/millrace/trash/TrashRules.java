@@ -55,6 +55,11 @@ public interface TrashRules {
     return -1;
   }
 
+  /// Null if no replica may be deleted for having moved.
+  default @Nullable MovedReplicas moved() {
+    return null;
+  }
+
   /// The leader epoch of the partition's last recorded unclean election; -1 for none.
   default int uncleanEpoch(TopicIdPartition partition) {
     return -1;

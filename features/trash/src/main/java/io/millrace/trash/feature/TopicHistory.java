@@ -4,6 +4,7 @@ import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.spi.BrokerContext;
+import io.millrace.trash.MovedReplicas;
 import io.millrace.trash.TopicPolicy;
 import io.millrace.trash.TrashRules;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class TopicHistory implements TrashRules {
   private final Map<Uuid, TopicState> topics = new TreeMap<>();
   final StateFile<TopicState> file;
   final MissedErasures missed;
+  private final MovedReplicas moved;
   private volatile MetadataImage image = MetadataImage.EMPTY;
 
   /// No state expires at or before this time.
@@ -43,6 +45,7 @@ final class TopicHistory implements TrashRules {
   TopicHistory(BrokerContext broker, long retentionMs) {
     this.broker = broker;
     this.retentionMs = retentionMs;
+    this.moved = new MovedReplicaChecks(broker);
     this.missed = new MissedErasures(broker.nodeId(), this::latest);
     this.file = new StateFile<>(broker, ".millrace_trash_topics", this::states, TopicState::fields);
     if (retentionMs > 0) {
@@ -312,6 +315,11 @@ final class TopicHistory implements TrashRules {
   @Override
   public long missedPurgeMs(Uuid topicId) {
     return missed.purgeMs(topicId);
+  }
+
+  @Override
+  public MovedReplicas moved() {
+    return moved;
   }
 
   @Override

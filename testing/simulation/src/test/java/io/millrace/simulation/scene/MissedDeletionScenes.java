@@ -10,10 +10,12 @@ import io.millrace.admin.report.CapacityStatus;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The copies of brokers that were down during a deletion or a reassignment, and their space.
@@ -163,11 +165,58 @@ public final class MissedDeletionScenes {
     assertThat(c.problems()).noneMatch(it -> it.kind().equals("space_unused"));
   }
 
+  public static void aMovedReplicaIsDeletedOnceAllOthersAreInSync() {
+    var c = new TrashCluster(5, Map.of(), Map.of());
+    c.place(ORDERS, 1, 2, 3);
+    c.write(5);
+    c.stop(3);
+    c.place(ORDERS, 1, 2, 4);
+    c.stop(4);
+    for (int restart = 0; restart < 2; restart++) {
+      c.node(3).kill();
+      c.node(3).start();
+      c.run(8);
+      assertThat(strays(c, 3)).isNotEmpty();
+    }
+    c.startStoppedNodes();
+    c.run(5);
+    assertThat(strays(c, 3)).isEmpty();
+  }
+
+  /// The election is not recorded, so only the comparison with the leader protects the folder.
+  public static void aMovedReplicaStaysIfItsLeaderLacksItsRecords() {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.place(ORDERS, 3);
+    c.write(5);
+    c.stop(3);
+    c.place(ORDERS, 1, 2);
+    c.reconnect();
+    c.site.send(AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
+    c.run(3);
+    c.write(10);
+    var image = c.site.cluster.image();
+    for (String key : LinkStore.table(image, "unclean-elections").keySet()) {
+      var forget =
+          LinkUpdate.of(LinkUpdate.Put.of(image, "unclean-elections", key, null)).toRequest();
+      List.of("east1", "east2").forEach(host -> c.admin.sendToController(host, forget));
+    }
+    c.startStoppedNodes();
+    c.run(10);
+    assertThat(strays(c, 3)).anyMatch(file -> file.endsWith("moved-replica"));
+  }
+
+  private static List<String> strays(TrashCluster c, int broker) {
+    return c.node(broker).machine().disk().filesBelow(Path.of("/")).stream()
+        .map(Path::toString)
+        .filter(file -> file.contains("orders-0.") && file.contains("-stray"))
+        .toList();
+  }
+
   public static void aStrayReplicaIsReportedAndExpiresWithItsTopic() {
     var c = new TrashCluster(3, Map.of("trash.retention.ms", "10000"), Map.of());
     c.write(5);
     c.stop(3);
-    c.place(ORDERS, 1, 2);
+    c.place(ORDERS, 1);
     c.startStoppedNodes();
     c.run(15);
     assertThat(unusedBytes(c, "stray")).isPositive();
