@@ -259,6 +259,11 @@ final class TieredReplica implements RemoteLog {
   }
 
   @Override
+  public boolean skipsRemoteRecords() {
+    return host.settings().startsAtLastTiered();
+  }
+
+  @Override
   public long lastOffset() {
     Chain chain = keeper.chain();
     return chain == null ? UNKNOWN : chain.endOffset() - 1;

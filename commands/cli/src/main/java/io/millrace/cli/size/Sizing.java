@@ -1,10 +1,14 @@
 package io.millrace.cli.size;
 
+import io.millrace.admin.sizing.CpuTerm;
 import io.millrace.admin.text.Counts;
+import io.millrace.config.BalancerSettings;
+import io.millrace.metadata.placement.ReplicaPeers;
 import io.millrace.toolkit.CommandFailure;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// The smallest cluster that carries a workload, also while one zone is lost.
 ///
@@ -13,6 +17,9 @@ import java.util.List;
 /// make requests smaller, which can require further nodes.
 record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, long partitions) {
   private static final int MAX_NODES = 1_000_000;
+
+  /// The object store lacks the active segment, which on average is half full.
+  private static final double TIERED_TAIL_BYTES = (1 << 30) / 2.0;
 
   /// @throws CommandFailure if no cluster of a plausible size suffices
   static Sizing of(Workload workload, Hardware hardware, boolean tiered) {
@@ -154,10 +161,26 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
     return crossZoneBytesPerSecond(1);
   }
 
-  /// The time to copy a lost node's data with the bandwidth that the workload leaves.
+  /// The time that the balancer copies to replace a lost node's replicas. The node's peers send
+  /// them, to the other nodes of its zone, or to its replacement if there are none.
   double rebuildSeconds() {
-    double bytesPerSecond = Math.min(spare(Resource.DISK_WRITES), spare(Resource.NETWORK_IN));
-    return demand(Resource.DISK_SPACE) / nodes() / bytesPerSecond;
+    double replicas = (double) partitions * workload.replicas / nodes;
+    double bytes = demand(Resource.DISK_SPACE) / nodes;
+    double sources = Math.clamp(nodes - 1, 1, ReplicaPeers.MAX);
+    double targets =
+        Math.max(1, (hardware.zones > 1 ? nodes / hardware.zones - 1 : nodes - workload.replicas));
+    int moves = BalancerSettings.of(Map.of()).movesPerBroker();
+    double copies = Math.min(replicas, moves * Math.min(sources, targets));
+    // A copy reads one disk and writes one, and pauses for as long as its appends take.
+    double perCopy =
+        Math.min(
+            spare(Resource.DISK_WRITES) / hardware.disks,
+            1e9 / (2 * CpuTerm.GB_WRITTEN.cpuSeconds()));
+    double network =
+        Math.min(sources * spare(Resource.NETWORK_OUT), targets * spare(Resource.NETWORK_IN));
+    double disks = targets * spare(Resource.DISK_WRITES);
+    return (tiered ? Math.min(bytes, replicas * TIERED_TAIL_BYTES) : bytes)
+        / Math.min(copies * perCopy, Math.min(network, disks));
   }
 
   private double spare(Resource resource) {

@@ -47,6 +47,12 @@ final class FollowedPartition {
   /// Whether the metadata had it in the ISR at its last position.
   boolean inSync;
 
+  /// Whether the [RebuildPacer] applies.
+  boolean yields;
+
+  /// Of the last response with records; -1 before it.
+  long leaderHighWatermark = -1;
+
   ReplicationThrottle throttle = ReplicationThrottle.NONE;
 
   /// Consecutive failed attempts.
@@ -57,6 +63,9 @@ final class FollowedPartition {
 
   /// Consecutive responses from a leader that may not have the metadata yet.
   int earlyFetches;
+
+  /// How often it has tried to start behind the remote segments of a leader that has them locally.
+  int skipAttempts;
 
   /// Whether the last response was appended, and left no backlog.
   boolean mayJoinFrames;

@@ -45,6 +45,22 @@ record LeaderOffsets(
     }
   }
 
+  /// For an empty follower whose fetch was not refused.
+  ///
+  /// @param onNothing runs instead where the leader has no remote records
+  void skipRemoteRecords(Runnable onNothing) {
+    ask(
+        ListOffsetsRequest.LATEST_TIERED_TIMESTAMP,
+        last -> {
+          if (last.offset() < of.fetchOffset) {
+            onNothing.run();
+          } else {
+            findCut(Errors.OFFSET_MOVED_TO_TIERED_STORAGE);
+          }
+        },
+        onNothing);
+  }
+
   private void onLeaderEnd(long end, long leaderEnd) {
     if (leaderEnd < end) {
       onCut.accept(new CutPoint.LeaderEndsBelow(end, leaderEnd));
@@ -90,6 +106,11 @@ record LeaderOffsets(
   }
 
   private void ask(long timestamp, Consumer<ListOffsetsPartitionResponse> then) {
+    ask(timestamp, then, onFailure);
+  }
+
+  private void ask(
+      long timestamp, Consumer<ListOffsetsPartitionResponse> then, Runnable onNoOffset) {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
             .setReplicaId(host.brokerId())
@@ -109,16 +130,22 @@ record LeaderOffsets(
         host.settings().socketTimeoutMs(),
         ResponseHandler.parsed(
             api,
-            message -> onAnswer((ListOffsetsResponseData) message, then),
+            message -> onAnswer((ListOffsetsResponseData) message, then, onNoOffset),
             _ -> onFailure.run()));
   }
 
   private void onAnswer(
-      ListOffsetsResponseData response, Consumer<ListOffsetsPartitionResponse> then) {
+      ListOffsetsResponseData response,
+      Consumer<ListOffsetsPartitionResponse> then,
+      Runnable onNoOffset) {
     for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse partition : topic.partitions()) {
-        if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
-          then.accept(partition);
+        if (partition.errorCode() == Errors.NONE.code()) {
+          if (partition.offset() >= 0) {
+            then.accept(partition);
+          } else {
+            onNoOffset.run();
+          }
           return;
         }
       }

@@ -5,9 +5,11 @@ import io.millrace.metadata.peer.PeerConnection;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
+import io.millrace.replication.remote.RemoteLog;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ final class PartitionResponses {
 
   private static final int MAX_EARLY_RETRIES = 4;
 
+  private static final int MAX_SKIP_ATTEMPTS = 8;
+
   /// More records than this in one response are taken for a backlog. Joining frames would discard
   /// the responses in flight.
   private static final int BACKLOG_BYTES = FetchWindow.MIN_REQUEST_BYTES / 2;
@@ -34,6 +38,7 @@ final class PartitionResponses {
   private final FetchPipeline pipeline;
   private final DiskWaits diskWaits;
   private final SlowDiskAppends slowAppends;
+  final RebuildPacer pacer = new RebuildPacer();
 
   PartitionResponses(
       FetcherHost host, EventLoop loop, ReplicaFetcher fetcher, LeaderConnection connection) {
@@ -54,7 +59,8 @@ final class PartitionResponses {
       // It may refer to an earlier acknowledgement. Only a response about the log end may truncate.
       fetcher.restart(followed);
     } else if (outOfRange) {
-      handleOutOfRange(followed, fetched.error);
+      Errors error = fetched.error;
+      askLeader(followed, offsets -> offsets.findCut(error));
     } else if (fetched.error != Errors.NONE) {
       handleError(followed, fetched.error);
     } else if (fetched.divergingEpoch >= 0) {
@@ -62,14 +68,41 @@ final class PartitionResponses {
       truncate(
           followed,
           new CutPoint.Diverged(followed.fetchOffset, followed.lastFetchedEpoch, leaderEnd));
+    } else if (maySkipRemoteRecords(followed, fetched)) {
+      followed.skipAttempts++;
+      askLeader(
+          followed,
+          offsets ->
+              offsets.skipRemoteRecords(() -> {
+                followed.skipAttempts = MAX_SKIP_ATTEMPTS;
+                fetcher.resume(followed);
+                fetcher.maybeFetch(true);
+              }));
     } else {
       append(followed, fetched, response);
     }
   }
 
+  /// An empty replica copies only what the object store lacks. If the store does not respond after
+  /// a few attempts, it copies the leader's local records instead.
+  private static boolean maySkipRemoteRecords(
+      FollowedPartition followed, FetchedPartition fetched) {
+    return !followed.inSync
+        && !followed.continued
+        && fetched.recordsLength > 0
+        && followed.fetchOffset == followed.logStartOffset
+        && followed.skipAttempts < MAX_SKIP_ATTEMPTS
+        && followed.partition.remoteLog() instanceof RemoteLog remote
+        && remote.skipsRemoteRecords();
+  }
+
   /// All partitions of a response have been processed.
   void afterResponse(Collection<FollowedPartition> fetching) {
     diskWaits.onResponseRead(fetching);
+    long pauseNanos = pacer.onResponseRead();
+    if (pauseNanos > 0 && !connection.isBackingOff()) {
+      connection.backOff(pauseNanos);
+    }
   }
 
   private void handleError(FollowedPartition followed, Errors error) {
@@ -89,11 +122,12 @@ final class PartitionResponses {
         || error == Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
-  private void handleOutOfRange(FollowedPartition followed, Errors error) {
+  private void askLeader(FollowedPartition followed, Consumer<LeaderOffsets> inquiry) {
     PeerConnection leader = connection.peer();
     fetcher.delay(followed);
     if (leader != null) {
-      new LeaderOffsets(
+      inquiry.accept(
+          new LeaderOffsets(
               host,
               loop,
               leader,
@@ -103,8 +137,7 @@ final class PartitionResponses {
                 if (fetcher.isCurrent(followed)) {
                   fetcher.backOff(followed);
                 }
-              })
-          .findCut(error);
+              }));
     }
   }
 
@@ -129,8 +162,19 @@ final class PartitionResponses {
       appendOnWorker(followed, offset, fetched, response);
       return;
     }
+    boolean paced = followed.yields && fetched.recordsLength > BACKLOG_BYTES;
+    long startNanos = paced ? host.world().clock().nanos() : 0;
     FetchedOutcome outcome =
         followed.partition.following().onFetched(followed.leaderEpoch, offset, fetched, response);
+    if (paced && outcome == FetchedOutcome.TAKEN && followed.leaderHighWatermark >= 0) {
+      pacer.onAppended(
+          host.world().clock().nanos() - startNanos,
+          fetched.logEndOffset - offset,
+          Math.max(0, fetched.highWatermark - followed.leaderHighWatermark));
+    }
+    if (fetched.recordsLength > 0) {
+      followed.leaderHighWatermark = fetched.highWatermark;
+    }
     handleOutcome(followed, offset, outcome, fetched, response);
     if (followed.inSession) {
       followed.mayJoinFrames = fetched.recordsLength <= BACKLOG_BYTES;

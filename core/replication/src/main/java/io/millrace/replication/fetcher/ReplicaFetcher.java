@@ -305,7 +305,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       return;
     }
     if (inFlight == 0) {
-      send(brokerEpoch, Integer.MAX_VALUE);
+      send(brokerEpoch, responses.pacer.maxResponseBytes());
     } else if (session.hasId()
         && (session.hasChanges() || (pipelined && pipeline.isPacedRequestDue()))) {
       int maxBytes = pipelined ? pipeline.window().requestBytes() : Integer.MAX_VALUE;
@@ -373,6 +373,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   private boolean delayIfThrottled(FollowedPartition followed) {
     followed.throttle = position.throttle;
     followed.inSync = position.inSync;
+    followed.yields = position.yields;
     long delayNanos = followed.isCatchingUp() ? followed.throttle.delayNanos() : 0;
     if (delayNanos > 0) {
       delay(followed, Math.min(delayNanos, MAX_THROTTLE_NANOS));

@@ -27,6 +27,9 @@ public final class FollowerPosition {
   /// Whether the replica is known to be in sync with its leader.
   public boolean inSync;
 
+  /// Whether it is being rebuilt from an empty log, and the partition can commit without it.
+  public boolean yields;
+
   /// The quotas that limit its fetches.
   public ReplicationThrottle throttle = ReplicationThrottle.NONE;
 

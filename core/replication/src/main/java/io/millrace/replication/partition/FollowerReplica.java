@@ -51,6 +51,7 @@ final class FollowerReplica implements ReplicaRole {
             ? replica.log().epochs().epochForOffset(into.fetchOffset - 1)
             : fetchEpoch();
     into.inSync = replica.state().isInSync(replica.brokerId());
+    into.yields = replica.isRebuilding() && !replica.underMinInSync();
     into.throttle = replica.followerThrottle();
     return !replica.logStart().isDurable() || acknowledged < end
         ? FollowerPosition.Readiness.SYNCING

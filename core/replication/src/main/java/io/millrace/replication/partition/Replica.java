@@ -53,6 +53,7 @@ final class Replica {
   private TopicSettings settings;
   private boolean throttledAsLeader;
   private boolean throttledAsFollower;
+  private boolean rebuilding;
 
   private final AtomicLong progress = new AtomicLong();
 
@@ -307,6 +308,12 @@ final class Replica {
   /// Limits what this leader sends to a follower that is not in sync.
   ReplicationThrottle leaderThrottle(int follower) {
     return host.quotas().leaderThrottle(throttledAsLeader, reassignmentRate(follower));
+  }
+
+  /// Whether it has been out of sync since a fetch found its log empty.
+  boolean isRebuilding() {
+    rebuilding = !state.isInSync(brokerId) && (rebuilding || offsets().end() == offsets().start());
+    return rebuilding;
   }
 
   /// Limits how fast this replica catches up.

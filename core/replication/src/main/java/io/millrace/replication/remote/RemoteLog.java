@@ -38,6 +38,12 @@ public interface RemoteLog extends TimestampSearch.Remote {
   /// How long a search by time waits for the store, where its client names no time.
   long searchWaitMs();
 
+  /// Whether a new replica should start behind the remote segments, even if its leader still has
+  /// their records on disk.
+  default boolean skipsRemoteRecords() {
+    return false;
+  }
+
   /// Fetches what a follower needs to go on where its leader has local segments.
   ///
   /// @param then gets null where that is not to be had now; any thread

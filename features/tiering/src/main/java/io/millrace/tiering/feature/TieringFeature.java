@@ -15,6 +15,7 @@ import io.millrace.spi.SettingChecks;
 import io.millrace.spi.management.OperationRegistry;
 import io.millrace.tiering.Tiering;
 import io.millrace.tiering.backup.BackupSettings;
+import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.store.StoreSettings;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +35,12 @@ public final class TieringFeature implements Feature {
 
   @Override
   public Map<String, String> impliedSettings(Map<String, String> properties) {
-    return properties.getOrDefault(StoreSettings.STORE, "").isBlank()
-        ? Map.of()
-        : Map.of(TierChecks.ENABLE, "true");
+    if (!properties.getOrDefault(StoreSettings.STORE, "").isBlank()) {
+      return Map.of(TierChecks.ENABLE, "true", TieringSettings.COPIES_ONLY_TAIL, "true");
+    }
+    return Boolean.parseBoolean(properties.getOrDefault(TierChecks.ENABLE, "").strip())
+        ? Map.of(TieringSettings.COPIES_ONLY_TAIL, "true")
+        : Map.of();
   }
 
   @Override

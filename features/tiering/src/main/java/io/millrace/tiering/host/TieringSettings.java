@@ -32,6 +32,8 @@ public record TieringSettings(
     boolean startsAtLastTiered,
     CompactorSettings compaction) {
 
+  public static final String COPIES_ONLY_TAIL = "follower.fetch.last.tiered.offset.enable";
+
   /// A look costs microseconds, so Kafka's default of 30 s would only delay copies.
   private static final long USUAL_LOOK_MS = 2_000;
 
@@ -61,7 +63,7 @@ public record TieringSettings(
         remote.remoteLogMetadataCustomMetadataMaxBytes(),
         cacheBytes,
         remote.remoteLogIndexFileCacheTtlMs(),
-        config.getBoolean("follower.fetch.last.tiered.offset.enable"),
+        config.getBoolean(COPIES_ONLY_TAIL),
         compaction);
   }
 }
