@@ -52,6 +52,22 @@ class IncidentTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "1, 5, 'upgrade', 'idempotent,reader'",
+    "2, 5, 'dead-directory,pause,restart', 'idempotent,reader'",
+    "3, 8, 'kill', 'idempotent,reader'"
+  })
+  void lostReplicasAreReplacedInBoundedTime(long seed, int nodes, String faults, String workloads) {
+    RunResult result =
+        RUNS.run(
+            seed,
+            "seconds=12 nodes=%d faults=lost-broker,%s workloads=%s"
+                .formatted(nodes, faults, workloads));
+    assertThat(result.failure()).as(() -> String.join("\n", result.story())).isEmpty();
+    assertThat(result.faults()).containsKey(FaultKind.LOST_BROKER.name());
+  }
+
+  @ParameterizedTest
   @CsvSource({"1", "3"})
   void transactionsCompleteAndNoFileLeaksAfterAFullDisk(long seed) {
     check(seed, FaultKind.FULL_TRANSACTION_LOG, "workloads=transactions");

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.HealthReport;
+import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -133,8 +136,58 @@ class RepairTest {
     assertThat(cluster.holds(target)).isZero();
   }
 
+  @Test
+  void aNewTieredReplicaCopiesOnlyWhatTheStoreLacks() {
+    // The simulated cluster overrides the default of the last setting.
+    start(
+        Map.of(
+            MODE,
+            "repair",
+            AFTER,
+            "1000",
+            "tier.store",
+            "file:/east",
+            "rlmm.config.remote.log.metadata.topic.num.partitions",
+            "2",
+            "follower.fetch.last.tiered.offset.enable",
+            "true"));
+    var tiered = new TopicPartition("tiered", 0);
+    site.createTopic("tiered", 1, Map.of("remote.storage.enable", "true", "segment.ms", "1000"));
+    List<String> values = IntStream.range(0, 10).mapToObj(it -> "v" + it).toList();
+    for (String value : values) {
+      site.produce(tiered, value).maybeThrow();
+      run(2);
+    }
+    run(5);
+    SimulatedNode dead = site.leader(tiered);
+    dead.kill();
+    awaitRepair(dead);
+
+    int[] replicas =
+        Objects.requireNonNull(cluster.image())
+            .topics()
+            .getTopic("tiered")
+            .partitions()
+            .get(0)
+            .replicas;
+    assertThat(segments(node(replicas[0]), tiered)).hasSizeGreaterThanOrEqualTo(9);
+    assertThat(segments(node(replicas[2]), tiered)).hasSizeLessThanOrEqualTo(2);
+
+    site.send(node(replicas[0]), AdminRequests.reassign("tiered", 0, List.of(replicas[2])));
+    run(3);
+    assertThat(site.values(tiered)).isEqualTo(values);
+  }
+
+  private static List<Path> segments(SimulatedNode node, TopicPartition partition) {
+    return node.machine().disk().filesBelow(Path.of("/")).stream()
+        .filter(file -> file.toString().matches(".*/" + partition + "/\\d+\\.log"))
+        .toList();
+  }
+
   private void start(Map<String, String> properties) {
     clusters = new LinkedClusters(1, 5, properties, "east");
+    var bucket = new Bucket(_ -> {});
+    clusters.objectStores(_ -> bucket);
     clusters.start();
     site = clusters.site("east");
     cluster = site.cluster;

@@ -73,7 +73,7 @@ public final class BalancerExecutor implements ImageListener {
   private final Map<String, ?> properties;
   private final boolean elects;
   private final Supplier<OptionalLong> highWatermark;
-  private final DirectorySurvey survey;
+  private final Peers brokers;
   private final BalancerRequests requests;
   private final PendingDeletions deletions;
   private final Set<TopicPartition> refused = new HashSet<>();
@@ -109,7 +109,7 @@ public final class BalancerExecutor implements ImageListener {
     this.settings = BalancerSettings.of(properties);
     this.elects = config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG);
     this.highWatermark = quorum.raft().client()::highWatermark;
-    this.survey = new DirectorySurvey(brokers, world.internalLoop());
+    this.brokers = brokers;
     this.requests = new BalancerRequests(quorum.controllerHost());
     this.deletions =
         new PendingDeletions(
@@ -238,16 +238,17 @@ public final class BalancerExecutor implements ImageListener {
       }
       long startNanos = now();
       TrafficMeter meter = traffic;
-      survey.ask(
-          image,
-          responses ->
-              onWorker(
-                  () -> DiskUsage.of(responses, startNanos, meter),
-                  measured -> {
-                    usageUntilNanos =
-                        now() + Math.min(REFRESH_NANOS, config.intervalMs() * 1_000_000);
-                    plan(measured);
-                  }));
+      new DirectorySurvey(brokers, world.internalLoop())
+          .ask(
+              image,
+              responses ->
+                  onWorker(
+                      () -> DiskUsage.of(responses, startNanos, meter),
+                      measured -> {
+                        usageUntilNanos =
+                            now() + Math.min(REFRESH_NANOS, config.intervalMs() * 1_000_000);
+                        plan(measured);
+                      }));
     }
 
     private void plan(DiskUsage measured) {

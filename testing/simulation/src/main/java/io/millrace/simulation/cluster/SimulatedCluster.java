@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.runtime.EventLoop;
 import io.millrace.server.FormatOptions;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.SignIn;
@@ -31,6 +32,9 @@ public final class SimulatedCluster {
   /// Of a disk that turns. While a sync takes long, much is appended.
   private static final long SLOW_SYNC_NANOS = 8_000_000;
 
+  /// Shorter than the longest ordinary faults, so that those cause repairs too.
+  public static final int REPAIR_AFTER_MS = 5_000;
+
   public static final int BROKER_PORT = 9092;
   public static final int CONTROLLER_PORT = 9093;
 
@@ -43,6 +47,7 @@ public final class SimulatedCluster {
   private final Map<String, String> directories;
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final FaultLog faultLog = new FaultLog();
+  private final Map<String, EventLoop> controllerQueues = new TreeMap<>();
   private int lastId;
 
   public SimulatedCluster(
@@ -92,7 +97,9 @@ public final class SimulatedCluster {
           if (running == null) {
             throw new IllegalStateException("an event queue is made outside a node's step");
           }
-          return running.dedicatedLoop("controller-events");
+          EventLoop queue = running.dedicatedLoop("controller-events");
+          controllerQueues.put(running.name(), queue);
+          return queue;
         },
         world::letGo);
     FormatOptions format = format(scenario.voters());
@@ -107,6 +114,10 @@ public final class SimulatedCluster {
 
   private SimulatedNode add(Map<String, String> properties, FormatOptions format) {
     properties.putAll(more);
+    if (more.containsKey("tier.store") && !scenario.repairs()) {
+      // The fixed seeds and scenes were chosen with replicas that copy the whole local log.
+      properties.putIfAbsent("follower.fetch.last.tiered.offset.enable", "false");
+    }
     SimulatedNode node =
         new SimulatedNode(world, name(lastId), lastId, properties, format, timeline, misfortune);
     nodes.add(node);
@@ -235,6 +246,13 @@ public final class SimulatedCluster {
       properties.put("broker.rack", scenario.regionOf(id));
       properties.put("min.insync.racks", Integer.toString(scenario.minInSyncRacks()));
     }
+    if (scenario.repairs()) {
+      properties.put("balancer.mode", "repair");
+      properties.put("balancer.repair.after.ms", Integer.toString(REPAIR_AFTER_MS));
+      if (!scenario.rackOf(id).isEmpty()) {
+        properties.put("broker.rack", scenario.rackOf(id));
+      }
+    }
     properties.put("offsets.topic.replication.factor", replicas);
     properties.put("offsets.topic.num.partitions", "3");
     properties.put("transaction.state.log.replication.factor", replicas);
@@ -326,6 +344,11 @@ public final class SimulatedCluster {
 
   public FaultLog faultLog() {
     return faultLog;
+  }
+
+  /// Stops the event queues of the controllers for a while. Only in a world with one cluster.
+  public void stallControllers(long nanos) {
+    controllerQueues.forEach((host, queue) -> world.node(host).occupy(queue, nanos));
   }
 
   public void startAll() {

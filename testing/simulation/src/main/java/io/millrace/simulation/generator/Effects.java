@@ -23,7 +23,10 @@ public record Effects(Set<String> names) {
       Stream.of(
               Features.all(),
               Command.ALL.stream().map(Command::name).toList(),
-              Words.all(FaultKind.class),
+              // Generated programs have at most three nodes.
+              Words.all(FaultKind.class).stream()
+                  .filter(it -> !it.equals(Words.of(FaultKind.LOST_BROKER)))
+                  .toList(),
               Words.all(WanFault.class))
           .flatMap(List::stream)
           .toList();

@@ -129,7 +129,10 @@ public enum FaultKind {
   /// The quorum is recovered from one voter, and the others return later.
   LOST_QUORUM,
   /// One of two replicas is slow, hangs or is frozen for some seconds, and then the other crashes.
-  SECOND_FAILURE;
+  SECOND_FAILURE,
+  /// A broker, or a whole rack, stays down for longer than `balancer.repair.after.ms`. It enables
+  /// repairs for the whole run, and needs five nodes.
+  LOST_BROKER;
 
   /// The length of a [#SUSPEND] in programs with shared topics. After a day, producer state and the
   /// trash would rightly expire.

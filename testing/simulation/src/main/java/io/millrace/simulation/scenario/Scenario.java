@@ -136,6 +136,10 @@ public record Scenario(
         possible.remove(FaultKind.REMOUNT);
       }
     }
+    if (nodes < MAX_VOTERS || spansRegions()) {
+      // A lost replica may have no legal target.
+      possible.remove(FaultKind.LOST_BROKER);
+    }
     if (nodes > voters()) {
       // These faults assume that their node is a voter.
       possible.remove(FaultKind.VOTER);
@@ -154,6 +158,17 @@ public record Scenario(
       separate.removeAll(List.of(Workload.TIERED, Workload.MIXED, Workload.OPERATOR));
     }
     return separate;
+  }
+
+  /// Whether the balancer replaces lost replicas.
+  public boolean repairs() {
+    return possibleFaults().contains(FaultKind.LOST_BROKER);
+  }
+
+  /// From eight nodes on, a cluster with repairs has four racks: one of them is less than a third,
+  /// and the others can hold three replicas. Empty for no rack.
+  public String rackOf(int broker) {
+    return nodes >= 8 && repairs() ? "rack-" + broker % 4 : "";
   }
 
   public boolean spansRegions() {

@@ -16,6 +16,16 @@ final class IncidentMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.of(
+                "repairs during a rack outage",
+                "nodes=8 " + WITH + "lost-broker",
+                in("server.balancer.Failure", "outage").takes("anyMatch", false))
+            .caught(1, Set.of("LostBroker")),
+        Mutant.of(
+                "deletes a moved replica too early",
+                "nodes=5 " + WITH + "lost-broker",
+                in("trash.feature.MovedReplicaChecks", "isReplicated").returns(true))
+            .caught(1, Set.of("LostBroker")),
+        Mutant.of(
                 "trusts a restored replica",
                 WITH + "restore-node",
                 in("replication.partition.LogComparison", "isExempt").returns(true))
