@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.profile.Profiles;
 import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.cert.Pem;
 import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,20 @@ class ClusterInitTest {
     assertThat(settings("h4"))
         .containsEntry("process.roles", "broker")
         .containsEntry("controller.quorum.bootstrap.servers", "h1:9093,h2:9093,h3:9093");
+  }
+
+  @Test
+  void certCreateRenewsANodesCertificateWithTheSameIdentity() throws Exception {
+    init("h1");
+
+    CommandRun.of("cert", "create", "node", "h1", "--dir", file("").toString(), "--replace");
+
+    X509Certificate first = Pem.certificates(file("h1/node.pem")).getFirst();
+    X509Certificate renewed = Pem.certificates(file("node.pem")).getFirst();
+    renewed.verify(Pem.certificates(file("h1/ca.pem")).getFirst().getPublicKey());
+    assertThat(renewed.getSubjectX500Principal()).isEqualTo(first.getSubjectX500Principal());
+    assertThat(renewed.getSubjectAlternativeNames())
+        .containsExactlyElementsOf(first.getSubjectAlternativeNames());
   }
 
   @Test

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -23,8 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Runs the programs of `docs/use/applications.md`, against a node without security and one from
-/// `millrace cluster init`.
+/// Runs the programs of `docs/use/applications.md`, against a node without security and a cluster
+/// from `millrace cluster init`, with one broker and a dedicated controller.
 @OnlyMillrace
 class ApplicationsTest {
   private static final String GO_CLIENT = "src/github.com/confluentinc/confluent-kafka-go";
@@ -36,7 +38,7 @@ class ApplicationsTest {
   private static Path directory;
   private static ManualPage page;
   private static int port;
-  private static Program.Running secured;
+  private static final List<Program.Running> secured = new ArrayList<>();
 
   enum Language {
     JAVA("Java", "java", "Orders.java"),
@@ -56,7 +58,7 @@ class ApplicationsTest {
   }
 
   @BeforeAll
-  static void startTheSecuredNode() throws IOException {
+  static void startTheSecuredCluster() throws IOException {
     directory = Suite.scratchDirectory("applications");
     page = new ManualPage("use/applications.md");
     port =
@@ -67,14 +69,18 @@ class ApplicationsTest {
             .getFirst();
     shell(
         """
-        millrace cluster init 127.0.0.1 --base-port %s --config-dir "$PWD/prod/{host}" \
-          --set log.dirs="$PWD/data" --set audit.log.file="$PWD/audit.log" \
+        millrace cluster init 127.0.0.1 --controllers localhost \
+          --base-port %s --config-dir "$PWD/prod/{host}" \
+          --set log.dirs="$PWD/data-{id}" --set audit.log.file="$PWD/audit-{id}.log" \
           --set metrics.listener=127.0.0.1:0 --set %s=0
         """
             .formatted(port, NO_DELAY));
-    secured =
-        inDirectory(Millrace.command("start", "-c", "prod/127.0.0.1/server.properties")).start();
-    Await.until("the node is ready", secured::err, log -> log.contains("ready on"));
+    for (String host : List.of("localhost", "127.0.0.1")) {
+      String file = "prod/" + host + "/server.properties";
+      Program.Running node = inDirectory(Millrace.command("start", "-c", file)).start();
+      secured.add(node);
+      Await.until(host + " is ready", node::err, log -> log.contains("ready on"));
+    }
     page.blocks("sh").forEach(ApplicationsTest::shell);
 
     Files.createSymbolicLink(
@@ -87,9 +93,10 @@ class ApplicationsTest {
 
   @AfterAll
   static void stop() {
-    if (secured != null) {
-      try (Program.Running node = secured) {
-        node.terminate().awaitEnd(Await.PATIENCE);
+    for (Program.Running node : secured) {
+      try (node) {
+        node.handle().destroyForcibly();
+        node.awaitEnd(Await.PATIENCE);
       }
     }
     Suite.delete(directory);
