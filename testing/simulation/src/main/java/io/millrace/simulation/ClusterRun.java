@@ -238,6 +238,10 @@ final class ClusterRun {
     return injector.mayFail(node);
   }
 
+  private boolean isAffectedByFault(long nanos) {
+    return FaultHistory.anyAffects(cluster.faultLog(), nanos);
+  }
+
   /// What is known of the nodes when an answer is late or missing.
   private final class Reach implements EveryRequestAnswered.Reach {
     @Override
@@ -260,7 +264,7 @@ final class ClusterRun {
 
     @Override
     public boolean mayLackLease(long nanos) {
-      return FaultHistory.anyAffects(cluster.faultLog(), nanos);
+      return isAffectedByFault(nanos);
     }
 
     @Override
