@@ -1,11 +1,13 @@
 package io.millrace.management.clients;
 
+import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.GroupRebalances;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.health.ProblemKind;
 import io.millrace.admin.text.Durations;
+import io.millrace.admin.topic.LogRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,21 +54,30 @@ final class StuckGroups {
 
   /// Since when a partition's next record has been waiting.
   ///
-  /// @param lag at that time
+  /// @param lag at the last measurement
   /// @param hasGrown whether records were appended while nothing was committed
   private record Wait(PartitionLag lag, long sinceMs, boolean hasGrown) {
     static Wait of(@Nullable Wait before, PartitionLag now, long nowMs) {
       if (before == null
           || !Objects.equals(before.lag.committed(), now.committed())
-          || !Objects.equals(before.lag.next(), now.next())
+          || !(Objects.equals(before.lag.next(), now.next()) || before.isDeletedIn(now))
           || !Objects.equals(before.lag.blockingProducer(), now.blockingProducer())) {
         return new Wait(now, nowMs, false);
       }
-      return now.committed() == null
-              && !before.hasGrown
-              && !Objects.equals(before.lag.lag(), now.lag())
+      return now.committed() == null && !before.hasGrown && end(now) > end(before.lag)
           ? new Wait(now, nowMs, true)
-          : before;
+          : new Wait(now, before.sinceMs, before.hasGrown);
+    }
+
+    /// Retention is no progress. Otherwise each deleted segment would begin a new wait.
+    private boolean isDeletedIn(PartitionLag now) {
+      return lag.next() instanceof Waiting next
+          && now.range() instanceof LogRange range
+          && next.offset() < range.start();
+    }
+
+    private static long end(PartitionLag lag) {
+      return Objects.requireNonNull(lag.range()).end();
     }
   }
 

@@ -106,6 +106,29 @@ class GroupHealthTest {
   }
 
   @Test
+  void retentionNeitherDelaysNorRenewsTheWarningBeforeAFirstCommit() {
+    warningsAfter(Duration.ZERO);
+    for (int minute = 1; minute <= 90; minute++) {
+      range = new LogRange(10L * minute, 100 + 10L * minute);
+
+      assertThat(warningsAfter(Duration.ofMinutes(1)))
+          .as("minute %d", minute)
+          .hasSize(minute >= 3 && minute <= 60 ? 1 : 0);
+    }
+    assertThat(warningsAfter(MINUTES)).isEmpty();
+  }
+
+  @Test
+  void retentionIsNoAppendToAQuietPartition() {
+    leaders = new LeaderReports(Map.of(), Set.of(JOBS), Map.of());
+    warningsAfter(Duration.ZERO);
+    range = new LogRange(50, 100);
+    warningsAfter(MINUTES);
+
+    assertThat(warningsAfter(MINUTES)).isEmpty();
+  }
+
+  @Test
   void aConsumerAtTheEndOfAQuietPartitionHasNothingToCommit() {
     leaders = new LeaderReports(Map.of(), Set.of(JOBS), Map.of());
     warningsAfter(Duration.ZERO);
