@@ -39,8 +39,12 @@ import org.jspecify.annotations.Nullable;
 final class StuckGroups {
   static final long STUCK_MS = 120_000;
 
-  /// How long a warning lasts that may also be about a healthy application: one that never commits,
-  /// or a job that exits a while after its last commit.
+  /// How long a member without a first commit is reported. A hung consumer leaves after
+  /// `max.poll.interval.ms`, and this is twice its default, so one that stays is still polling.
+  private static final long FIRST_COMMIT_MS = Duration.ofMinutes(10).toMillis();
+
+  /// How long a warning lasts after a departure that may be normal, such as that of a job that
+  /// exits a while after its last commit.
   private static final long UNCERTAIN_MS = Duration.ofHours(1).toMillis();
 
   /// How long a warning lasts after a consumer has hung and left.
@@ -197,7 +201,7 @@ final class StuckGroups {
     Predicate<Wait> owesFirstCommit =
         wait -> {
           TopicPartition id = wait.lag.partition();
-          return (watch.departure != null || nowMs - wait.sinceMs < UNCERTAIN_MS)
+          return (watch.departure != null || nowMs - wait.sinceMs < FIRST_COMMIT_MS)
               && !(owners.get(id) instanceof GroupSnapshot.Member owner
                   && leaders.isFetching(owner, id))
               && (committedTopics.isEmpty()

@@ -113,9 +113,17 @@ class GroupHealthTest {
 
       assertThat(warningsAfter(Duration.ofMinutes(1)))
           .as("minute %d", minute)
-          .hasSize(minute >= 3 && minute <= 60 ? 1 : 0);
+          .hasSize(minute >= 3 && minute <= 10 ? 1 : 0);
     }
-    assertThat(warningsAfter(MINUTES)).isEmpty();
+  }
+
+  @Test
+  void aConsumerWithALongPollIntervalIsNamedAgainWhenItLeaves() {
+    warningsAfter(Duration.ZERO);
+    assertThat(warningsAfter(Duration.ofMinutes(20))).isEmpty();
+
+    leaveAfter(Duration.ofMinutes(10), "");
+    assertThat(warningsAfter(Duration.ZERO)).singleElement().asString().contains("left");
   }
 
   @Test
