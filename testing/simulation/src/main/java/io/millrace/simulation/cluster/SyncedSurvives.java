@@ -67,6 +67,10 @@ public final class SyncedSurvives {
     while (header.length == HEADER) {
       ByteBuffer batch = ByteBuffer.wrap(header);
       int end = at + HEADER + batch.getInt(8);
+      if (end == at + HEADER && log.firstDamage() != null) {
+        // A hole that a corrupt journal has left. The log knows it, and its zeros are no batches.
+        break;
+      }
       if (end > safe || end <= at) {
         if (batch.getLong(0) < synced && places.remove(log.dir()) != null) {
           // The file may have been written anew since: it is read from its beginning.
