@@ -22,6 +22,13 @@ class ScenarioGeneratorTest {
     assertThat(SCENARIOS).allMatch(it -> it.equals(ScenarioGenerator.generate(it.seed())));
   }
 
+  /// After a change of the generator, choose a short scenario for CI again, and run it repeatedly.
+  @Test
+  void theSeedOfCiKeepsItsScenario() {
+    assertThat(ScenarioGenerator.generate(ParityTest.SEED).describe().hashCode())
+        .isEqualTo(0x88efe8d8);
+  }
+
   @Test
   void theFirstHundredSeedsHaveEveryVariation() {
     assertThat(all(it -> it.events().stream().map(event -> event.fault().getClass()).toList()))
