@@ -67,6 +67,11 @@ class IncidentTest {
     assertThat(result.faults()).containsKey(FaultKind.LOST_BROKER.name());
   }
 
+  @Test
+  void lostTieredReplicasAreReplacedBesideAnOperatorsReassignments() {
+    check(4, FaultKind.LOST_BROKER, "nodes=5 workloads=tiered");
+  }
+
   @ParameterizedTest
   @CsvSource({"1", "3"})
   void transactionsCompleteAndNoFileLeaksAfterAFullDisk(long seed) {
