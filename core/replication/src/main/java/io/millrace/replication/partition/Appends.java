@@ -60,7 +60,7 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
       if (refusal == null) {
         write(bytes, position, length, origin, produceVersion, result);
       } else {
-        result.refuse(refusal.errorFor(produceVersion), refusal.message());
+        result.refuse(refusal.error(), refusal.message());
       }
       if (result.opening == null) {
         replica.traffic().onProduce(origin, result.error, length);

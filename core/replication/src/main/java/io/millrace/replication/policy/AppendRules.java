@@ -12,20 +12,7 @@ public interface AppendRules {
   /// The result of an append that is not written.
   ///
   /// @param error NONE if the append succeeds without a write
-  record Refusal(Errors error, @Nullable String message) {
-    private static final int FIRST_PRODUCE_WITH_ABORTABLE = 11;
-
-    /// The error after which this producer aborts and continues. Kafka Streams does not recover
-    /// from TRANSACTION_ABORTABLE, nor librdkafka from INVALID_PRODUCER_EPOCH.
-    public Errors errorFor(short produceVersion) {
-      if (error != Errors.TRANSACTION_ABORTABLE) {
-        return error;
-      }
-      return produceVersion >= FIRST_PRODUCE_WITH_ABORTABLE
-          ? Errors.INVALID_PRODUCER_EPOCH
-          : Errors.INVALID_TXN_STATE;
-    }
-  }
+  record Refusal(Errors error, @Nullable String message) {}
 
   /// Refuses appends for a while, whatever they contain. Checked before `min.insync.replicas`. The
   /// producer's later batches then wait for its retry.

@@ -81,7 +81,7 @@ final class BatchAppender {
       return null;
     }
     if (transaction != null) {
-      ProduceTransaction.afterAppend(bytes, at, result);
+      transaction.afterAppend(bytes, at, result);
     }
     return result;
   }

@@ -112,8 +112,17 @@ final class ProduceTransaction {
   /// The log rejects a transactional batch that lacks a verification. The coordinator has not
   /// rejected this one, so the partition has changed meanwhile: this broker has become its leader,
   /// or a truncation or a marker has discarded the verification. A retry is verified again.
-  static void afterAppend(ByteBuffer bytes, int at, AppendResult result) {
-    if (result.error() == Errors.INVALID_TXN_STATE && BatchHeader.isTransactional(bytes, at)) {
+  ///
+  /// A partition that asks for an abort gets the error after which this client continues. Kafka
+  /// Streams does not recover from TRANSACTION_ABORTABLE, nor librdkafka from
+  /// INVALID_PRODUCER_EPOCH.
+  void afterAppend(ByteBuffer bytes, int at, AppendResult result) {
+    if (result.error() == Errors.TRANSACTION_ABORTABLE) {
+      result.refuse(
+          version < FIRST_WITH_ABORTABLE ? Errors.INVALID_TXN_STATE : Errors.INVALID_PRODUCER_EPOCH,
+          result.message());
+    } else if (result.error() == Errors.INVALID_TXN_STATE
+        && BatchHeader.isTransactional(bytes, at)) {
       later(Errors.NOT_LEADER_OR_FOLLOWER, result);
     }
   }

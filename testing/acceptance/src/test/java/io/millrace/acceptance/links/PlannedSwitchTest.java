@@ -5,22 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @OnlyMillrace
-class SwitchTimeoutTest {
+class PlannedSwitchTest {
   @AutoClose private final LinkedNode east = new LinkedNode();
   @AutoClose private final LinkedNode west = new LinkedNode();
 
   @Test
+  void librdkafkaAbortsATransactionOnAMovedTopicAndContinues() {
+    String moved = mirrorTopic();
+    west.execute("reverse peer");
+    String local = east.clients().topic("local", 1);
+
+    var client =
+        Program.ofSystem(
+            "/usr/bin/python3",
+            "python3-confluent-kafka",
+            Suite.basedir().resolve("clients/python/moved.py").toString(),
+            east.node.bootstrap(),
+            moved,
+            local);
+
+    assertThat(client.run().expectSuccess().lines()).containsExactly("aborted", "committed");
+  }
+
+  @Test
   void theSourceAcceptsWritesAgainIfTheMirrorCannotCatchUp() {
-    LinkedNode.startPair(east, west);
-    String topic = east.clients().topic("orders", 1);
-    Topics.write(east.clients(), topic, "mirrored", 1);
-    west.execute("create peer");
-    Topics.awaitEqual(east.clients(), west.clients(), topic);
+    String topic = mirrorTopic();
     east.run("quota set client default consumer_byte_rate=1000").expectSuccess();
     Topics.write(east.clients(), topic, "x".repeat(100_000), 30);
 
@@ -39,5 +55,14 @@ class SwitchTimeoutTest {
     assertThat(result.exitCode()).isEqualTo(3);
     assertThat(west.run("link status peer").out()).contains("MIRRORING");
     Topics.write(east.clients(), topic, "accepted", 1);
+  }
+
+  private String mirrorTopic() {
+    LinkedNode.startPair(east, west);
+    String topic = east.clients().topic("orders", 1);
+    Topics.write(east.clients(), topic, "mirrored", 1);
+    west.execute("create peer");
+    Topics.awaitEqual(east.clients(), west.clients(), topic);
+    return topic;
   }
 }
