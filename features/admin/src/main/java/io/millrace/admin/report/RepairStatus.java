@@ -37,7 +37,7 @@ public record RepairStatus(
     METADATA_RESTORED("the restore of the metadata is not confirmed"),
     RACK_DOWN("a whole rack is down"),
     BROKERS_DOWN("a third of the brokers or more are down"),
-    NO_LEADER("the partition has no leader"),
+    NO_LEADER("the partition has no leader, or an unconfirmed one"),
     REASSIGNMENT("an operator's reassignment of the partition is running"),
     SIZE_UNKNOWN("the leader does not report the partition's size"),
     NO_BROKER("no other available broker keeps the spread over racks"),

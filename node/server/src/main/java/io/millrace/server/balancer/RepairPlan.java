@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariants:
 /// 1. Only lost replicas are removed, by a reassignment, which first brings their replacements into
 ///    the ISR.
-/// 2. A partition without a leader is not changed.
+/// 2. A partition without a recovered leader is not changed.
 /// 3. No replacement passes the disk limit, or reduces the spread over racks ([Replacements]).
 /// 4. Nothing starts during an outage ([Failure#outage]).
 /// 5. Only the balancer's own moves are cancelled, when their target is lost.
@@ -81,7 +82,10 @@ final class RepairPlan {
         new ArrayList<>(
             failed(partition, Replicas.copyWithout(state.replicas, state.addingReplicas)));
     List<Integer> failedTargets = failed(partition, state.addingReplicas);
-    if (state.hasLeader() && failedTargets.isEmpty()) {
+    // After an unclean election, a leader may wait for the records of the failed replica.
+    boolean served =
+        state.hasLeader() && state.leaderRecoveryState == LeaderRecoveryState.RECOVERED;
+    if (served && failedTargets.isEmpty()) {
       List<Integer> leaving = failed(partition, state.removingReplicas);
       if (failed.removeAll(leaving)) {
         copying += leaving.size();
@@ -91,7 +95,7 @@ final class RepairPlan {
     }
     if (obstacle != null) {
       block(obstacle, failed.size());
-    } else if (!state.hasLeader()) {
+    } else if (!served) {
       block(Obstacle.NO_LEADER, failed.size());
     } else if (partition.isMoving() && !partition.ownMove()) {
       block(Obstacle.REASSIGNMENT, failed.size());

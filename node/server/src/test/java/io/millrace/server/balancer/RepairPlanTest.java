@@ -10,6 +10,7 @@ import io.millrace.metadata.config.ReassignmentThrottles;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.junit.jupiter.api.Test;
 
 class RepairPlanTest {
@@ -108,6 +109,17 @@ class RepairPlanTest {
     var cluster = TestCluster.of(4);
     cluster.partition(1);
     cluster.fence(1);
+    assertBlocked(cluster, Obstacle.NO_LEADER);
+  }
+
+  @Test
+  void aRecoveringLeaderKeepsTheReplicaThatItMayWaitFor() {
+    var cluster = TestCluster.of(4);
+    cluster
+        .partition(1, 2, 3)
+        .setIsr(List.of(1))
+        .setLeaderRecoveryState(LeaderRecoveryState.RECOVERING.value());
+    cluster.fence(3);
     assertBlocked(cluster, Obstacle.NO_LEADER);
   }
 

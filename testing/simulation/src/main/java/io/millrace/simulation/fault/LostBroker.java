@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
@@ -141,6 +142,10 @@ final class LostBroker extends Incident {
       MetadataImage image, TopicPartition id, PartitionRegistration state, int lost) {
     if (!Replicas.contains(state.replicas, lost)) {
       return state.isr.length == state.replicas.length;
+    }
+    if (state.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
+      // Further faults have left it as the only replica that may have all records.
+      return true;
     }
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, id.topic());
     var throttles =
