@@ -112,9 +112,8 @@ class DocumentationTest {
   @Test
   void decisionsAreNumberedWithoutGapsAndThoseThatAreCitedExist() throws IOException {
     TreeSet<Integer> pages = new TreeSet<>();
-    try (Stream<Path> decisions = Files.list(ROOT.resolve("docs/decisions"))) {
-      decisions.forEach(
-          page -> pages.add(Integer.valueOf(page.getFileName().toString().substring(0, 4))));
+    for (Path page : decisionPages()) {
+      pages.add(Integer.valueOf(page.getFileName().toString().substring(0, 4)));
     }
     assertThat(pages.getFirst()).isEqualTo(1);
     assertThat(pages.getLast()).isEqualTo(pages.size());
@@ -128,6 +127,25 @@ class DocumentationTest {
           .forEach(cited -> unknown.add(ROOT.relativize(file) + ": " + cited.group()));
     }
     assertThat(unknown).isEmpty();
+  }
+
+  @Test
+  void eachDecisionIsInTheIndexAndItsFileNameUsesWordsOfItsTitle() throws IOException {
+    String index = Files.readString(ROOT.resolve("docs/decisions/README.md"));
+    for (Path page : decisionPages()) {
+      String name = page.getFileName().toString();
+      String title = Files.readAllLines(page).getFirst().split("\\. ", 2)[1];
+      assertThat(index).contains("[" + title + "](" + name + ")");
+      assertThat(title.toLowerCase(Locale.ROOT))
+          .as(name)
+          .contains(name.substring("0000-".length(), name.length() - ".md".length()).split("-"));
+    }
+  }
+
+  private static List<Path> decisionPages() throws IOException {
+    try (Stream<Path> pages = Files.list(ROOT.resolve("docs/decisions"))) {
+      return pages.filter(page -> !page.endsWith("README.md")).toList();
+    }
   }
 
   /// The files whose names match, without build output, downloads and recordings of releases.

@@ -4,7 +4,7 @@
 /// justify.
 ///
 /// Tests, `millrace sim` and `millrace bench` send it; no node uses this package.
-/// `docs/decisions/0008-bad-input.md` says why the mutations are our own.
+/// `docs/decisions/0008-protocol-fuzzer.md` says why the mutations are our own.
 @NullMarked
 package io.millrace.fuzz;
 
