@@ -1,6 +1,7 @@
 package io.millrace.cli.init;
 
 import io.millrace.admin.config.SettingUnits;
+import io.millrace.admin.text.Hosts;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.init.Plan.Listener;
@@ -181,6 +182,10 @@ public final class ClusterInit implements Callable<Integer> {
             "--set cannot set '" + key + "'", "see millrace cluster init -h");
       }
     }
+    if (settings.containsKey("log.dir")) {
+      throw CommandFailure.usage(
+          "log.dir has no effect beside log.dirs, which every node has", "use --set log.dirs=DIR");
+    }
     return settings;
   }
 
@@ -188,6 +193,11 @@ public final class ClusterInit implements Callable<Integer> {
   ///
   /// @return warnings
   private static Set<String> validate(Plan plan) throws IOException {
+    if (plan.nodes().stream().map(it -> Hosts.isLoopback(it.host())).distinct().count() > 1) {
+      throw CommandFailure.usage(
+          "the other hosts cannot reach a node at a loopback address",
+          "name each host as the others know it");
+    }
     Set<String> warnings = new LinkedHashSet<>();
     for (Node node : plan.nodes()) {
       var properties = new Properties();
@@ -244,7 +254,7 @@ public final class ClusterInit implements Callable<Integer> {
                       "id", it.id(),
                       "host", it.host(),
                       "roles", it.roles(),
-                      "dir", directory.resolve(it.host()),
+                      "dir", directory.resolve(it.host()).toString(),
                       "written", written.contains(it)))
               .toList();
       console.json(

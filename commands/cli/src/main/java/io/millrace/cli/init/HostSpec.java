@@ -31,7 +31,12 @@ record HostSpec(String host, String rack) {
   }
 
   boolean is(String otherHost) {
-    return host.equalsIgnoreCase(otherHost);
+    return canonical(host).equalsIgnoreCase(canonical(otherHost));
+  }
+
+  /// An IPv6 address has many spellings.
+  private static String canonical(String host) {
+    return host.contains(":") ? InetAddress.ofLiteral(host).getHostAddress() : host;
   }
 
   private static boolean isHost(String host) {

@@ -184,8 +184,9 @@ public final class FirstStart {
     return CommandFailure.failed(
         "node %s has no data in %s, but %s"
             .formatted(config.nodeId(), directories(config), evidence),
-        "if a disk is not mounted, mount it. If the data is lost, start once as the service's user"
-            + " with --cluster-id "
+        "if these files were written for another host, install this host's. If a disk is not"
+            + " mounted, mount it. If the data is lost, start once as the service's user with"
+            + " --cluster-id "
             + clusterId
             + (config.roles().controller() ? " --no-initial-controllers" : "")
             + ": see docs/operate/recovery.md#replace-a-disk");

@@ -1,14 +1,19 @@
 package io.millrace.cli.init;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.profile.Profiles;
 import io.millrace.toolkit.CommandFailure;
+import io.millrace.toolkit.Console;
 import io.millrace.toolkit.cert.Pem;
 import io.millrace.toolkit.input.NodeProperties;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -127,6 +132,17 @@ class ClusterInitTest {
   }
 
   @Test
+  void theJsonOutputNamesEachFolder() throws IOException {
+    var out = new ByteArrayOutputStream();
+    var console = Console.to(InputStream.nullInputStream(), out, OutputStream.nullOutputStream());
+    var command = new ClusterInit(console, this::profiles);
+
+    CommandLine.populateCommand(command, "h1", "--insecure", "--json", "--dir=" + file("")).call();
+
+    assertThat(out.toString(UTF_8)).contains("\"dir\":\"" + file("h1") + "\",\"written\":true");
+  }
+
+  @Test
   void theProfileIsNeitherTheDefaultNorReplaced() throws IOException {
     init("h1 --insecure");
     Files.move(home.resolve("prod"), home.resolve("former"));
@@ -142,6 +158,9 @@ class ClusterInitTest {
       textBlock =
           """
           h1 H1                             | named twice
+          2001:db8::1 2001:DB8:0::1         | named twice
+          localhost h2 h3                   | loopback address
+          h1 --set log.dir=/disk1           | has no effect
           h1:9092                           | is not HOST
           db1:9092                          | is not HOST
           ../h1                             | is not HOST
