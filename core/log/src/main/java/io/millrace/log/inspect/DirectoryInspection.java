@@ -152,8 +152,8 @@ public final class DirectoryInspection {
               case "delete" -> "belongs to a deleted topic and is removed";
               case "future" -> "is an unfinished move between directories and is left alone";
               default ->
-                  "was renamed because it is not in the metadata; delete it if its records are"
-                      + " not needed";
+                  "is in the trash, or was renamed because it is not in the metadata; check"
+                      + " millrace trash list before you delete it";
             }));
   }
 
