@@ -103,6 +103,8 @@ final class ProduceCursor {
     stage = Stage.APPEND;
     next = 0;
     if (verification.isNeeded(of)) {
+      // An isolated broker cannot reach the coordinator, and must be able to end this wait.
+      connection.isolation().onTraffic(Traffic.IDEMPOTENT);
       verification.begin(connection, of);
       return false;
     }
