@@ -213,7 +213,8 @@ public final class ControllerHost implements AutoCloseable {
             .setReplicaPlacer(
                 new RegionPlacer(Random.from(world.entropy().stream("replica-placer"))))
             .setSessionTimeoutNs(sessionTimeoutMs * 1_000_000L)
-            .setLeaderImbalanceCheckIntervalNs(leaderImbalanceCheckNs(config))
+            // The server runs the periodic election, so that it can leave out restarted brokers.
+            .setLeaderImbalanceCheckIntervalNs(OptionalLong.empty())
             .setMaxIdleIntervalNs(maxIdleNs(config))
             .setMetrics(queue)
             .setConfigurationValidator(new ConfigurationRules(config, schema, refusals))
@@ -268,14 +269,6 @@ public final class ControllerHost implements AutoCloseable {
     if (config.tokenAuthEnabled()) {
       builder.setDelegationTokenSecretKey(config.delegationTokenSecretKey().value());
     }
-  }
-
-  private static OptionalLong leaderImbalanceCheckNs(AbstractConfig config) {
-    return config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG)
-        ? OptionalLong.of(
-            config.getLong(ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG)
-                * 1_000_000_000L)
-        : OptionalLong.empty();
   }
 
   private static OptionalLong maxIdleNs(AbstractConfig config) {

@@ -29,8 +29,7 @@ public final class LeaderRegions implements ImageListener {
       LoggerFactory.getLogger("io.millrace.metadata.balance.LeaderRegions");
   private static final long CHECK_INTERVAL_MS = 2_000;
 
-  /// As in Kafka's periodic preferred election.
-  private static final int MAX_PARTITIONS_PER_CHECK = 1_000;
+  private static final int MAX_PARTITIONS_PER_CHECK = PreferredElections.MAX_PARTITIONS_PER_REQUEST;
 
   private final EventLoop loop;
   private final int nodeId;

@@ -8,7 +8,7 @@ import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The brokers that have registered again, and have not served for the [LeaderReturnDelay] yet.
-/// Belongs to the `metadata` loop.
+/// [LeaderRegions] passes it each image. Belongs to the `metadata` loop.
 final class RecentRestarts {
   private final Clock clock;
   private final long delayNanos;

@@ -135,6 +135,15 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
   }
 
+  public static void thePeriodicElectionWaitsForTheDelayToo() {
+    var scene = withDefaultDelay("", Map.of("leader.imbalance.check.interval.seconds", "5"));
+    scene.start();
+    scene.run(58);
+    Stage.check(scene.leads() == 0, "it leads before clients can know its address");
+    scene.run(10);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
   public static void aPreferredRegionWaitsForTheDelayToo() {
     var scene = withDefaultDelay(" regions=3", Map.of("preferred.leader.region", REGION));
     scene.start();
