@@ -3,6 +3,7 @@ package io.millrace.server.fuzz;
 import com.sun.management.ThreadMXBean;
 import io.millrace.config.NodeConfig;
 import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.connection.LoopContext;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.server.FormatOptions;
 import io.millrace.server.NodeAssembly;
@@ -97,8 +98,19 @@ public final class FuzzedNode implements AutoCloseable {
     return threads.getThreadAllocatedBytes(loopThread.join());
   }
 
-  int openConnections() {
-    return assembly.requestPath().gate(ListenerRole.BROKER).open();
+  /// Without the connection through which the node measures the lag of its groups.
+  int openClientConnections() {
+    LoopContext context = assembly.requestPath().contexts().getFirst();
+    return CompletableFuture.supplyAsync(
+            () -> {
+              boolean own =
+                  context.applications().usages().stream()
+                      .map(usage -> usage.snapshot(context.nanos()))
+                      .anyMatch(usage -> usage.node() && usage.connections() > 0);
+              return assembly.requestPath().gate(ListenerRole.BROKER).open() - (own ? 1 : 0);
+            },
+            context.loop())
+        .join();
   }
 
   long handlerFaults() {

@@ -124,7 +124,7 @@ class NodeFuzzTest {
 
   private static void awaitNoConnections(FuzzedNode node) {
     long end = System.nanoTime() + 30_000_000_000L;
-    while (node.openConnections() > 0) {
+    while (node.openClientConnections() > 0) {
       assertThat(System.nanoTime()).as("connections that stay open").isLessThan(end);
       Thread.onSpinWait();
     }
