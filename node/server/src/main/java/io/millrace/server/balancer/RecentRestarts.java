@@ -1,13 +1,12 @@
 package io.millrace.server.balancer;
 
-import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.runtime.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/// The brokers that have registered again, and have not served for the [LeaderReturnDelay] yet.
+/// The brokers that have registered again, and have not served for `leader.return.delay.ms` yet.
 /// [LeaderRegions] passes it each image. Belongs to the `metadata` loop.
 final class RecentRestarts {
   private final Clock clock;
