@@ -255,7 +255,7 @@ public final class LogRewrites {
           target,
           replica.highWatermark(),
           point);
-    } else if (target == end) {
+    } else if (target >= end) {
       LOG.info("{}: {}", replica, point);
     } else {
       LOG.warn(
