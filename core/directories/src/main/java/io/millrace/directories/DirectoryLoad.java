@@ -362,10 +362,8 @@ final class DirectoryLoad {
         && isListed(directory, folder, stored)) {
       owner.trash().addMissed(directory, stray, partition, storedState(directory, folder, stored));
     } else if (!owner.unlisted().contains(stray)) {
-      if (reason.equals(UNASSIGNED) && !verdict.isRestored()) {
-        DirectoryCheckpoints checkpoints = owner.checkpoints(directory);
-        long committed =
-            Math.min(checkpoints.highWatermark(partition), checkpoints.recoveryPoint(partition));
+      long committed = owner.checkpoints(directory).committedOffset(partition);
+      if (reason.equals(UNASSIGNED) && !verdict.isRestored() && committed >= 0) {
         owner.trash().onUnassigned(stray, new TopicIdPartition(stored, partition), committed);
       }
       owner.trash().addStray(directory, stray, partition);

@@ -12,6 +12,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.virtual.VirtualDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,30 @@ public final class MissedDeletionScenes {
     c.place(ORDERS, 3);
     c.write(5);
     c.stop(3);
+    returnAfterUnrecordedElection(c);
+    assertThat(strays(c, 3)).anyMatch(file -> file.endsWith("moved-replica"));
+  }
+
+  public static void aMovedReplicaStaysIfItsCheckpointsAreCorrupt() throws IOException {
+    for (String name :
+        List.of("recovery-point-offset-checkpoint", "replication-offset-checkpoint")) {
+      var c = new TrashCluster(3, Map.of(), Map.of());
+      c.place(ORDERS, 3);
+      c.write(5);
+      c.stop(3);
+      VirtualDisk disk = c.node(3).machine().disk();
+      for (Path file : disk.filesBelow(Path.of("/"))) {
+        if (file.endsWith(name)) {
+          disk.flipBit(file, 6);
+        }
+      }
+      returnAfterUnrecordedElection(c);
+      assertThat(strays(c, 3)).as(name).isNotEmpty();
+    }
+  }
+
+  /// Broker 3 is down, and has the only copy.
+  private static void returnAfterUnrecordedElection(TrashCluster c) {
     c.place(ORDERS, 1, 2);
     c.reconnect();
     c.site.send(AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
@@ -202,7 +227,6 @@ public final class MissedDeletionScenes {
     }
     c.startStoppedNodes();
     c.run(10);
-    assertThat(strays(c, 3)).anyMatch(file -> file.endsWith("moved-replica"));
   }
 
   private static List<String> strays(TrashCluster c, int broker) {
