@@ -128,12 +128,17 @@ final class Cluster implements AutoCloseable {
 
   /// Log start offsets are checkpointed only periodically, so a kill could lose this line.
   void awaitStoredStart(String line) {
+    awaitCheckpoint("log-start-offset-checkpoint", line);
+  }
+
+  /// Waits until some log directory has the line in this checkpoint file.
+  void awaitCheckpoint(String file, String line) {
     Await.untilTrue(
-        "the start offset is on disk",
+        file + " has " + line,
         () -> {
           StringBuilder all = new StringBuilder();
           for (Path directory : logDirs()) {
-            all.append(Files.readString(directory.resolve("log-start-offset-checkpoint")));
+            all.append(Files.readString(directory.resolve(file)));
           }
           return all.toString().contains(line);
         });

@@ -23,6 +23,8 @@ final class ThrottledMove {
     var topic = new NewTopic("moving", Map.of(0, List.of(1)));
     cluster.clients().create(topic);
     cluster.clients().produceSingly(RECORDS, _ -> new ProducerRecord<>("moving", VALUE));
+    // During the move, the ISR is below its minimum, so a lost high watermark would not advance.
+    cluster.awaitCheckpoint("replication-offset-checkpoint", "moving 0 " + RECORDS);
     cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1024 --no-wait --execute");
     cluster.awaitOutput("config describe topic moving", "0:2:1024");
   }
