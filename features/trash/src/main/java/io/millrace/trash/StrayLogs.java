@@ -1,6 +1,7 @@
 package io.millrace.trash;
 
 import io.millrace.log.epoch.EpochFile;
+import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;
 import java.io.IOException;
@@ -59,8 +60,10 @@ final class StrayLogs {
   }
 
   /// A folder that cannot be marked stays. Blocks.
-  void markIfMoved(Path folder, TopicIdPartition partition, long committedOffset) {
+  void markIfMoved(Path folder, TopicIdPartition partition, long checkpointedOffset) {
     try {
+      // A broker that was killed before its first checkpoint may still have committed records.
+      long committedOffset = checkpointedOffset == 0 && hasRecords(folder) ? 1 : checkpointedOffset;
       int epoch =
           committedOffset <= 0
               ? -1
@@ -74,6 +77,15 @@ final class StrayLogs {
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());
     }
+  }
+
+  private boolean hasRecords(Path folder) throws IOException {
+    for (String name : trash.disk.list(folder)) {
+      if (name.endsWith(LogFiles.LOG) && trash.disk.size(folder.resolve(name)) > 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private MovedReplicas.@Nullable Mark readMark(Path folder) throws IOException {

@@ -194,6 +194,16 @@ public final class MissedDeletionScenes {
     assertThat(strays(c, 3)).anyMatch(file -> file.endsWith("moved-replica"));
   }
 
+  public static void aMovedReplicaStaysIfItWasKilledBeforeItsFirstCheckpoint() {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.place(ORDERS, 3);
+    c.write(5);
+    c.node(3).kill();
+    c.run(3);
+    returnAfterUnrecordedElection(c);
+    assertThat(strays(c, 3)).isNotEmpty();
+  }
+
   public static void aMovedReplicaStaysIfItsCheckpointsAreCorrupt() throws IOException {
     for (String name :
         List.of("recovery-point-offset-checkpoint", "replication-offset-checkpoint")) {
