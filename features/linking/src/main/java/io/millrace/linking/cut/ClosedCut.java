@@ -122,7 +122,7 @@ public final class ClosedCut {
         if (commit.producerId() >= 0) {
           log.onData(commit.offset(), commit.producerId()).groupOffsets.add(commit.value());
         } else if (commit.offset() >= log.cut) {
-          log.onPlainOffsetCommit(commit);
+          log.onPlainOffsetCommit(commit, nowMs);
         }
       }
       case LogEvent.PrepareCommit prepare -> {

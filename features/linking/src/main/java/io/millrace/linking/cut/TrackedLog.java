@@ -57,9 +57,10 @@ final class TrackedLog {
   }
 
   /// Orders a commit outside of transactions behind the transactions before it.
-  void onPlainOffsetCommit(LogEvent.OffsetCommit commit) {
+  void onPlainOffsetCommit(LogEvent.OffsetCommit commit, long nowMs) {
     Part part = new Part(this, commit.producerId(), commit.offset());
     part.markerOffset = commit.offset();
+    part.markerSeenMs = nowMs;
     part.state = Part.State.KEPT;
     part.groupOffsets.add(commit.value());
     byMarkerOffset.add(part);

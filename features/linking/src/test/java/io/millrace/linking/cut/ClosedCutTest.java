@@ -73,6 +73,20 @@ class ClosedCutTest {
     assertThat(cut.snapshot().guarantee().untrackedTopics()).containsExactly("audit");
   }
 
+  @Test
+  void aCommitOutsideATransactionWaitsFromTheTimeAtWhichItWasRead() {
+    start(Condition.FROM_THE_BEGINNING, 0);
+    var offset = new CommittedOffset("search", "orders", 0, 7, -1, "");
+
+    cut.append(
+        new TopicPartition("__consumer_offsets", 0),
+        List.of(new LogEvent.OffsetCommit(0, -1, offset)),
+        1,
+        3_600_000);
+
+    assertThat(cut.blockedMs(3_600_005)).isEqualTo(5);
+  }
+
   private void start(Condition condition, int seed) {
     run = condition + ", seed " + seed;
     random = new Random(seed);
