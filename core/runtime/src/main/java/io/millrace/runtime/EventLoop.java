@@ -33,6 +33,12 @@ public interface EventLoop extends Executor {
     return LoopLoad.IDLE;
   }
 
+  /// The fraction of the last 100 ms in which the loop did not wait for work. Measured only by
+  /// loops with real sockets. On the loop only.
+  default double utilization() {
+    return 0;
+  }
+
   /// Orders the work of connections. Only loops that can have connections have one.
   default LoopScheduler scheduler() {
     throw new UnsupportedOperationException("not a connection loop: " + name());

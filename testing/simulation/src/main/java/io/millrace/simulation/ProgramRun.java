@@ -12,7 +12,6 @@ import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
-import io.millrace.simulation.rewrite.BusyStreams;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
 import io.millrace.simulation.scenario.Topology;
@@ -75,7 +74,7 @@ final class ProgramRun {
     CoverageMarks.begin();
     var run = new ProgramRun(seed, source);
     try {
-      BusyStreams.setEnabled(seed % 5 == 4);
+      run.world.setLoopUtilization(seed % 5 == 4 ? 1 : 0);
       run.run();
       return run.report(null);
     } catch (AssertionError | RuntimeException e) {
@@ -84,8 +83,6 @@ final class ProgramRun {
           run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
       FailureStory.tell(e, nodes, run.timeline);
       return run.report(e);
-    } finally {
-      BusyStreams.setEnabled(false);
     }
   }
 

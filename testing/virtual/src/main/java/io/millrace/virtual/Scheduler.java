@@ -43,6 +43,9 @@ final class Scheduler {
   /// What an event threw while a job waited: it has to pass the job's own code.
   private @Nullable Throwable thrownMeanwhile;
 
+  /// See [VirtualWorld#setLoopUtilization].
+  double loopUtilization;
+
   Scheduler(FaultHandler faults) {
     this.faults = faults;
   }

@@ -65,6 +65,11 @@ final class VirtualLoop implements EventLoop {
   }
 
   @Override
+  public double utilization() {
+    return scheduler.loopUtilization;
+  }
+
+  @Override
   public LoopScheduler scheduler() {
     if (connections == null) {
       connections = new LoopScheduler(this, node.clock()::nanos);

@@ -55,6 +55,12 @@ public final class VirtualWorld {
     stores = connect;
   }
 
+  /// Sets the utilization that all loops report. Their steps take almost no virtual time, so they
+  /// cannot measure it.
+  public void setLoopUtilization(double utilization) {
+    scheduler.loopUtilization = utilization;
+  }
+
   /// The node whose step runs now, null between steps.
   public @Nullable VirtualNode running() {
     VirtualLoop loop = scheduler.current();

@@ -11,6 +11,13 @@ final class FrameQueue implements LongSupplier {
   /// Bounds the step that collects the rows, and the leader's record of a frame.
   static final int MAX_ROWS = 2048;
 
+  /// A frame of this size leaves without waiting for a tick, since a larger one would save little.
+  /// It is less than a full batch of the Java producer.
+  private static final int FULL_FRAME_BYTES = 12 << 10;
+
+  /// A smaller batch costs about as much, so twelve batches of any size fill a frame.
+  private static final int MIN_BATCH_BYTES = 1 << 10;
+
   final Runnable wakeup;
   volatile int maxRowBytes;
   volatile long lastRequestNanos;
@@ -25,8 +32,8 @@ final class FrameQueue implements LongSupplier {
   /// The least urgency that ends the wait of a parked request; null if none waits.
   private @Nullable Urgency wakeOn;
 
-  /// Since [#takeDeferrableBatches]. Guarded by this monitor.
-  long deferrableBatches;
+  /// The size of the batches that were added since the last frame, as [#addBatch] counts it.
+  private long addedBytes;
 
   FrameQueue(Runnable wakeup) {
     this.wakeup = wakeup;
@@ -59,6 +66,12 @@ final class FrameQueue implements LongSupplier {
     return false;
   }
 
+  /// As [#add], for an append of `length` bytes.
+  boolean addBatch(LeaderSlot slot, int length) {
+    addedBytes += Math.max(length, MIN_BATCH_BYTES);
+    return add(slot, addedBytes >= FULL_FRAME_BYTES ? Urgency.IMMEDIATE : Urgency.DEFERRABLE);
+  }
+
   private void noteIfBehind(LeaderSlot slot) {
     if (!slot.behind && slot.needsRefill()) {
       slot.behind = true;
@@ -72,12 +85,6 @@ final class FrameQueue implements LongSupplier {
     boolean due = !behind.isEmpty() || (!ready.isEmpty() && urgency.isAtLeast(least));
     wakeOn = due ? null : least;
     return due;
-  }
-
-  synchronized long takeDeferrableBatches() {
-    long batches = deferrableBatches;
-    deferrableBatches = 0;
-    return batches;
   }
 
   int behindCount() {
@@ -108,6 +115,7 @@ final class FrameQueue implements LongSupplier {
       }
     }
     urgency = ready.isEmpty() ? Urgency.LOW : Urgency.IMMEDIATE;
+    addedBytes = 0;
     wakeOn = null;
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.runtime.Invariant;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's side of one stream: executes the follower's requests, and writes a frame for each.
@@ -31,10 +32,12 @@ public final class FrameStream {
   private @Nullable ByteBuffer unexecuted;
 
   /// @param wakeup runs on any thread when a frame becomes due after [#isDue] has returned false
-  public FrameStream(FrameSource.Lookup leaders, Runnable wakeup, long nowNanos) {
+  /// @param utilization of the stream's loop
+  public FrameStream(
+      FrameSource.Lookup leaders, Runnable wakeup, DoubleSupplier utilization, long nowNanos) {
     this.leaders = leaders;
     this.queue = new FrameQueue(wakeup);
-    this.ticks = new FrameTicks(queue, nowNanos);
+    this.ticks = new FrameTicks(queue, utilization, nowNanos);
   }
 
   /// Executes the tagged field of a [FrameRequest]. The previous request must have its frame.

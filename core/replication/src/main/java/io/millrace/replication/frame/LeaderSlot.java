@@ -25,9 +25,6 @@ public final class LeaderSlot {
   boolean behind;
   boolean closed;
 
-  // Guarded by the partition's guard.
-  private Urgency urgency = Urgency.IMMEDIATE;
-
   // Owned by the stream's loop.
   private @Nullable FrameSource source;
   private long sentOffset;
@@ -73,11 +70,6 @@ public final class LeaderSlot {
     return next.endOffset;
   }
 
-  /// Whether the following batches and offsets may wait for a tick. Under the partition's guard.
-  public void setDeferrable(boolean deferrable) {
-    urgency = deferrable ? Urgency.DEFERRABLE : Urgency.IMMEDIATE;
-  }
-
   /// Offers the batches from `startOffset` to `endOffset`, with one reference to their file.
   public boolean offer(
       long startOffset, long endOffset, DiskFile file, long position, int length, boolean recent) {
@@ -99,10 +91,7 @@ public final class LeaderSlot {
           next.endOffset = endOffset;
         }
       }
-      if (urgency == Urgency.DEFERRABLE) {
-        queue.deferrableBatches++;
-      }
-      wakes = queue.add(this, urgency);
+      wakes = queue.addBatch(this, length);
     }
     if (!retained) {
       file.release();
@@ -124,7 +113,7 @@ public final class LeaderSlot {
       logEndOffset = logEnd;
       next.highWatermark = highWatermark;
       next.logStartOffset = logStartOffset;
-      return queue.add(this, urgent ? urgency : Urgency.LOW);
+      return queue.add(this, urgent ? Urgency.DEFERRABLE : Urgency.LOW);
     }
   }
 

@@ -5,7 +5,7 @@ enum Urgency {
   /// A high watermark that no consumer waits for.
   LOW,
 
-  /// On a busy stream it waits for the next of the [FrameTicks].
+  /// On a busy loop it may wait for the next of the [FrameTicks].
   DEFERRABLE,
 
   IMMEDIATE;

@@ -36,7 +36,6 @@ public final class AppendResult {
 
   @Nullable Thread worker;
   @Nullable PendingAck ack;
-  boolean deferrable;
 
   /// For an append on the calling worker, which lets readers continue during its disk calls.
   /// [Partition#afterDiskCall] must follow it.
@@ -50,11 +49,6 @@ public final class AppendResult {
   /// `pending` completes exactly once. The caller then needs no [Appends#awaitAck].
   public void acknowledgeTo(PendingAck pending) {
     ack = pending;
-  }
-
-  /// Whether a busy leader may delay the replication of the following appends by one tick.
-  public void setDeferrable(boolean mayWait) {
-    deferrable = mayWait;
   }
 
   /// Another append begins to fill this result.

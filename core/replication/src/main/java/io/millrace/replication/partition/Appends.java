@@ -55,7 +55,6 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
         return;
       }
       effects = guard.begin();
-      effects.deferrable = result.deferrable;
       Refusal refusal = admit(bytes, position, length, requiredAcks, origin);
       if (refusal == null) {
         write(bytes, position, length, origin, produceVersion, result);

@@ -32,9 +32,6 @@ final class Effects {
   /// Whether the step's only progress is an append above the high watermark.
   private boolean uncommitted;
 
-  /// See [AppendResult#setDeferrable].
-  boolean deferrable;
-
   /// Of the streams of frames that have something to send.
   private final ArrayList<Runnable> wakeups = new ArrayList<>(0);
 
@@ -60,7 +57,6 @@ final class Effects {
   void begin() {
     progressBefore = replica.progress();
     uncommitted = false;
-    deferrable = false;
     skipsTick = false;
     proposedBefore = replica.proposal();
   }

@@ -34,9 +34,6 @@ final class FrameFeed implements FrameSource {
   private final TailRead tail = new TailRead();
   private boolean ended;
 
-  /// The end of the last append that was not deferrable. Its high watermark must not wait either.
-  private long immediateEndOffset;
-
   // As last given to the slot.
   private long logEndOffset;
   private long highWatermark = -1;
@@ -103,10 +100,6 @@ final class FrameFeed implements FrameSource {
     long end = offsets.end();
     if (end > logEndOffset) {
       follower.endIdle();
-      if (!guard.effects().deferrable) {
-        immediateEndOffset = end;
-      }
-      slot.setDeferrable(highWatermark >= immediateEndOffset);
       if (slot.endOffset() == logEndOffset && offerTail()) {
         logEndOffset = slot.endOffset();
       }

@@ -109,6 +109,10 @@ final class FairLoop extends SingleThreadIoEventLoop {
     return meter.load();
   }
 
+  double utilization() {
+    return meter.utilization();
+  }
+
   SendBurst burst() {
     return burst;
   }

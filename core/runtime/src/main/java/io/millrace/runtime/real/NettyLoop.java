@@ -59,6 +59,11 @@ final class NettyLoop implements EventLoop {
   }
 
   @Override
+  public double utilization() {
+    return netty.utilization();
+  }
+
+  @Override
   public String name() {
     return name;
   }

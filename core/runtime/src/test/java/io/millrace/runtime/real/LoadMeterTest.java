@@ -3,6 +3,7 @@ package io.millrace.runtime.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.LoopLoad;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +20,17 @@ class LoadMeterTest {
 
     meter.onTurn(20_000_000_000L, 20_000_000_000L);
     assertThat(meter.load()).isEqualTo(LoopLoad.IDLE);
+  }
+
+  @Test
+  void theUtilizationFollowsTheLoadWithinATenthOfASecond() {
+    var meter = new LoadMeter(0);
+    for (long ms = 10; ms <= 100; ms += 10) {
+      meter.onTurn((ms - 8) * 1_000_000, ms * 1_000_000);
+    }
+    assertThat(meter.utilization()).isEqualTo(0.8);
+
+    meter.onTurn(190_000_000, 200_000_000);
+    assertThat(meter.utilization()).isEqualTo(0.1);
   }
 }

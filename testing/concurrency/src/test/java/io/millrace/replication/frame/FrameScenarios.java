@@ -60,13 +60,11 @@ public final class FrameScenarios {
   }
 
   @Explores({FrameQueue.class, LeaderSlot.class})
-  public static void aTickLosesNeitherADeferredBatchNorTheWakeupOfAnImmediateOne() {
-    long windowNanos = 100_000_000;
+  public static void aTickLosesNeitherADeferredBatchNorTheWakeupOfAFullFrame() {
     Threads threads = new Threads();
     EventLoop loop = threads.newLoop();
     var queue = new FrameQueue(() -> {});
-    queue.deferrableBatches = 1_000;
-    var ticks = new FrameTicks(queue, 0);
+    var ticks = new FrameTicks(queue, () -> 1, 0);
     var frame = new FrameWriter();
     LongConsumer poll =
         nowNanos -> {
@@ -79,16 +77,15 @@ public final class FrameScenarios {
     IntConsumer append =
         number -> {
           var slot = new LeaderSlot(queue, number, EMPTY_LOG);
-          slot.setDeferrable(number == 1);
-          if (slot.offer(0, 1, file, 0, 1, true)) {
-            loop.execute(() -> poll.accept(windowNanos));
+          if (slot.offer(0, 1, file, 0, number == 0 ? 16_384 : 1, true)) {
+            loop.execute(() -> poll.accept(0));
           }
         };
-    loop.execute(() -> poll.accept(windowNanos));
+    loop.execute(() -> poll.accept(0));
     threads.run(() -> append.accept(0), () -> append.accept(1));
 
     assertThat(slotsOf(frame)).contains(0);
-    poll.accept(ticks.nextPollNanos(2 * windowNanos));
+    poll.accept(ticks.nextPollNanos(100_000_000));
     assertThat(slotsOf(frame)).containsExactlyInAnyOrder(0, 1);
   }
 

@@ -15,7 +15,7 @@ public enum CoverageMark {
   /// A follower acknowledges a row of a frame.
   FRAME_IS_ACKNOWLEDGED("io.millrace.replication.frame.SentFrames", "acknowledge", "acknowledge"),
   /// A busy stream reaches a tick, for which its batches wait.
-  FRAMES_ARE_COALESCED("io.millrace.replication.frame.FrameTicks", "isDue", "floorMod"),
+  FRAMES_ARE_COALESCED("io.millrace.replication.frame.FrameTicks", "tickAfter", "floorMod"),
   /// A follower in frames is so far behind that its next row is read from the log.
   FRAME_ROW_IS_READ_FROM_LOG("io.millrace.replication.partition.FrameFeed", "refill"),
   /// A follower cannot append a row, or its leader ends the slot.

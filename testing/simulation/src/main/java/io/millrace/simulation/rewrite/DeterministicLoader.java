@@ -61,7 +61,7 @@ public final class DeterministicLoader extends ClassLoader {
       bytes = CallRewrite.apply(bytes);
     }
     if (name.startsWith(KAFKA) || name.startsWith(OURS)) {
-      bytes = BusyStreams.insert(name, StallPoints.insert(name, bytes));
+      bytes = StallPoints.insert(name, bytes);
       bytes = change.apply(name, CoverageMarks.mark(name, Waits.tell(name, bytes)));
     }
     return defineClass(name, bytes, 0, bytes.length);

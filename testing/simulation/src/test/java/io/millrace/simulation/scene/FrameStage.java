@@ -47,6 +47,7 @@ final class FrameStage {
         new FrameStream(
             (join, slot) -> partition.leaderFrames().join(FOLLOWER, BROKER_EPOCH, join, slot),
             () -> wakeups++,
+            () -> 0,
             stage.nanos());
     elect(LEADER, EPOCH, LEADER, FOLLOWER);
     fetch(0);

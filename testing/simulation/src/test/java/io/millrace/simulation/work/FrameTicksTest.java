@@ -13,70 +13,64 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which batches a leader with seven loops delays to save frames, and for how long.
 @ExtendWith(InRunLoader.class)
 class FrameTicksTest {
-  private static final long TICK_NANOS = 2 * MILLISECOND;
-
   /// Above the latency of a request that waits for the frame before it, but for no tick.
   private static final long UNDELAYED_NANOS = MILLISECOND;
 
-  private static final int BUSY_RATE = 2_000;
+  private static final int RATE = 4_000;
 
   private MeteredCluster cluster;
   private List<TopicIdPartition> partitions;
   private List<Client> connections;
   private int sent;
 
-  private void start() {
+  private void start(double utilization) {
     cluster = new MeteredCluster(3, 7, MILLISECOND / 20, Map.of("num.replica.fetchers", "1"));
     partitions = cluster.createOnFirstBroker("orders", 8);
     connections = Stream.generate(() -> cluster.connect(1)).limit(150).toList();
     new Reader(cluster, cluster.connect(1), partitions);
     new Reader(cluster, cluster.connect(2), partitions);
-    cluster.drain();
+    produce(RATE, 10);
+    cluster.setLoopUtilization(utilization);
   }
 
   @Test
-  void onlyABusyStreamWaitsAndItSendsOneFramePerTick() {
-    start();
-    assertThat(produce(400, 250).getMax()).isLessThan(UNDELAYED_NANOS);
+  void aLoopWithTimeToSpareNeverWaits() {
+    start(0.35);
 
-    produce(BUSY_RATE, 200);
+    assertThat(produce(RATE, 100).getMax()).isLessThan(UNDELAYED_NANOS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.55, 500", "0.65, 1000", "0.75, 2000", "1, 2000"})
+  void aBusyLoopSendsOneFramePerTick(double utilization, long tickMicros) {
+    start(utilization);
     long before = followerRequests();
-    LongSummaryStatistics latencies = produce(BUSY_RATE, 100);
-    assertThat(followerRequests() - before).as("50 ticks, two followers").isBetween(98L, 110L);
-    assertThat(latencies.getMax()).isBetween(UNDELAYED_NANOS, TICK_NANOS + UNDELAYED_NANOS);
 
-    cluster.runFor(200 * MILLISECOND);
-    assertThat(produce(400, 50).getMax()).isLessThan(UNDELAYED_NANOS);
+    LongSummaryStatistics latencies = produce(RATE, 100);
+
+    long frames = 2 * 100_000 / tickMicros;
+    assertThat(followerRequests() - before).as("two followers").isBetween(frames - 2, frames + 10);
+    assertThat(latencies.getMax()).isLessThan(tickMicros * 1_000 + UNDELAYED_NANOS);
   }
 
   @Test
-  void aClosedLoopDoesNotWaitForTheTicksOfABusyStream() {
-    start();
-    produce(BUSY_RATE, 200);
-    var latencies = new LongSummaryStatistics();
-    sendInClosedLoop(cluster.connect(1), 0, latencies);
-    produce(BUSY_RATE, 100);
+  void theFirstBatchOfATickLeavesAtOnce() {
+    start(1);
 
-    assertThat(latencies.getCount()).isEqualTo(100);
-    assertThat(latencies.getMax()).isLessThan(UNDELAYED_NANOS);
+    assertThat(produce(100, 250).getMax()).isLessThan(UNDELAYED_NANOS);
   }
 
-  /// The first three requests are not measured, since they may be the burst of a slow producer.
-  private void sendInClosedLoop(Client connection, int number, LongSummaryStatistics latencies) {
-    if (latencies.getCount() < 100) {
-      send(
-          connection,
-          nanos -> {
-            if (number >= 3) {
-              latencies.accept(nanos);
-            }
-            sendInClosedLoop(connection, number + 1, latencies);
-          });
-    }
+  @Test
+  void aFullFrameDoesNotWaitForTheTick() {
+    start(1);
+
+    assertThat(produce(40_000, 10).getAverage()).isLessThan(UNDELAYED_NANOS);
   }
 
   /// Uses the connections in turn, and waits until both readers have all records.

@@ -170,6 +170,10 @@ final class MeteredCluster {
     world.runFor(nanos);
   }
 
+  void setLoopUtilization(double utilization) {
+    world.setLoopUtilization(utilization);
+  }
+
   long nanos() {
     return world.nanos();
   }

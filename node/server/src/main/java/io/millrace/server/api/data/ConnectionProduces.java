@@ -23,7 +23,6 @@ final class ConnectionProduces {
   private final WireConnection connection;
   private final ClusterTopics topics;
   private final LoopState loop;
-  private final ProduceRate rate;
   private final ProduceEncoder encoder;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private @Nullable Timer timer;
@@ -33,7 +32,6 @@ final class ConnectionProduces {
     this.connection = connection;
     this.topics = topics;
     this.loop = loop;
-    this.rate = new ProduceRate(connection.context().nanos());
     this.encoder = new ProduceEncoder(connection, topics);
     connection.whenClosed(this, this::cancelTimer);
   }
@@ -56,11 +54,6 @@ final class ConnectionProduces {
 
   RecentTopics recentTopics() {
     return loop.recentTopics;
-  }
-
-  /// See [ProduceRate#onRequest].
-  boolean onRequest() {
-    return rate.onRequest(connection.context().nanos());
   }
 
   /// Calls [PendingProduce#onTimeout] at the request's deadline, unless [#stopAwaiting] comes

@@ -65,7 +65,11 @@ final class FrameResponder extends Answer {
     this.followerId = first.replicaId();
     this.followerEpoch = first.replicaEpoch;
     this.stream =
-        new FrameStream(this::join, () -> connection.context().mailbox().post(poll), clock.nanos());
+        new FrameStream(
+            this::join,
+            () -> connection.context().mailbox().post(poll),
+            connection.loop()::utilization,
+            clock.nanos());
     this.deadline = new Deadline(connection.context(), clock, poll);
     connection.whenClosed(this, this::close);
   }

@@ -39,9 +39,6 @@ final class PendingProduce extends Answer {
 
   private static final byte[] NO_NAME = {};
 
-  /// A wider request is worth a frame of its own.
-  private static final int MAX_DEFERRABLE_PARTITIONS = 4;
-
   private final Mailbox mailbox;
   private final Runnable onAcknowledged = this::onAcknowledged;
   private final AppendResult result = new AppendResult();
@@ -64,7 +61,6 @@ final class PendingProduce extends Answer {
   private long records;
   private boolean waiting;
   private boolean reusable;
-  private boolean infrequent;
   private long deadlineNanos;
 
   PendingProduce(Mailbox mailbox) {
@@ -79,7 +75,6 @@ final class PendingProduce extends Answer {
       int timeout) {
     reset();
     owner = of;
-    infrequent = of.onRequest();
     correlationId = requestCorrelationId;
     version = apiVersion;
     acks = required;
@@ -163,7 +158,6 @@ final class PendingProduce extends Answer {
   /// follow.
   AppendResult resultFor(ProducePartition entry) {
     result.acknowledgeTo(entry);
-    result.setDeferrable(infrequent && partitionCount <= MAX_DEFERRABLE_PARTITIONS);
     return result;
   }
 
