@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.transaction.MarkerWriter;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.image.TestImages;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.region.NoRoutes;
 import io.millrace.runtime.Application;

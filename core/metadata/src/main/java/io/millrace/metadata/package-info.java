@@ -8,8 +8,6 @@
 /// | `image` | the cluster's metadata for the other parts of the node |
 /// | `broker` | this broker's registration and heartbeats |
 /// | `evidence` | dead nodes are noticed before their sessions end |
-/// | `balance` | where replicas and leaders should lie |
-/// | `peer` | connections to other nodes |
 /// | `config` | settings, addresses and identity of this node |
 /// | `format`, `stored` | data directories: made, checked and read |
 ///

@@ -8,7 +8,7 @@ import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
 import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.config.Capability;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.hosted.LogStarts;
 import io.millrace.replication.hosted.ReplicaPlacement;

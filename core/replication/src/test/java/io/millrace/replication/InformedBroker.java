@@ -7,7 +7,7 @@ import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.image.TestImages;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.replication.state.TopicSettings;

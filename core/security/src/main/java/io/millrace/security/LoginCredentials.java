@@ -1,7 +1,7 @@
 package io.millrace.security;
 
-import io.millrace.metadata.peer.PeerCredentials;
-import io.millrace.metadata.peer.SaslTokens;
+import io.millrace.peer.PeerCredentials;
+import io.millrace.peer.SaslTokens;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;

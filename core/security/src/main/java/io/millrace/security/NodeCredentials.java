@@ -1,7 +1,7 @@
 package io.millrace.security;
 
-import io.millrace.metadata.peer.PasswordCredentials;
-import io.millrace.metadata.peer.PeerCredentials;
+import io.millrace.peer.PasswordCredentials;
+import io.millrace.peer.PeerCredentials;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

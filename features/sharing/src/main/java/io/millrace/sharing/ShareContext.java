@@ -1,7 +1,7 @@
 package io.millrace.sharing;
 
 import io.millrace.coordination.share.ShareCoordinatorHost;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;

@@ -5,7 +5,7 @@ import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;

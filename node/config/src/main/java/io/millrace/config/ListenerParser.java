@@ -1,7 +1,7 @@
 package io.millrace.config;
 
-import io.millrace.metadata.peer.PeerCredentials;
 import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.peer.PeerCredentials;
 import io.millrace.security.NodeCredentials;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,11 +2,11 @@ package io.millrace.management;
 
 import io.millrace.management.lag.ShareOffsets;
 import io.millrace.metadata.config.DeadLetterSettings;
-import io.millrace.metadata.peer.Leaders;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
+import io.millrace.peer.Leaders;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.spi.management.BrokerFanOut;

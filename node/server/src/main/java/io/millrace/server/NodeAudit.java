@@ -4,7 +4,7 @@ import io.millrace.config.AuditSettings;
 import io.millrace.config.NodeConfig;
 import io.millrace.management.audit.AuditLog;
 import io.millrace.management.audit.AuditTopic;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;

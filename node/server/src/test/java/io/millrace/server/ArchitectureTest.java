@@ -37,6 +37,7 @@ class ArchitectureTest {
                       type,
                       "log",
                       "directories",
+                      "peer",
                       "metadata",
                       "security",
                       "network",

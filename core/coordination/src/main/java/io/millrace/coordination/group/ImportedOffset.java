@@ -1,6 +1,6 @@
 package io.millrace.coordination.group;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;

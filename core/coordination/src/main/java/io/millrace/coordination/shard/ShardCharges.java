@@ -1,6 +1,6 @@
 package io.millrace.coordination.shard;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.Charge;

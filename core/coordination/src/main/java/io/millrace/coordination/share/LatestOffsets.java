@@ -3,9 +3,9 @@ package io.millrace.coordination.share;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.metadata.peer.ListedOffset;
-import io.millrace.metadata.peer.NoResponseException;
+import io.millrace.peer.BrokerClient;
+import io.millrace.peer.ListedOffset;
+import io.millrace.peer.NoResponseException;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
 import java.util.ArrayList;

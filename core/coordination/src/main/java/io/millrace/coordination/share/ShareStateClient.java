@@ -2,11 +2,11 @@ package io.millrace.coordination.share;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.Leaders;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.BrokerConnections;
+import io.millrace.peer.Leaders;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;

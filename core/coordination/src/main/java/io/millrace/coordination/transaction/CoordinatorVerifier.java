@@ -1,9 +1,9 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.shard.TransactionVerifier;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.region.RegionRoutes;
 import io.millrace.runtime.EventLoop;
 import java.util.LinkedHashMap;

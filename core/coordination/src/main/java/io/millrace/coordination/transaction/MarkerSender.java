@@ -1,8 +1,8 @@
 package io.millrace.coordination.transaction;
 
 import io.millrace.coordination.transaction.MarkerWriter.Marker;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.millrace.coordination.transaction;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.BrokerConnections;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.region.RegionRoutes;
 import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;

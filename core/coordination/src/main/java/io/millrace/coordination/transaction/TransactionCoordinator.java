@@ -6,7 +6,7 @@ import io.millrace.coordination.shard.LoadTimes;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.region.RegionRoutes;
 import io.millrace.runtime.Application;
 import io.millrace.runtime.Clock;

@@ -1,6 +1,5 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,7 +14,7 @@ public final class LinkSupport {
   /// Fails if the cluster has link state, unless the new voter has registered its support.
   public static ApiError checkVoter(MetadataImage image, int nodeId) {
     if (LinkStore.isEmpty(image, LinkStore.LINKS_TABLE)
-        && LinkStore.isEmpty(image, LinkConstraints.LEASED_TABLE)
+        && LinkStore.isEmpty(image, LinkStore.LEASED_TABLE)
         && !LinkedTopic.anyIsReadOnly(image)) {
       return ApiError.NONE;
     }

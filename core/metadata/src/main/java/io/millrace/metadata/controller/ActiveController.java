@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.ImageLoader;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.Backoff;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;

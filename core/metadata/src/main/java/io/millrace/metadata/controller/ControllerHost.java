@@ -10,7 +10,6 @@ import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.impairment.ClusterConditions;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.placement.RegionPlacer;
@@ -354,7 +353,7 @@ public final class ControllerHost implements AutoCloseable {
       ControllerRequestContext context, BrokerRegistrationRequestData request) {
     if (!Capability.LINKS.isIn(request)
         && (LinkedTopic.anyIsReadOnly(latestImage.get())
-            || !LinkStore.isEmpty(latestImage.get(), LinkConstraints.LEASED_TABLE))) {
+            || !LinkStore.isEmpty(latestImage.get(), LinkStore.LEASED_TABLE))) {
       String reason =
           "Broker "
               + request.brokerId()

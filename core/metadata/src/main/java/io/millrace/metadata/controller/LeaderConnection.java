@@ -1,11 +1,11 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerObserver;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;

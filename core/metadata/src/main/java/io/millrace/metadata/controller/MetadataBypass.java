@@ -2,9 +2,9 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.image.ImageLoader;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.metadata.raft.RaftHost;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.millrace.metadata.evidence;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.BrokerAddress;
+import io.millrace.peer.BrokerAddress;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.metadata.evidence;
 
-import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.peer.PeerFailure;
 import io.millrace.runtime.Backoff;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;

@@ -1,6 +1,6 @@
 package io.millrace.metadata.impairment;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,6 +24,9 @@ public final class LinkStore {
   /// The link epoch of this cluster's last demotion, by link name.
   public static final String DEMOTIONS_TABLE = "demotions";
 
+  /// The key of the lease by topic id.
+  public static final String LEASED_TABLE = "leased";
+
   private static final String PREFIX = "/link/";
 
   private LinkStore() {}

@@ -2,7 +2,7 @@ package io.millrace.metadata.link;
 
 import static io.millrace.metadata.json.PlainJson.JSON;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

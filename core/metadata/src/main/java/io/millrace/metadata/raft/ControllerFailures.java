@@ -1,6 +1,6 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.metadata.peer.PeerFailure;
+import io.millrace.peer.PeerFailure;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.common.message.BeginQuorumEpochResponseData;

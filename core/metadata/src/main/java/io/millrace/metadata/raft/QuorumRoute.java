@@ -1,6 +1,6 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.metadata.peer.Patience;
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.metadata.peer.RoundTrip;
+import io.millrace.peer.Patience;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerObserver;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
+import io.millrace.peer.RoundTrip;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.Timer;

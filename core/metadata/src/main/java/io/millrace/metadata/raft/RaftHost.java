@@ -5,7 +5,7 @@ import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.identity.NodeHistory;
 import io.millrace.metadata.identity.NodeProcess;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;

@@ -2,12 +2,12 @@ package io.millrace.metadata.recovery;
 
 import io.millrace.metadata.identity.QuorumGeneration;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.metadata.raft.RaftHost;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerObserver;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package org.apache.kafka.controller;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.millrace.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.World;
 import io.millrace.virtual.VirtualWorld;
 import java.util.List;

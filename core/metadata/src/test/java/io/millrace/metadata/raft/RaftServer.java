@@ -1,6 +1,6 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.metadata.peer.FakePeer;
+import io.millrace.peer.FakePeer;
 import java.nio.ByteBuffer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiMessageType;

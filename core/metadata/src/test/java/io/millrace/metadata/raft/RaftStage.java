@@ -8,7 +8,7 @@ import io.millrace.metadata.format.FormatOutcome;
 import io.millrace.metadata.format.FormatRequest;
 import io.millrace.metadata.format.InitialControllers;
 import io.millrace.metadata.image.TestImages;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;

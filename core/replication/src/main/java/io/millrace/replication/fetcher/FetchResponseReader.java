@@ -1,6 +1,6 @@
 package io.millrace.replication.fetcher;
 
-import io.millrace.metadata.peer.MalformedResponseException;
+import io.millrace.peer.MalformedResponseException;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.follower.Pipelining;
 import java.nio.BufferUnderflowException;

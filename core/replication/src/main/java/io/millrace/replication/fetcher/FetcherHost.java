@@ -1,8 +1,8 @@
 package io.millrace.replication.fetcher;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerObserver;
+import io.millrace.peer.Peers;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.partition.Partition;

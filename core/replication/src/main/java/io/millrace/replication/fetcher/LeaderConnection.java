@@ -1,11 +1,11 @@
 package io.millrace.replication.fetcher;
 
-import io.millrace.metadata.peer.OutgoingRequest;
-import io.millrace.metadata.peer.Patience;
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.OutgoingRequest;
+import io.millrace.peer.Patience;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.millrace.replication.fetcher;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.remote.LeaderRemoteOffsets;
 import io.millrace.replication.remote.RemoteLog;

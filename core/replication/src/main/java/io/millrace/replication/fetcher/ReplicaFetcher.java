@@ -1,6 +1,6 @@
 package io.millrace.replication.fetcher;
 
-import io.millrace.metadata.peer.PeerRequest;
+import io.millrace.peer.PeerRequest;
 import io.millrace.replication.fetcher.FetchSessionHandler.Key;
 import io.millrace.replication.follower.FollowerPosition;
 import io.millrace.replication.follower.ImpairedFetch;

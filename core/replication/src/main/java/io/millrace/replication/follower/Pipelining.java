@@ -1,6 +1,6 @@
 package io.millrace.replication.follower;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 
 /// The tagged field that lets a follower have several Fetch requests in flight.
 ///

@@ -1,7 +1,7 @@
 package io.millrace.replication.frame;
 
-import io.millrace.metadata.peer.MalformedResponseException;
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.MalformedResponseException;
+import io.millrace.peer.WireTags;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,7 +1,7 @@
 package io.millrace.replication.frame;
 
-import io.millrace.metadata.peer.EncodedRequest;
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.EncodedRequest;
+import io.millrace.peer.WireTags;
 import io.millrace.replication.limits.ReplicationSettings;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -1,6 +1,6 @@
 package io.millrace.replication.frame;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DiskFile;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@
 /// message, and gets one number as the acknowledgement.
 ///
 /// A *stream* is a connection on which a follower sends Fetch requests that name no partition and
-/// carry [io.millrace.metadata.peer.WireTags#FRAMES]. The response to request `n` is frame `n`.
-/// Kafka and earlier releases return no frame, and the follower stays with ordinary Fetch.
+/// carry [io.millrace.peer.WireTags#FRAMES]. The response to request `n` is frame `n`. Kafka and
+/// earlier releases return no frame, and the follower stays with ordinary Fetch.
 ///
 /// A partition *joins* a stream under a *slot* number that the follower chooses:
 ///

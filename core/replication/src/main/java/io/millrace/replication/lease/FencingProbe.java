@@ -1,9 +1,9 @@
 package io.millrace.replication.lease;
 
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.runtime.EventLoop;
 import java.util.function.Consumer;

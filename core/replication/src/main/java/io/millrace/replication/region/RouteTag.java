@@ -1,6 +1,6 @@
 package io.millrace.replication.region;
 
-import io.millrace.metadata.peer.WireTags;
+import io.millrace.peer.WireTags;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;

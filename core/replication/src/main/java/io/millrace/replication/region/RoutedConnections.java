@@ -1,9 +1,9 @@
 package io.millrace.replication.region;
 
-import io.millrace.metadata.peer.BrokerConnections;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.BrokerConnections;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 
 /// Connections to brokers that bypass a failed link between two regions. Requests in flight on that

@@ -9,7 +9,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.history.Decision;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.peer.PeerConnection;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.partition.Partition;

@@ -1,7 +1,7 @@
 package io.millrace.replication.repair;
 
 import io.millrace.log.epoch.EpochEnd;
-import io.millrace.metadata.peer.PeerConnection;
+import io.millrace.peer.PeerConnection;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;

@@ -2,7 +2,7 @@ package io.millrace.replication.fetcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.limits.ReplicationQuotas;

@@ -2,7 +2,7 @@ package io.millrace.replication.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;

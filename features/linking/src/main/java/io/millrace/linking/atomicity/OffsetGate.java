@@ -3,11 +3,11 @@ package io.millrace.linking.atomicity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.linking.cut.CutSnapshot;
+import io.millrace.linking.cut.PartitionCut;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.PartitionCut;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.millrace.linking.cut;
 
-import io.millrace.metadata.link.PartitionCut;
 import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.millrace.linking.cut;
 
-import io.millrace.metadata.link.PartitionCut;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.millrace.linking.cut;
 
-import io.millrace.metadata.link.PartitionCut;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;

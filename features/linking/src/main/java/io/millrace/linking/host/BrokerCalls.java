@@ -13,7 +13,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.BrokerOperations.RemoteName;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
-import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.peer.BrokerClient;
 import io.millrace.runtime.EventLoop;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.Deadlines;

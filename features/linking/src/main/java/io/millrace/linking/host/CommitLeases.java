@@ -1,7 +1,7 @@
 package io.millrace.linking.host;
 
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.spi.CommitFence;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.millrace.linking.host;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.World;
 import io.millrace.spi.TopicGrowth;

@@ -2,8 +2,8 @@ package io.millrace.linking.lease;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.ClusterIdentity;
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;

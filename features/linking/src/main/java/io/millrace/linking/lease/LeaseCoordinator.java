@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkUpdate;
 import java.util.List;
 import java.util.Objects;

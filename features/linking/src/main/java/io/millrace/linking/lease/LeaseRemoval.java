@@ -6,7 +6,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.linking.host.LinkHost;
-import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;

@@ -2,9 +2,9 @@ package io.millrace.linking.lease;
 
 import io.millrace.admin.link.LinkState;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import java.util.Map;

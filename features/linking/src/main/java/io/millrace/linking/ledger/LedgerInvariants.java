@@ -4,9 +4,9 @@ import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LedgerEntry.Cause;
 import io.millrace.admin.link.LinkState;
+import io.millrace.linking.cut.PartitionCut;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
-import io.millrace.metadata.link.PartitionCut;
 import io.millrace.runtime.Invariant;
 
 /// The assertions of links. A violation prevents the step, and appears in the link's status.

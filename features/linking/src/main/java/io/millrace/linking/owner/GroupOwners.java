@@ -16,7 +16,7 @@ import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

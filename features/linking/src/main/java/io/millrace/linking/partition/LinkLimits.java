@@ -1,9 +1,8 @@
 package io.millrace.linking.partition;
 
-import io.millrace.metadata.link.LinkConstraints;
+import io.millrace.linking.cut.PartitionCut;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
-import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.policy.GuardedReplica;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

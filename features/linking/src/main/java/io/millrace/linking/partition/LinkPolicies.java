@@ -3,7 +3,6 @@ package io.millrace.linking.partition;
 import io.millrace.linking.state.Link;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkConstraints;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.replication.policy.PartitionPolicy;

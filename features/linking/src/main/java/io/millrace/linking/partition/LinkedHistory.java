@@ -1,10 +1,10 @@
 package io.millrace.linking.partition;
 
+import io.millrace.linking.cut.PartitionCut;
 import io.millrace.log.LogView;
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.epoch.EpochsView;
 import io.millrace.log.history.Facts;
-import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.follower.FetchedPartition;
 import io.millrace.replication.policy.GuardedReplica;

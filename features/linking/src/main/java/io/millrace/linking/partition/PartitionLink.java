@@ -1,12 +1,12 @@
 package io.millrace.linking.partition;
 
+import io.millrace.linking.cut.PartitionCut;
 import io.millrace.log.LogView;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
-import io.millrace.metadata.link.PartitionCut;
 import io.millrace.replication.follower.FetchedOutcome;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.policy.GuardedReplica;

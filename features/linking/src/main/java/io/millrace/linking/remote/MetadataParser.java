@@ -1,6 +1,6 @@
 package io.millrace.linking.remote;
 
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.ResponseHandler;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import org.apache.kafka.common.message.MetadataResponseData;

@@ -1,7 +1,7 @@
 package io.millrace.linking.remote;
 
 import io.millrace.admin.link.ClusterIdentity;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package io.millrace.linking.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.metadata.peer.PeerCredentials;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.SaslTokens;
+import io.millrace.peer.PeerCredentials;
+import io.millrace.peer.Peers;
+import io.millrace.peer.SaslTokens;
 import io.millrace.runtime.Entropy;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;

@@ -1,6 +1,6 @@
 package io.millrace.linking.remote;
 
-import io.millrace.metadata.peer.PeerCredentials;
+import io.millrace.peer.PeerCredentials;
 import io.millrace.security.NodeCredentials;
 import java.util.List;
 import java.util.Map;

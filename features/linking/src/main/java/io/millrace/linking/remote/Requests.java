@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.metadata.identity.ClusterIncarnation;
-import io.millrace.metadata.peer.PeerRequest;
 import io.millrace.network.request.ErrorResponses;
+import io.millrace.peer.PeerRequest;
 import io.millrace.replication.fetcher.FetchResponseReader;
 import java.util.Collection;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.millrace.linking.state.BrokerOperations.OffsetRewind;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.peer.GroupOffsets;
+import io.millrace.peer.GroupOffsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations;
 import io.millrace.linking.state.BrokerOperations.OffsetRewind;
 import io.millrace.linking.state.BrokerOperations.TruncationPoint;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

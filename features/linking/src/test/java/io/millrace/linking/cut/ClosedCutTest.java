@@ -3,7 +3,6 @@ package io.millrace.linking.cut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.linking.cut.SourceModel.Txn;
-import io.millrace.metadata.link.PartitionCut;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.sharing.feature;
 
 import io.millrace.log.config.LogConfig;
-import io.millrace.metadata.peer.ListedOffset;
-import io.millrace.metadata.peer.PartitionRequests;
+import io.millrace.peer.ListedOffset;
+import io.millrace.peer.PartitionRequests;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
 import io.millrace.spi.BrokerContext;

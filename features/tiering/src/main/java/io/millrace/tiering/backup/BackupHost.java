@@ -2,7 +2,7 @@ package io.millrace.tiering.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.peer.BrokerClient;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.spi.management.BrokerFanOut;

@@ -4,8 +4,8 @@ import static io.millrace.tiering.backup.BackupHost.check;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupItem.Offset;
-import io.millrace.metadata.peer.GroupOffsets;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.GroupOffsets;
+import io.millrace.peer.Leaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

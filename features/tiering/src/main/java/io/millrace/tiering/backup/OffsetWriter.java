@@ -4,7 +4,7 @@ import static io.millrace.tiering.backup.BackupHost.check;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupItem.Offset;
-import io.millrace.metadata.peer.GroupOffsets;
+import io.millrace.peer.GroupOffsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;

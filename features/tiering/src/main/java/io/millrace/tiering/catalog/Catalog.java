@@ -1,6 +1,6 @@
 package io.millrace.tiering.catalog;
 
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.Invariant;
 import io.millrace.tiering.host.TierHost;
 import io.millrace.tiering.store.Completion;

@@ -1,11 +1,11 @@
 package io.millrace.tiering.catalog;
 
-import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.metadata.peer.ListedOffset;
-import io.millrace.metadata.peer.NoResponseException;
-import io.millrace.metadata.peer.PartitionRequests;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.BrokerClient;
+import io.millrace.peer.ListedOffset;
+import io.millrace.peer.NoResponseException;
+import io.millrace.peer.PartitionRequests;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.tiering.store.Completion;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.millrace.trash.feature;
 
 import io.millrace.metadata.identity.MetadataRestores;
-import io.millrace.metadata.peer.BrokerClient;
+import io.millrace.peer.BrokerClient;
 import io.millrace.spi.BrokerContext;
 import io.millrace.trash.MovedReplicas;
 import java.util.concurrent.CompletableFuture;

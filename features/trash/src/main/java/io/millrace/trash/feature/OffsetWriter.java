@@ -1,8 +1,8 @@
 package io.millrace.trash.feature;
 
 import io.millrace.coordination.group.ImportedOffset;
-import io.millrace.metadata.peer.GroupOffsets;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.GroupOffsets;
+import io.millrace.peer.Leaders;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.KafkaResponses;
 import io.millrace.trash.feature.SavedOffsets.Offset;

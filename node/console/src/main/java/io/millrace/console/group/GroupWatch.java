@@ -14,7 +14,7 @@ import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.console.figures.History;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.report.Reports;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import io.millrace.server.NodeView;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.millrace.management.audit;
 
 import io.millrace.admin.text.ShellCommand;
-import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.metadata.peer.Leaders;
-import io.millrace.metadata.peer.NoResponseException;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.BrokerClient;
+import io.millrace.peer.Leaders;
+import io.millrace.peer.NoResponseException;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.nio.charset.StandardCharsets;

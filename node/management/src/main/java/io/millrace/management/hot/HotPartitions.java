@@ -1,7 +1,7 @@
 package io.millrace.management.hot;
 
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.runtime.Clock;

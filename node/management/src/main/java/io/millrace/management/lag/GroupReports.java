@@ -8,7 +8,7 @@ import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.group.GroupSummary;
 import io.millrace.coordination.group.GroupView;
 import io.millrace.coordination.group.rebalance.RebalanceHistory;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import io.millrace.runtime.EventLoop;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationRegistry;

@@ -6,7 +6,7 @@ import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.group.NextRecord;
 import io.millrace.admin.topic.LogRange;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;

@@ -11,7 +11,7 @@ import io.millrace.admin.change.Change.ResetOffsets;
 import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.config.ConfigChange;
-import io.millrace.metadata.peer.GroupOffsets;
+import io.millrace.peer.GroupOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

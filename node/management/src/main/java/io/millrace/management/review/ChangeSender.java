@@ -11,7 +11,7 @@ import io.millrace.admin.change.Change.RemoveBroker;
 import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.change.ClientConsent;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import io.millrace.security.Caller;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.KafkaResponses;

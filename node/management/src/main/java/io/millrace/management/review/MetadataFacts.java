@@ -15,7 +15,7 @@ import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.controller.BalancerRequests;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.World;

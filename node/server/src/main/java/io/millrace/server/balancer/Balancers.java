@@ -5,7 +5,7 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.metadata.controller.BalancerRequests;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.World;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

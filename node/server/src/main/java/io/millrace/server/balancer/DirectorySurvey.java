@@ -1,8 +1,8 @@
 package io.millrace.server.balancer;
 
-import io.millrace.metadata.peer.BrokerClient;
-import io.millrace.metadata.peer.NoResponseException;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.BrokerClient;
+import io.millrace.peer.NoResponseException;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;

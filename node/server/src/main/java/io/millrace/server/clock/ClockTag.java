@@ -1,10 +1,10 @@
 package io.millrace.server.clock;
 
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.message.Interceptor;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.WireTags;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;

@@ -3,7 +3,7 @@ package io.millrace.server.balancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.TestImages;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.millrace.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.PartitionRequests;
+import io.millrace.peer.PartitionRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.format.BootstrapFile;
-import io.millrace.metadata.link.FormerlyCompacted;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedNode;

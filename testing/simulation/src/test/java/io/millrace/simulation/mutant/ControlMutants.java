@@ -85,7 +85,7 @@ final class ControlMutants {
                 "time-outs do not follow the links",
                 "nodes=3 durability=page-cache seconds=60 workloads=idempotent,reader"
                     + " faults=slow-link",
-                in("metadata.peer.RoundTrip", "longestNanos").returns(0L))
+                in("peer.RoundTrip", "longestNanos").returns(0L))
             .caught(19, Mutant.TAKEN_FOR_DEAD),
         Mutant.of(
                 "an unclean restart stays in sync",

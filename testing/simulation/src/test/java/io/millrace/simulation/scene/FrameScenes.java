@@ -7,7 +7,7 @@ import static io.millrace.simulation.scene.Stage.SECOND;
 import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.log.StartReason;
-import io.millrace.metadata.peer.MalformedResponseException;
+import io.millrace.peer.MalformedResponseException;
 import io.millrace.replication.frame.Fallback;
 import io.millrace.replication.frame.FollowerSlot;
 import io.millrace.replication.frame.FrameProtocolException;

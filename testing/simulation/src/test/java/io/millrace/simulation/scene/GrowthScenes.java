@@ -8,7 +8,7 @@ import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.change.ChangeRequest;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.plan.Risk;
-import io.millrace.metadata.peer.Leaders;
+import io.millrace.peer.Leaders;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;

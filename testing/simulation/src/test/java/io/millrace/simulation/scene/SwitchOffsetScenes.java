@@ -1,6 +1,6 @@
 package io.millrace.simulation.scene;
 
-import static io.millrace.metadata.link.Promotions.TABLE;
+import static io.millrace.linking.state.Promotions.TABLE;
 import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static io.millrace.simulation.scene.LinkPair.SPEC;
@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
+import io.millrace.linking.state.Promotions;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.Promotions;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;

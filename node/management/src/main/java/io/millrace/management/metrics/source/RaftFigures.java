@@ -1,7 +1,7 @@
 package io.millrace.management.metrics.source;
 
 import io.millrace.management.metrics.BorrowedMetrics;
-import io.millrace.metadata.peer.PeerTraffic;
+import io.millrace.peer.PeerTraffic;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
 import io.millrace.runtime.metrics.MetricSource;

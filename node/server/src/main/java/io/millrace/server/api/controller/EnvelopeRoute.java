@@ -2,11 +2,11 @@ package io.millrace.server.api.controller;
 
 import io.millrace.metadata.controller.LeaderConnection;
 import io.millrace.metadata.image.ImageListener;
-import io.millrace.metadata.peer.MalformedResponseException;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.network.request.Request;
+import io.millrace.peer.MalformedResponseException;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

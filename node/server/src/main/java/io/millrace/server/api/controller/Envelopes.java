@@ -1,10 +1,10 @@
 package io.millrace.server.api.controller;
 
-import io.millrace.metadata.peer.MalformedResponseException;
-import io.millrace.metadata.peer.ResponseHandler;
-import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.limits.RequestMeter;
 import io.millrace.network.request.Request;
+import io.millrace.peer.MalformedResponseException;
+import io.millrace.peer.ResponseHandler;
+import io.millrace.peer.WireTags;
 import io.millrace.security.Caller;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
-import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.request.wire.WireReader;
+import io.millrace.peer.WireTags;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.partition.ReadRequest.Isolation;
 import io.millrace.replication.session.FetchParams;

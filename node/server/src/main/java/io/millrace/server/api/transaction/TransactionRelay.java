@@ -1,12 +1,12 @@
 package io.millrace.server.api.transaction;
 
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.ResponseHandler;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.message.Interceptor;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.region.RouteTag;
 import io.millrace.replication.region.RoutedConnections;
 import io.millrace.runtime.EventLoop;

@@ -6,7 +6,7 @@ import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.broker.Lease;
-import io.millrace.metadata.peer.Peers;
+import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.report.ControllerReports;

@@ -2,14 +2,14 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.PasswordCredentials;
-import io.millrace.metadata.peer.PeerConnection;
-import io.millrace.metadata.peer.PeerCredentials;
-import io.millrace.metadata.peer.PeerFailure;
-import io.millrace.metadata.peer.PeerObserver;
-import io.millrace.metadata.peer.PeerRequest;
-import io.millrace.metadata.peer.Peers;
-import io.millrace.metadata.peer.ResponseHandler;
+import io.millrace.peer.PasswordCredentials;
+import io.millrace.peer.PeerConnection;
+import io.millrace.peer.PeerCredentials;
+import io.millrace.peer.PeerFailure;
+import io.millrace.peer.PeerObserver;
+import io.millrace.peer.PeerRequest;
+import io.millrace.peer.Peers;
+import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.LoginQueue;
 import io.millrace.security.SaslListener;

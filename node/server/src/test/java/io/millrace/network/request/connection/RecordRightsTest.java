@@ -2,9 +2,9 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.peer.WireTags;
 import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireStage.Client;
+import io.millrace.peer.WireTags;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.budget.Budget;

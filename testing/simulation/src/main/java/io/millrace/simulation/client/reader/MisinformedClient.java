@@ -1,6 +1,6 @@
 package io.millrace.simulation.client.reader;
 
-import io.millrace.metadata.peer.PartitionRequests;
+import io.millrace.peer.PartitionRequests;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.EpochEndsAgree;
