@@ -10,6 +10,7 @@ import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.ErasureScenes;
+import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
 import io.millrace.simulation.scene.MemberRecordScenes;
@@ -99,6 +100,11 @@ class ClusterScenesTest {
   Stream<DynamicTest> failureDetection() {
     return SharedLoader.scenes(
         LeaderLeaseScenes.class, SilentPeerScenes.class, BusyLoopScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> forwarding() {
+    return SharedLoader.scenes(ForwardingScenes.class);
   }
 
   @TestFactory

@@ -69,7 +69,7 @@ public final class ControllerForwarder implements Forwarder {
       long deadlineNanos,
       boolean doubted,
       CompletableFuture<ApiMessage> answer) {
-    int leftMs = (int) Math.max(1, (deadlineNanos - clock.nanos()) / 1_000_000);
+    int leftMs = (int) Math.max(1, Math.ceilDiv(deadlineNanos - clock.nanos(), 1_000_000));
     ask(request, body, leftMs)
         .whenComplete((done, failure) -> {
           if (failure == null) {
@@ -85,7 +85,7 @@ public final class ControllerForwarder implements Forwarder {
                 doubted ? Repetition.failure(request.api(), cause) : cause);
           } else if (clock.nanos() - deadlineNanos >= 0) {
             answer.completeExceptionally(
-                new TimeoutException("No active controller was found in time.", cause));
+                new TimeoutException("No active controller responded in time.", cause));
           } else {
             boolean stillDoubted = doubted || cause instanceof OutcomeUnknownException;
             request

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.NotControllerException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -106,8 +105,8 @@ public record EnvelopeRoute(
   private static RuntimeException exception(PeerFailure failure) {
     return switch (failure.kind()) {
       case REFUSED, UNREACHABLE -> new NotControllerException(failure.toString());
-      case CLOSED -> new OutcomeUnknownException(failure.toString());
-      case TIMED_OUT -> new TimeoutException(failure.reason());
+      // The timeout can be that of the connection or of another request, long before this one's.
+      case CLOSED, TIMED_OUT -> new OutcomeUnknownException(failure.toString());
       case UNSUPPORTED -> new UnsupportedVersionException(failure.reason());
       case MALFORMED -> new UnknownServerException(failure.reason());
     };
