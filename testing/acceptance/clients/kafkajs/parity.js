@@ -5,6 +5,13 @@
 import { readFileSync, writeSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
+import RequestQueue from 'kafkajs/src/network/requestQueue/index.js'
+
+// kafkajs 2.2.4 checks each connection's empty queue every millisecond, which only costs CPU.
+const scheduleCheck = RequestQueue.prototype.scheduleCheckPendingRequests
+RequestQueue.prototype.scheduleCheckPendingRequests = function () {
+  if (this.pending.length > 0) scheduleCheck.call(this)
+}
 
 const LAST_PHASE = -1
 const workload = JSON.parse(readFileSync(process.argv[2], 'utf8'))

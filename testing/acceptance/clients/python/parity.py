@@ -146,7 +146,10 @@ def consume(spec, index):
                 poll(consumer)
             except KafkaException as failure:
                 report(spec, "ERROR", failure)
-        consumer.close()
+        # librdkafka can hang here for ever if an assigned topic was just deleted (its issue 4362).
+        closing = threading.Thread(target=consumer.close, daemon=True)
+        closing.start()
+        closing.join(5)
 
 
 def crash(failure):

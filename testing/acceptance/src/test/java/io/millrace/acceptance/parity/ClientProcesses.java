@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// One process for each client library. Java's is not the test's JVM, because the hosts file and
 /// the limit of TLS keys apply to a whole JVM. The others read the hosts file through nss_wrapper.
@@ -22,12 +24,16 @@ final class ClientProcesses implements AutoCloseable {
       listener.name.external.sasl.enabled.mechanisms=PLAIN
       listener.name.external.plain.sasl.jaas.config=\
       org.apache.kafka.common.security.plain.PlainLoginModule required user_app="secret";
-      connections.max.reauth.ms=10000
+      connections.max.reauth.ms=20000
       """;
 
   private final Path directory;
   private final List<Program> programs;
   private final List<Program.Running> running = new ArrayList<>();
+  private final List<Observation> observations = new ArrayList<>();
+
+  /// How many characters of each program's output are in [#observations].
+  private final Map<Program.Running, Integer> parsed = new HashMap<>();
 
   /// Configures the clients and their listener, and starts nothing.
   ClientProcesses(Scenario scenario, ProxiedCluster cluster) throws IOException {
@@ -72,7 +78,9 @@ final class ClientProcesses implements AutoCloseable {
     String python = Suite.basedir().resolve("clients/python/parity.py").toString();
     String node = Suite.basedir().resolve("clients/kafkajs/parity.js").toString();
     return List.of(
-        Program.ofJava(options, Suite.classPath(), JavaClients.class.getName(), workload),
+        ClassArchive.CLIENTS.applyTo(
+            Program.ofJava(
+                options, ClassArchive.CLASS_PATH, JavaClients.class.getName(), workload)),
         resolving(Program.ofSystem("/usr/bin/python3", "python3", python, workload), hosts),
         resolving(Program.ofSystem("node", "nodejs", node, workload), hosts));
   }
@@ -94,7 +102,12 @@ final class ClientProcesses implements AutoCloseable {
   }
 
   List<Observation> observations() {
-    return running.stream().flatMap(it -> Observation.parse(it.out()).stream()).toList();
+    for (Program.Running program : running) {
+      String output = program.out();
+      observations.addAll(Observation.parse(output.substring(parsed.getOrDefault(program, 0))));
+      parsed.put(program, output.lastIndexOf('\n') + 1);
+    }
+    return List.copyOf(observations);
   }
 
   /// Fails if a program has exited, or cannot resolve the brokers' names.

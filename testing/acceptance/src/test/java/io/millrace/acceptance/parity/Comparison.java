@@ -28,14 +28,23 @@ final class Comparison {
   }
 
   /// Fails with the scenario, the timelines and the command that repeats it.
-  void requireParity(boolean judgesTime) {
+  ///
+  /// @param alwaysOnKafka whether Kafka runs even if the verdict does not depend on it
+  void requireParity(boolean judgesTime, boolean alwaysOnKafka) {
     System.out.println(scenario.describe());
+    long startMs = System.currentTimeMillis();
     List<Verdict.Excess> excesses;
     try {
       excesses = new Verdict(scenario, judgesTime).excesses(this::runKafka, this::runMillrace);
+      if (alwaysOnKafka && kafka.isEmpty()) {
+        runKafka(1);
+      }
     } catch (AssertionError | RuntimeException e) {
+      print("the run failed: " + e.getMessage());
       throw new AssertionError(report("the run failed: " + e.getMessage()), e);
     }
+    long seconds = (System.currentTimeMillis() - startMs) / 1000;
+    print((excesses.isEmpty() ? "passed" : "failed " + excesses) + " in " + seconds + " s");
     if (!excesses.isEmpty()) {
       throw new AssertionError(
           report(
@@ -64,7 +73,7 @@ final class Comparison {
 
   /// Adds nothing unless both brokers have completed a run.
   void addFirstRunsTo(Counts kafkaTotal, Counts millraceTotal) {
-    if (!millrace.isEmpty()) {
+    if (!kafka.isEmpty()) {
       kafkaTotal.addAll(kafka.getFirst());
       millraceTotal.addAll(millrace.getFirst());
     }
@@ -77,7 +86,9 @@ final class Comparison {
     var json = new ObjectMapper();
     try {
       if (!cache.exists()) {
-        json.writeValue(cache, run(name, Software.kafka(Suite.classPath()), ""));
+        Software plain = Software.kafka(ClassArchive.CLASS_PATH);
+        json.writeValue(cache, run(name, it -> ClassArchive.KAFKA.applyTo(plain.node(it)), ""));
+        ClassArchive.KAFKA.create();
       }
       kafka.add(count(name, json.readValue(cache, History.class)));
       return kafka.getLast();
@@ -90,6 +101,7 @@ final class Comparison {
     String name = "millrace-" + number;
     String settings = System.getProperty("parity.settings", "").replace(';', '\n');
     millrace.add(count(name, run(name, Software.CURRENT, settings)));
+    ClassArchive.CLIENTS.create();
     return millrace.getLast();
   }
 
@@ -101,13 +113,19 @@ final class Comparison {
         directory.resolve(name),
         line -> {
           timeline.add(name + " " + line);
-          System.out.println(timeline.getLast());
+          print(timeline.getLast());
         });
   }
 
   private Counts count(String name, History history) {
     Counts counts = Counting.count(history, scenario.groups());
-    System.out.println(counts + name + " " + counts.totals());
+    counts.toString().lines().forEach(line -> print(name + " event " + line));
+    print(name + " " + counts.totals());
     return counts;
+  }
+
+  /// Several seeds print at once.
+  private void print(String line) {
+    System.out.println("seed " + scenario.seed() + " " + line);
   }
 }

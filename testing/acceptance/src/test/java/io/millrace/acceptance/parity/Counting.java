@@ -104,6 +104,9 @@ final class Counting {
     Map<String, Long> passedMs = new HashMap<>();
     for (StoredRecord record : history.stored().reversed()) {
       Long readMs = deliveredMs.remove(record);
+      if (group.mayOverlook(record)) {
+        continue;
+      }
       if (readMs != null) {
         passedMs.merge(record.partition(), readMs, Math::min);
       } else if (!group.skipsByDesign()

@@ -92,6 +92,16 @@ class CountingTest {
   }
 
   @Test
+  void aRestartingStaticJavaMemberMayOverlookOnlyAnAddedPartition() {
+    var stored = List.of(new StoredRecord("t 2", 0, "p:0"), new StoredRecord("t 3", 0, "p:1"));
+    var history = new History(List.of(1_000L), 20_000, Observation.parse(TWO_RECORDS), stored);
+    assertThat(Counting.count(history, List.of(staticGroup(Restarts.ROLLING))))
+        .hasToString("1 g SKIPPED 1\n");
+    assertThat(Counting.count(history, List.of(staticGroup(Restarts.NEVER))))
+        .hasToString("1 g SKIPPED 2\n");
+  }
+
+  @Test
   void ignoresALineThatIsStillBeingWritten() {
     assertThat(count(TWO_RECORDS + "1004 p SE", "p:0 p:1")).isEmpty();
   }
@@ -99,6 +109,11 @@ class CountingTest {
   private static GroupSpec group(Commits commits, boolean fromEnd) {
     return new GroupSpec(
         "g", Library.JAVA, 1, false, commits, Restarts.NEVER, fromEnd, false, false, false);
+  }
+
+  private static GroupSpec staticGroup(Restarts restarts) {
+    return new GroupSpec(
+        "g", Library.JAVA, 1, false, Commits.AUTOMATIC, restarts, false, false, true, false);
   }
 
   /// @param log the stored values of one partition

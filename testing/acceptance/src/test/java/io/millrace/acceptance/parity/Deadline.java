@@ -15,7 +15,7 @@ final class Deadline {
   static boolean await(Callable<Boolean> condition) {
     try {
       return Await.until(
-          "the condition holds", TIMEOUT, Duration.ofMillis(500), condition, it -> it);
+          "the condition holds", TIMEOUT, Duration.ofSeconds(1), condition, it -> it);
     } catch (AssertionError _) {
       return false;
     }

@@ -45,6 +45,17 @@ record GroupSpec(
     return fromEnd && !commitsEverything();
   }
 
+  /// Whether the group may not be assigned this record's partition until its next rebalance. Java's
+  /// static leader keeps its assignment across a restart (KIP-814), and takes a partition that was
+  /// added just before for one that it has already assigned. That race is the same on Kafka.
+  boolean mayOverlook(StoredRecord record) {
+    return library == Library.JAVA
+        && staticMembers
+        && !consumerProtocol
+        && restarts != Restarts.NEVER
+        && record.partitionIndex() >= ScenarioGenerator.PARTITIONS;
+  }
+
   /// Whether the application accepts that each rebalance replays a topic.
   boolean replaysByDesign() {
     return !fromEnd && !commitsEverything();

@@ -2,6 +2,11 @@ package io.millrace.acceptance.parity;
 
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -9,31 +14,57 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// `-Pparity`: the seeds of `parity.seeds`, such as `7` or `1-100`, judged by counts and by time.
+/// `-Pparity`: the seeds of `parity.seeds`, such as `7` or `1-50,77`, judged by counts and by time.
 @Tag("parity")
 class ParitySeedsTest {
+  /// The multiples of this number run on Kafka even if the verdict does not need that.
+  private static final int SAMPLE = Integer.getInteger("parity.sample", 10);
+
+  private static final ExecutorService RUNNERS =
+      Executors.newFixedThreadPool(
+          Integer.getInteger("parity.parallel", Runtime.getRuntime().availableProcessors()));
+
   private static final Counts KAFKA = new Counts();
   private static final Counts MILLRACE = new Counts();
 
   @TestFactory
-  Stream<DynamicTest> clientsFareNoWorseThanOnKafka() {
-    String[] range = System.getProperty("parity.seeds", "1-10").split("-", 2);
-    return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))
-        .mapToObj(seed -> dynamicTest("seed " + seed, () -> compare(seed)));
+  List<DynamicTest> clientsFareNoWorseThanOnKafka() {
+    return Stream.of(System.getProperty("parity.seeds", "1-10").split(","))
+        .map(range -> range.split("-", 2))
+        .flatMapToLong(
+            it -> LongStream.rangeClosed(Long.parseLong(it[0]), Long.parseLong(it[it.length - 1])))
+        .mapToObj(ParitySeedsTest::submit)
+        .toList();
+  }
+
+  private static DynamicTest submit(long seed) {
+    Future<?> result = RUNNERS.submit(() -> compare(seed));
+    return dynamicTest(
+        "seed " + seed,
+        () -> {
+          try {
+            result.get();
+          } catch (ExecutionException e) {
+            throw e.getCause();
+          }
+        });
   }
 
   private static void compare(long seed) {
     var comparison = new Comparison(seed);
     try {
-      comparison.requireParity(true);
+      comparison.requireParity(true, seed % SAMPLE == 0);
     } finally {
-      comparison.addFirstRunsTo(KAFKA, MILLRACE);
+      synchronized (KAFKA) {
+        comparison.addFirstRunsTo(KAFKA, MILLRACE);
+      }
     }
   }
 
   @AfterAll
   static void printTotals() {
-    System.out.println("all seeds on Kafka:    " + KAFKA.totals());
-    System.out.println("all seeds on Millrace: " + MILLRACE.totals());
+    RUNNERS.shutdownNow();
+    System.out.println("the seeds that ran on both, Kafka:    " + KAFKA.totals());
+    System.out.println("the seeds that ran on both, Millrace: " + MILLRACE.totals());
   }
 }

@@ -11,6 +11,6 @@ class ParityTest {
 
   @Test
   void clientsCountNoMoreHarmThanOnKafka() {
-    new Comparison(SEED).requireParity(false);
+    new Comparison(SEED).requireParity(false, true);
   }
 }

@@ -67,6 +67,7 @@ record Progress(Scenario scenario, List<Observation> observations) {
             .collect(toSet());
     Map<String, StoredRecord> last = new HashMap<>();
     stored.forEach(record -> last.put(record.partition(), record));
+    last.values().removeIf(group::mayOverlook);
     if (group.fromEnd()) {
       // It may have discovered a new partition after the last record.
       last.keySet().retainAll(read.stream().map(StoredRecord::partition).collect(toSet()));

@@ -24,7 +24,7 @@ record Scenario(
     PLAINTEXT,
     /// TLS, where Java clients renew their keys every 32 KiB.
     SSL,
-    /// The same with SASL sessions that expire after ten seconds.
+    /// The same with SASL sessions that expire after 20 s. kafkajs renews its session 10 s early.
     SASL_SSL
   }
 

@@ -23,7 +23,9 @@ import java.util.stream.IntStream;
 
 /// Draws a [Scenario] from a seed. A change to the draws changes the scenario of every seed.
 final class ScenarioGenerator {
-  private static final int PARTITIONS = 3;
+  /// Of each topic with records, at the start.
+  static final int PARTITIONS = 3;
+
   private static final int LONGEST_NAME = 249;
 
   private final Random random;

@@ -10,6 +10,10 @@ record StoredRecord(String partition, long offset, String value) {
     return new StoredRecord(words[0] + " " + words[1], Long.parseLong(words[2]), words[3]);
   }
 
+  int partitionIndex() {
+    return Integer.parseInt(partition.substring(partition.indexOf(' ') + 1));
+  }
+
   String producer() {
     return value.substring(0, value.indexOf(':'));
   }

@@ -29,21 +29,27 @@ record Verdict(Scenario scenario, boolean judgesTime) {
   }
 
   /// The counts that fail the scenario. Each function makes the run with that number, and is called
-  /// for a second run only if that can change the result.
+  /// only if that can change the result: Kafka does not run if no count exceeds its slack.
   List<Excess> excesses(IntFunction<Counts> runKafka, IntFunction<Counts> runMillrace) {
-    List<Counts> kafka = new ArrayList<>(List.of(runKafka.apply(1)));
-    List<Counts> millrace = new ArrayList<>(List.of(runMillrace.apply(1)));
-    if (brokenGuarantees(millrace).isEmpty() && !tooHigh(kafka, millrace).isEmpty()) {
-      millrace.add(runMillrace.apply(2));
+    List<Counts> kafka = new ArrayList<>();
+    List<Counts> millrace = new ArrayList<>();
+    for (int run = 1; run <= 2; run++) {
+      millrace.add(runMillrace.apply(run));
+      if (!brokenGuarantees(millrace).isEmpty()) {
+        return describe(brokenGuarantees(millrace), kafka, millrace);
+      }
+      if (!tooHigh(kafka, millrace).isEmpty()) {
+        kafka.add(runKafka.apply(run));
+      }
+      if (tooHigh(kafka, millrace).isEmpty()) {
+        return List.of();
+      }
     }
-    List<Key> failed = brokenGuarantees(millrace);
-    if (failed.isEmpty() && !tooHigh(kafka, millrace).isEmpty()) {
-      kafka.add(runKafka.apply(2));
-      failed = tooHigh(kafka, millrace);
-    }
-    return failed.stream()
-        .map(key -> new Excess(key, all(kafka, key), all(millrace, key)))
-        .toList();
+    return describe(tooHigh(kafka, millrace), kafka, millrace);
+  }
+
+  private static List<Excess> describe(List<Key> keys, List<Counts> kafka, List<Counts> millrace) {
+    return keys.stream().map(key -> new Excess(key, all(kafka, key), all(millrace, key))).toList();
   }
 
   private static List<Long> all(List<Counts> runs, Key key) {
@@ -62,7 +68,7 @@ record Verdict(Scenario scenario, boolean judgesTime) {
         .filter(key -> judgesTime || key.metric() != Metric.STALLED_SECONDS)
         .filter(key -> !isAccepted(key))
         .filter(key -> {
-          long reference = kafka.stream().mapToLong(it -> it.get(key)).max().orElseThrow();
+          long reference = kafka.stream().mapToLong(it -> it.get(key)).max().orElse(0);
           return millrace.stream().allMatch(it -> it.get(key) > reference * 3 / 2 + slack(key));
         })
         .toList();

@@ -34,6 +34,13 @@ class VerdictTest {
               new Event(new Fault.NewAddress(1), List.of())));
 
   @Test
+  void aCountWithinTheSlackNeedsNoRunOnKafka() {
+    assertThat(judge(List.of(), List.of("1 python DUPLICATED 10"))).isEmpty();
+    assertThat(judge(List.of("", ""), List.of("1 python DUPLICATED 11", "1 python DUPLICATED 11")))
+        .hasSize(1);
+  }
+
+  @Test
   void aCountWithinTheToleranceNeedsNoSecondRun() {
     assertThat(judge(List.of("1 python DUPLICATED 20"), List.of("1 python DUPLICATED 40")))
         .isEmpty();
