@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
@@ -38,18 +39,28 @@ import org.jspecify.annotations.Nullable;
 final class GroupClient {
   private final TestCluster cluster;
   private final String clientId;
+  private final Supplier<GroupCoordinator> service;
 
   GroupClient(TestCluster cluster) {
     this(cluster, "test");
   }
 
   GroupClient(TestCluster cluster, String clientId) {
+    this(cluster, clientId, () -> cluster.host().service());
+  }
+
+  GroupClient(TestCluster cluster, GroupCoordinator service) {
+    this(cluster, "test", () -> service);
+  }
+
+  private GroupClient(TestCluster cluster, String clientId, Supplier<GroupCoordinator> service) {
     this.cluster = cluster;
     this.clientId = clientId;
+    this.service = service;
   }
 
   private GroupCoordinator service() {
-    return cluster.host().service();
+    return service.get();
   }
 
   /// Takes an answer that waits for nothing but its turn.

@@ -47,6 +47,18 @@ final class TestCluster implements CoordinatorLogs {
   static final Uuid PAYMENTS = new Uuid(7, 2);
   static final int OFFSETS_PARTITIONS = 2;
 
+  static final PartitionMetadataClient NO_OFFSETS =
+      new PartitionMetadataClient() {
+        @Override
+        public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
+            Set<TopicPartition> partitions) {
+          return Map.of();
+        }
+
+        @Override
+        public void close() {}
+      };
+
   final VirtualWorld world = VirtualWorld.builder(20_260_101L).loops(2).build();
   final VirtualNode node = world.node("node");
   private final Map<TopicPartition, MemoryLog> logs = new LinkedHashMap<>();
@@ -88,7 +100,11 @@ final class TestCluster implements CoordinatorLogs {
     advance(5);
   }
 
-  private AbstractConfig config() {
+  MetadataImage image() {
+    return image;
+  }
+
+  AbstractConfig config() {
     return new AbstractConfig(
         Utils.mergeConfigs(List.of(GroupCoordinatorConfig.CONFIG_DEF, ShareGroupConfig.CONFIG_DEF)),
         settings,
@@ -114,16 +130,7 @@ final class TestCluster implements CoordinatorLogs {
             Optional.empty(),
             (id, producer, epoch, partitions, adds, then) -> then.accept(Map.of()),
             new NoOpStatePersister(),
-            new PartitionMetadataClient() {
-              @Override
-              public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
-                  Set<TopicPartition> partitions) {
-                return Map.of();
-              }
-
-              @Override
-              public void close() {}
-            });
+            NO_OFFSETS);
     host = started;
     started.start(image);
     MetadataDelta everything = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.controller.Reassignments;
+import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,10 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData.BrokerState;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.DirectoryData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.PartitionData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.TopicData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Feature;
@@ -39,8 +44,10 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.controller.BrokerSessions;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -106,6 +113,7 @@ class ReassignmentsTest {
   }
 
   @Test
+  @KafkaDefect
   void kafkasControllerAloneWouldWaitForEver() throws Exception {
     create(1, 2, 3);
     alter(1, 2, 4);
@@ -212,6 +220,38 @@ class ReassignmentsTest {
     assertThat(partition().leader).as("the last known leader").isEqualTo(3);
   }
 
+  /// Broker 3 has every record, and broker 2 has none.
+  @Test
+  @KafkaDefect
+  void kafkasControllerAloneElectsTheLastKnownLeaderWithANewDisk() throws Exception {
+    unfence(2, 3);
+    create(2, 3);
+    fence(3);
+    fence(2);
+    register(3, new Uuid(33, 33));
+    unfence(3);
+    long oneHourNanos = TimeUnit.HOURS.toNanos(1);
+    BrokerSessions.lastHeard(
+        (QuorumController) controller, 2, epoch(2), KafkaTime.wall(world.clock()), oneHourNanos);
+    Uuid newDisk = new Uuid(2_000, 2);
+    register(2, new Uuid(22, 22), newDisk);
+    assertThat(partition().hasLeader()).isFalse();
+
+    var replica =
+        new TopicData().setTopicId(topic().id()).setPartitions(List.of(new PartitionData()));
+    await(
+        controller.assignReplicasToDirs(
+            TestNode.context(),
+            new AssignReplicasToDirsRequestData()
+                .setBrokerId(2)
+                .setBrokerEpoch(epoch(2))
+                .setDirectories(
+                    List.of(new DirectoryData().setId(newDisk).setTopics(List.of(replica))))));
+    unfence(2);
+
+    assertThat(partition().leader).isEqualTo(2);
+  }
+
   private void moveFrom2To3() throws Exception {
     unfence(2, 3);
     create(2, 4);
@@ -234,6 +274,19 @@ class ReassignmentsTest {
     unfence(2);
     assertThat(grow(2)).isEqualTo(Errors.NONE);
     assertThat(Objects.requireNonNull(topic().partitions().get(1)).replicas).hasSize(2);
+  }
+
+  @Test
+  @KafkaDefect
+  void kafkasControllerAloneCountsReplicasThatAreBeingRemoved() throws Exception {
+    unfence(2, 3);
+    create(1, 2);
+    alter(1, 3);
+
+    var growth = new CreatePartitionsTopic().setName(TOPIC).setCount(2).setAssignments(null);
+    await(controller.createPartitions(TestNode.context(), List.of(growth), false));
+
+    assertThat(Objects.requireNonNull(topic().partitions().get(1)).replicas).hasSize(3);
   }
 
   @Test
@@ -325,6 +378,10 @@ class ReassignmentsTest {
   }
 
   private void register(int id, Uuid incarnation) throws Exception {
+    register(id, incarnation, new Uuid(1_000, id));
+  }
+
+  private void register(int id, Uuid incarnation, Uuid logDir) throws Exception {
     FeatureCollection features = new FeatureCollection();
     Capability.supportedFeatures(false)
         .forEach((name, range) ->
@@ -351,7 +408,7 @@ class ReassignmentsTest {
                     .setRack(id == 4 ? "us" : "eu/zone-" + id)
                     .setListeners(listeners)
                     .setFeatures(features)
-                    .setLogDirs(List.of(new Uuid(1_000, id)))));
+                    .setLogDirs(List.of(logDir))));
   }
 
   private void unfence(int... ids) throws Exception {

@@ -27,6 +27,9 @@ class KafkaInternalsTest {
   /// Source text by qualified class name.
   private static final Map<String, String> SOURCES = new TreeMap<>();
 
+  /// Test source text by simple class name. Classes of the same name are concatenated.
+  private static final Map<String, String> TESTS = new TreeMap<>();
+
   /// The packages below `org.apache.kafka` that each product module imports.
   private static final Map<String, Set<String>> IMPORTS = new TreeMap<>();
 
@@ -56,6 +59,21 @@ class KafkaInternalsTest {
     }
   }
 
+  @BeforeAll
+  static void readTests() throws IOException {
+    try (Stream<Path> modules = Files.walk(ROOT, 2)) {
+      for (Path root :
+          modules.map(it -> it.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
+        try (Stream<Path> files = Files.walk(root)) {
+          for (Path file : files.filter(it -> it.toString().endsWith("Test.java")).toList()) {
+            String name = file.getFileName().toString().replace(".java", "");
+            TESTS.merge(name, Files.readString(file), String::concat);
+          }
+        }
+      }
+    }
+  }
+
   @Test
   void classesInForeignPackagesAreListed() throws IOException {
     assertThat(SOURCES.keySet().stream().filter(name -> !name.startsWith("io.millrace.")))
@@ -65,9 +83,49 @@ class KafkaInternalsTest {
   @Test
   void reflectionIsListed() throws IOException {
     List<String> classes =
-        using("setAccessible(", "privateLookupIn(", "getDeclaredField", "getDeclaredMethod");
+        using(
+            "setAccessible(",
+            "privateLookupIn(",
+            "getDeclaredField",
+            "getDeclaredMethod",
+            "publicLookup(",
+            "getConstructor(Readable.",
+            ".loadClass(MAIN_CLASS");
 
     assertThat(classes).containsExactlyInAnyOrderElementsOf(listed("Reflection"));
+  }
+
+  @Test
+  void everyReflectiveAccessNamesATest() throws IOException {
+    assertThat(rows("Reflection"))
+        .allSatisfy(row ->
+            assertThat(quoted(row.get(2)))
+                .isNotEmpty()
+                .allSatisfy(test -> {
+                  String[] name = test.split("\\.");
+                  assertThat(TESTS.get(name[0])).as(test).contains(" " + name[1] + "(");
+                }));
+  }
+
+  @Test
+  void everyDefectNamesItsWorkaroundsAndTests() throws IOException {
+    List<List<String>> defects = rows("Defects in [\\d.]+");
+    for (List<String> row : defects) {
+      assertThat(matches("`([a-z.]+\\.[A-Z]\\w+)`", row.get(2)))
+          .as(row.get(1))
+          .isNotEmpty()
+          .allMatch(
+              name -> SOURCES.containsKey(name) || SOURCES.containsKey("io.millrace." + name));
+      assertThat(quoted(row.get(3))).as(row.get(1)).isNotEmpty();
+    }
+
+    assertThat(defects.stream().flatMap(row -> quoted(row.get(3)).stream()))
+        .containsExactlyInAnyOrderElementsOf(
+            TESTS.entrySet().stream()
+                .flatMap(test ->
+                    matches("@Test\\s+@KafkaDefect\\s+void (\\w+)", test.getValue()).stream()
+                        .map(method -> test.getKey() + "." + method))
+                .toList());
   }
 
   @Test
@@ -125,9 +183,21 @@ class KafkaInternalsTest {
         .collect(Collectors.toMap(row -> row.group(1), row -> Set.of(row.group(2).split(", "))));
   }
 
+  /// The cells of the section's table, without its header.
+  private static List<List<String>> rows(String heading) throws IOException {
+    return matches("(?m)^\\| (.+) \\|$", section(heading)).stream()
+        .skip(1)
+        .map(row -> List.of(row.split(" \\| ")))
+        .toList();
+  }
+
+  private static List<String> quoted(String cell) {
+    return matches("`(.+?)`", cell);
+  }
+
   private static String section(String heading) throws IOException {
     String page = Files.readString(ROOT.resolve("docs/internals/kafka-libraries.md"));
-    return matches("(?s)\n## " + heading + "\n(.*?)\n## ", page).getFirst();
+    return matches("(?s)\n## " + heading + "\n(.*?)(?:\n## |\\z)", page).getFirst();
   }
 
   private static List<String> matches(String regex, String text) {

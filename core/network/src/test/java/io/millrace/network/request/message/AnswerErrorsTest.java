@@ -6,6 +6,7 @@ import io.millrace.network.request.traffic.ApiTraffic;
 import io.millrace.network.request.traffic.LoopTraffic;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -16,6 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class AnswerErrorsTest {
 
@@ -34,6 +37,28 @@ class AnswerErrorsTest {
 
     assertThat(count(ApiKeys.HEARTBEAT, answer, Errors.REBALANCE_IN_PROGRESS)).isEqualTo(1);
     assertThat(count(ApiKeys.HEARTBEAT, answer, Errors.NONE)).isZero();
+  }
+
+  /// Counting resolves the getters of a response and of all its parts.
+  @ParameterizedTest
+  @MethodSource("apisWithAVersion")
+  void resolvesTheGettersOfEveryResponse(ApiKeys api) throws Exception {
+    ApiMessage response = api.messageType.newResponse();
+    boolean hasError =
+        Stream.of(api.messageType.responseSchemas())
+            .anyMatch(schema -> schema != null && schema.get("error_code") != null);
+    if (hasError) {
+      response
+          .getClass()
+          .getMethod("setErrorCode", short.class)
+          .invoke(response, Errors.INVALID_REQUEST.code());
+    }
+
+    assertThat(count(api, response, Errors.INVALID_REQUEST)).isEqualTo(hasError ? 1 : 0);
+  }
+
+  static Stream<ApiKeys> apisWithAVersion() {
+    return Stream.of(ApiKeys.values()).filter(ApiKeys::hasValidVersion);
   }
 
   @Test

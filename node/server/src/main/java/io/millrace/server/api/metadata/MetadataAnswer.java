@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// A Metadata response whose topics are encoded already.
 ///
 /// Kafka's class, which is the same on the wire, keeps topics in a hash table by their names. Many
-/// ordinary names collide there: `topic-0` to `topic-14672` take an hour.
+/// ordinary names collide there: `topic-0` to `topic-14671` take an hour.
 public final class MetadataAnswer implements PreparedResponse {
 
   private static final int FIRST_WITH_CONTROLLER = 1;
