@@ -65,12 +65,21 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
       Function<PartitionChanges.Since, PartitionChanges.Delta> partitionChanges,
       MirrorLeaders leaders,
       LinkCoordinator coordinator) {
-    change(LinkOperations.CREATE, LinkSpec::name, LinkChanges::create);
+    change(
+        LinkOperations.CREATE,
+        LinkSpec::name,
+        (changes, request) -> changes.create(request.accepting(List.of())));
     change(LinkOperations.PAUSE, LinkChanges::pause);
     change(LinkOperations.RESUME, LinkChanges::resume);
     change(LinkOperations.DELETE, LinkChanges::delete);
-    change(LinkOperations.PROMOTE, LinkChanges::promote);
-    change(LinkOperations.REVERSE, LinkChanges::reverse);
+    change(
+        LinkOperations.PROMOTE,
+        LinkName::name,
+        (changes, request) -> changes.promote(link(request), request.switchTimeoutMs()));
+    change(
+        LinkOperations.REVERSE,
+        LinkName::name,
+        (changes, request) -> changes.reverse(link(request), request.switchTimeoutMs()));
     change(
         LinkOperations.FAILOVER,
         LinkName::name,
@@ -187,10 +196,11 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
   private void change(
       Operation<LinkName, LinkPlan> operation,
       BiFunction<LinkChanges, Link, CompletableFuture<LinkPlan>> planner) {
-    change(
-        operation,
-        LinkName::name,
-        (changes, request) -> planner.apply(changes, Link.require(host.image(), request.name())));
+    change(operation, LinkName::name, (changes, request) -> planner.apply(changes, link(request)));
+  }
+
+  private Link link(LinkName request) {
+    return Link.require(host.image(), request.name());
   }
 
   private <Q> void change(

@@ -16,13 +16,11 @@ import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.TerminalText;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,6 +40,9 @@ abstract class LinkChange<Q> extends LinkCommand {
   /// Whether a status has shown the change. Brokers may have older metadata than the coordinator.
   private boolean started;
 
+  /// The last progress of a planned switch.
+  private String blocked = "";
+
   LinkChange(Console console, Operation<Q, LinkPlan> operation) {
     super(console);
     this.operation = operation;
@@ -49,9 +50,13 @@ abstract class LinkChange<Q> extends LinkCommand {
 
   abstract Q request();
 
+  LinkPlan plan(LinkClient links) {
+    return links.plan(operation, request());
+  }
+
   @Override
   final int run(LinkClient links) {
-    LinkPlan plan = links.plan(operation, request());
+    LinkPlan plan = plan(links);
     if (!json.wanted()) {
       print(plan);
     }
@@ -121,10 +126,6 @@ abstract class LinkChange<Q> extends LinkCommand {
       return null;
     }
     progress = "waiting for the status";
-    long startNs = System.nanoTime();
-    // Otherwise the source accepts writes throughout.
-    boolean fencesSource =
-        plan.remoteSupportsLinks() && Objects.toString(plan.link().prefix(), "").isEmpty();
     Deadline.current()
         .explain(() ->
             new CommandFailure(
@@ -157,31 +158,29 @@ abstract class LinkChange<Q> extends LinkCommand {
                   || (plan.entry() instanceof LedgerEntry entry
                       && status.history().stream()
                           .anyMatch(it -> it.sequence() >= entry.sequence()));
-          if (target.isSwitching()
-              && fencesSource
-              && status.state() == target
-              && Duration.ofNanos(System.nanoTime() - startNs).toSeconds()
-                  >= client.timeoutSeconds()) {
-            cancel(links);
+          if (target.isSwitching()) {
+            checkTimeout(
+                plan.entry() instanceof LedgerEntry entry ? entry.epoch() : plan.epoch(), status);
           }
           return started && isComplete(plan, target, status);
         });
   }
 
-  /// Gives the topics back to the source. Returns only if the switch has completed meanwhile.
-  private void cancel(LinkClient links) {
-    String timedOut =
-        "link "
-            + name
-            + " has not completed the change in "
-            + client.timeoutSeconds()
-            + " s: "
-            + progress;
-    progress = "cancelling the switch";
-    try {
-      links.apply(LinkOperations.RESUME, new LinkOperations.LinkName(name));
-    } catch (InvalidRequestException _) {
+  /// Fails once the brokers have cancelled the switch, and the source has confirmed that.
+  private void checkTimeout(int epoch, LinkStatus status) {
+    if (status.state().isSwitching()) {
+      blocked = progress;
+    }
+    if (!(timeoutOf(epoch, status) instanceof Long timeoutMs)) {
       return;
+    }
+    String timedOut =
+        "link " + name + " has not completed the change in " + timeoutMs / 1_000 + " s: " + blocked;
+    if (status.state() != LinkState.CANCELLING) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          timedOut + ". It is cancelled, and the source accepts writes again",
+          "remove the cause, or raise --timeout, and repeat this command");
     }
     Deadline.current()
         .explain(() ->
@@ -191,14 +190,15 @@ abstract class LinkChange<Q> extends LinkCommand {
                     + ". It is cancelled, but the source has not confirmed that, and may still refuse writes",
                 "it accepts them again as soon as this cluster reaches it. Writing here instead could lose records: "
                     + new ShellCommand("link failover", name)));
-    links.await(
-        name,
-        ChronoUnit.FOREVER.getDuration(),
-        it -> !it.state().isSwitching() && it.state() != LinkState.CANCELLING);
-    throw new CommandFailure(
-        ExitCode.UNREACHABLE,
-        timedOut + ". It is cancelled, and the source accepts writes again",
-        "remove the cause, or raise --timeout, and repeat this command");
+  }
+
+  /// Null unless the switch of this epoch has exceeded its timeout.
+  private static @Nullable Long timeoutOf(int epoch, LinkStatus status) {
+    return status.history().stream()
+        .filter(it -> it.state() == LinkState.CANCELLING && it.epoch() == epoch + 1)
+        .findFirst()
+        .map(LedgerEntry::timeoutMs)
+        .orElse(null);
   }
 
   private boolean isComplete(LinkPlan plan, LinkState target, LinkStatus status) {

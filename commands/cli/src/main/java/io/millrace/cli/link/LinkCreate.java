@@ -110,6 +110,7 @@ final class LinkCreate extends LinkChange<LinkSpec> {
         replicationFactor,
         witness,
         leaseMs,
+        List.of(),
         List.of());
   }
 }

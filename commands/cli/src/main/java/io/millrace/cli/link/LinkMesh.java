@@ -54,11 +54,6 @@ final class LinkMesh extends MeshCommand {
   }
 
   @Override
-  List<String> accepted() {
-    return accept.names();
-  }
-
-  @Override
   int run() {
     if (!failures.isEmpty()) {
       throw failures.values().iterator().next();
@@ -151,7 +146,8 @@ final class LinkMesh extends MeshCommand {
     Failures.call(
         "region " + change.region.name(),
         () -> {
-          client.apply(LinkOperations.CREATE, change.link);
+          client.apply(
+              LinkOperations.CREATE, change.link.accepting(change.plan.review().requiredConsent()));
           return client.await(change.link.name(), Duration.ofSeconds(timeoutSeconds), _ -> true);
         });
   }

@@ -1,7 +1,6 @@
 package io.millrace.cli.link;
 
 import io.millrace.admin.api.ManagementClient;
-import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.cli.client.ClientOptions;
@@ -14,7 +13,6 @@ import io.millrace.toolkit.client.DeadlineAdmin;
 import io.millrace.toolkit.client.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,11 +65,6 @@ abstract class MeshCommand implements Callable<Integer> {
 
   abstract int run();
 
-  /// The risks that the user accepts.
-  List<String> accepted() {
-    return List.of();
-  }
-
   @Override
   public final Integer call() throws InterruptedException {
     if (Set.copyOf(names).size() < names.size()
@@ -102,9 +95,7 @@ abstract class MeshCommand implements Callable<Integer> {
   }
 
   private Region read(String name, ClientOptions options) {
-    Map<String, Object> config = new HashMap<>(options.connect());
-    config.compute("client.id", (_, id) -> ClientConsent.accepting(String.valueOf(id), accepted()));
-    Admin admin = DeadlineAdmin.create(config);
+    Admin admin = DeadlineAdmin.create(options.connect());
     clients.add(admin);
     var client = new LinkClient(new ManagementClient(admin, timeoutSeconds * 1_000));
     Map<String, LinkStatus> links = new TreeMap<>();

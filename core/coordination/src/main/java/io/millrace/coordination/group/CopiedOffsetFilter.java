@@ -1,6 +1,5 @@
 package io.millrace.coordination.group;
 
-import io.millrace.coordination.group.CopiedOffsets.Use;
 import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.MirrorStarts;
@@ -9,9 +8,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -20,8 +22,8 @@ import org.apache.kafka.image.MetadataImage;
 
 /// Applies two rules to the offsets that a link has copied.
 ///
-/// In a cluster that has given up a topic, a transaction replaces a copy only after the group has
-/// fetched it. Its input may otherwise be from before the switch, and processed elsewhere since.
+/// After a switch, a commit replaces a copy only if its consumer has started from that copy. Its
+/// input may otherwise be from before the switch, and processed elsewhere since.
 ///
 /// The other rule keeps a group from starting at another region's progress. A two-way link copies
 /// the offsets of groups that run only at its source. If one then starts here and reads the topics
@@ -29,7 +31,10 @@ import org.apache.kafka.image.MetadataImage;
 /// instead.
 ///
 /// A former primary is exempt, since its copies include the positions of its own consumers.
-record CopiedOffsetFilter(CopiedOffsets copies, Supplier<MetadataImage> images)
+///
+/// @param switched whether a topic has changed its primary through a link that fences clients
+record CopiedOffsetFilter(
+    CopiedOffsets copies, Supplier<MetadataImage> images, Predicate<String> switched)
     implements GroupShardBridge.OffsetFilter {
   @Override
   public void apply(GroupShardBridge shard, OffsetFetchResponseGroup response) {
@@ -71,22 +76,48 @@ record CopiedOffsetFilter(CopiedOffsets copies, Supplier<MetadataImage> images)
     }
   }
 
-  /// A switch also removes stale members, so a member is not refused on suspicion.
   @Override
   public void check(TxnOffsetCommitRequestData request) {
-    MetadataImage image = images.get();
+    boolean admitted = true;
     for (var topic : request.topics()) {
-      if (LinkedTopic.of(image, topic.name()) instanceof LinkedTopic linked
-          && LinkStore.get(image, LinkStore.DEMOTIONS_TABLE, linked.link()) != null) {
-        for (var it : topic.partitions()) {
-          Use use =
-              copies.use(request.groupId(), new TopicPartition(topic.name(), it.partitionIndex()));
-          if (use == Use.UNFETCHED || (use == Use.UNKNOWN && request.memberId().isEmpty())) {
-            throw Errors.ILLEGAL_GENERATION.exception();
-          }
-        }
+      for (var it : topic.partitions()) {
+        var id = new TopicPartition(topic.name(), it.partitionIndex());
+        // All refusals are recorded, so that one fetch ends them.
+        admitted &= admit(request.groupId(), id, request.memberId());
       }
     }
+    if (!admitted) {
+      throw Errors.ILLEGAL_GENERATION.exception();
+    }
+  }
+
+  /// Outside a transaction the work is already done, so only a commit that would lower the copy is
+  /// refused. A consumer that never fetches again thus recovers when it has passed the copy.
+  @Override
+  public boolean admits(
+      OffsetCommitRequestData request,
+      String clientId,
+      String topic,
+      OffsetCommitRequestPartition commit) {
+    var id = new TopicPartition(topic, commit.partitionIndex());
+    return commit.committedOffset() >= copies.lastCopy(request.groupId(), id)
+        || isReset(request, clientId, commit)
+        || admit(request.groupId(), id, request.memberId());
+  }
+
+  /// Admin clients send the same request as a consumer that assigns its own partitions.
+  private static boolean isReset(
+      OffsetCommitRequestData request, String clientId, OffsetCommitRequestPartition commit) {
+    return request.memberId().isEmpty()
+        && commit.committedLeaderEpoch() < 0
+        && !LinkedTopic.isWorker(clientId)
+        && !clientId.startsWith("consumer-" + request.groupId());
+  }
+
+  private boolean admit(String group, TopicPartition id, String memberId) {
+    return !copies.isUnreplaced(group, id)
+        || !switched.test(id.topic())
+        || copies.admit(group, id, !memberId.isEmpty());
   }
 
   private static boolean readsAny(

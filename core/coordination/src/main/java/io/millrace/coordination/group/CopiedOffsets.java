@@ -25,11 +25,29 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
   /// @param laterCommit the last offset that a client has sent since; null for none
   private record Copy(long offset, @Nullable Long laterCommit, Use use) {}
 
-  /// Whether a consumer knows a copy. That is not stored, so it is unknown for a loaded one.
+  /// Whether the group's consumer knows a copy. That is not stored.
+  ///
+  /// ```
+  /// UNFETCHED, UNKNOWN (after a load) -- fetch --> FETCHED
+  /// any of these -- refused commit --> REFUSED -- fetch --> REFETCHED
+  /// ```
   enum Use {
     UNFETCHED,
     UNKNOWN,
-    FETCHED
+    FETCHED,
+    REFUSED,
+    REFETCHED;
+
+    Use afterFetch() {
+      return this == REFUSED || this == REFETCHED ? REFETCHED : FETCHED;
+    }
+
+    /// A switch removes stale members, so a member is not refused on suspicion. Nothing identifies
+    /// another consumer: a fetch may be a monitor's, and the leader epoch of a commit dates its
+    /// last record, not its read. Only a refusal makes certain that it has dropped its position.
+    boolean admits(boolean isMember) {
+      return this == REFETCHED || (isMember && (this == FETCHED || this == UNKNOWN));
+    }
   }
 
   private final Map<Key, Copy> copies = new ConcurrentHashMap<>();
@@ -48,19 +66,31 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
         : -1;
   }
 
-  /// FETCHED unless the group's offset is a copy.
-  Use use(String group, TopicPartition id) {
+  /// Whether the group's offset is a copy, which no client has replaced.
+  boolean isUnreplaced(String group, TopicPartition id) {
     return copies.get(new Key(group, id.topic(), id.partition())) instanceof Copy copy
-            && copy.laterCommit == null
-        ? copy.use
-        : Use.FETCHED;
+        && copy.laterCommit == null;
+  }
+
+  /// Decides whether a commit may replace a copy, and remembers a refusal.
+  boolean admit(String group, TopicPartition id, boolean isMember) {
+    Copy after =
+        copies.computeIfPresent(
+            new Key(group, id.topic(), id.partition()),
+            (_, copy) ->
+                copy.use.admits(isMember)
+                    ? copy
+                    : new Copy(copy.offset, copy.laterCommit, Use.REFUSED));
+    return after == null || after.use != Use.REFUSED;
   }
 
   void onFetched(String group, TopicPartition id, long offset) {
     copies.computeIfPresent(
         new Key(group, id.topic(), id.partition()),
         (_, copy) ->
-            copy.offset == offset ? new Copy(offset, copy.laterCommit, Use.FETCHED) : copy);
+            copy.offset == offset
+                ? new Copy(offset, copy.laterCommit, copy.use.afterFetch())
+                : copy);
   }
 
   @Override

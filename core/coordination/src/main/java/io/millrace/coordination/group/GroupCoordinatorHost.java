@@ -93,6 +93,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final InitialOffsets initialOffsets;
   private final Metrics counted;
   private final CopiedOffsets copies = new CopiedOffsets();
+  private volatile BiPredicate<MetadataImage, String> switched = (_, _) -> false;
   private boolean serving;
   private volatile MetadataImage newest = MetadataImage.EMPTY;
 
@@ -153,7 +154,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                         world.clock(),
                         budget,
                         rebalances,
-                        new CopiedOffsetFilter(copies, () -> newest))
+                        new CopiedOffsetFilter(
+                            copies, () -> newest, topic -> switched.test(newest, topic)))
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),
@@ -327,6 +329,11 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                 null,
                 /* replayRecords= */ true,
                 /* isAtomic= */ false));
+  }
+
+  /// Selects the topics in which [CopiedOffsetFilter] refuses commits from before a switch.
+  public void fenceCopies(BiPredicate<MetadataImage, String> topics) {
+    switched = topics;
   }
 
   /// Removes the members of a shard's selected classic and consumer groups. Their commits fail

@@ -1,7 +1,9 @@
 package io.millrace.admin.link;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.admin.plan.Risk;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One step in the history of a link in one cluster. The last entry is the link's current state.
 ///
@@ -9,6 +11,8 @@ import java.util.List;
 /// @param decision the logical time of the last command that made this cluster the primary
 /// @param seen the last decision of the remote cluster that this one has followed or overruled
 /// @param accepted the risks that the operator has accepted with this command
+/// @param timeoutMs of a planned switch: in its entries, and in the one that cancels it when it has
+///   timed out. Otherwise null
 public record LedgerEntry(
     int sequence,
     long timeMs,
@@ -18,7 +22,8 @@ public record LedgerEntry(
     int decision,
     int seen,
     ClusterIdentity remote,
-    List<String> accepted) {
+    List<String> accepted,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeoutMs) {
 
   /// The names are stored.
   public enum Cause {

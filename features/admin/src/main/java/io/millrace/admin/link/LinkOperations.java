@@ -1,5 +1,6 @@
 package io.millrace.admin.link;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.plan.Consent;
@@ -8,10 +9,26 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations on cluster links. Changes go to the cluster that has the mirror topics.
 public final class LinkOperations {
+  public static final long DEFAULT_SWITCH_TIMEOUT_MS = 15_000;
+
   /// @param accept the risks that a change may take
-  public record LinkName(String name, List<String> accept) implements Consent {
+  /// @param timeoutMs after which the brokers cancel `promote` or `reverse`; by default 15 seconds.
+  ///   Omitted if null, since earlier releases reject unknown parameters
+  public record LinkName(
+      String name,
+      List<String> accept,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeoutMs)
+      implements Consent {
+    public LinkName(String name, List<String> accept) {
+      this(name, accept, null);
+    }
+
     public LinkName(String name) {
       this(name, List.of());
+    }
+
+    public long switchTimeoutMs() {
+      return timeoutMs == null ? DEFAULT_SWITCH_TIMEOUT_MS : timeoutMs;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.admin.link;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.admin.plan.Consent;
 import io.millrace.admin.text.Glob;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leaseMs the duration of the lease; by default 15 seconds
 /// @param regions the remotes of all clusters of a mesh, which share this link and follow its
 ///   primary. The selected groups are then workers. Empty for a link between two clusters
+/// @param accept the risks that a request accepts. It is not stored
 public record LinkSpec(
     String name,
     String remote,
@@ -33,11 +35,14 @@ public record LinkSpec(
     @Nullable Integer replicationFactor,
     @Nullable String witness,
     @Nullable Integer leaseMs,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> regions) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> regions,
+    List<String> accept)
+    implements Consent {
 
-  /// Earlier releases neither send nor accept regions.
+  /// Earlier releases neither send nor accept regions and consent.
   public LinkSpec {
     regions = Objects.requireNonNullElse(regions, List.of());
+    accept = Objects.requireNonNullElse(accept, List.of());
   }
 
   private static final String LOAD_TOPICS = "millrace-load-";
@@ -47,7 +52,7 @@ public record LinkSpec(
   public static LinkSpec of(String name, String remote, List<String> topics) {
     return new LinkSpec(
         name, remote, topics, List.of(), List.of(), List.of(), List.of(), null, null, null, null,
-        null, null, List.of());
+        null, null, List.of(), List.of());
   }
 
   /// The link of a mesh for the topics `HOME.*`.
@@ -69,7 +74,8 @@ public record LinkSpec(
         null,
         null,
         null,
-        regions.stream().sorted().toList());
+        regions.stream().sorted().toList(),
+        List.of());
   }
 
   public boolean selectsTopic(String sourceName) {
@@ -115,7 +121,8 @@ public record LinkSpec(
         replicationFactor,
         witness,
         leaseMs,
-        regions);
+        regions,
+        accept);
   }
 
   /// With other values for the components that a mesh changes in place.
@@ -134,7 +141,8 @@ public record LinkSpec(
         replicationFactor,
         witness,
         leaseMs,
-        otherRegions);
+        otherRegions,
+        accept);
   }
 
   public LinkSpec withLease(String witnessRemote, int durationMs) {
@@ -152,6 +160,26 @@ public record LinkSpec(
         replicationFactor,
         witnessRemote,
         durationMs,
-        regions);
+        regions,
+        accept);
+  }
+
+  public LinkSpec accepting(List<String> risks) {
+    return new LinkSpec(
+        name,
+        remote,
+        topicsInclude,
+        topicsExclude,
+        groupsInclude,
+        groupsExclude,
+        settingsExclude,
+        prefix,
+        acls,
+        quotas,
+        replicationFactor,
+        witness,
+        leaseMs,
+        regions,
+        risks);
   }
 }

@@ -101,6 +101,12 @@ final class LinkDriver {
     }
     LOG.info("Link {} is {} in epoch {}", link.name(), link.state(), link.epoch());
     host.after(0, this::run);
+    if (link.state().isSwitching()
+        && host.ledger(link).last().timeoutMs() instanceof Long limitMs) {
+      // The switch may have begun at another broker, whose clock differs.
+      long elapsedMs = Math.clamp(host.nowMs() - link.stateSinceMs(), 0, limitMs);
+      host.after(limitMs - elapsedMs, this::timeOut);
+    }
     if (link.isMesh() && link.state().acceptsWrites()) {
       host.after(0, () -> updateFollowers(new MeshFollowers(host, link, switchover)));
     }
@@ -179,6 +185,14 @@ final class LinkDriver {
             host.after(
                 urgent ? TRANSITION_INTERVAL_MS : host.settings().syncIntervalMs(), this::run);
           });
+    }
+  }
+
+  /// Independent of [#run], which may be waiting for the source.
+  private void timeOut() {
+    if (!stopped) {
+      attempt("timeout", switchover::timeOut)
+          .thenRun(() -> host.after(host.settings().syncIntervalMs(), this::timeOut));
     }
   }
 

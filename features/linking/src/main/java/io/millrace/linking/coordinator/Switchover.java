@@ -45,10 +45,14 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The steps that change the primary cluster. Each one stores the link's next state, or notes the
 /// condition that it is waiting for.
 final class Switchover {
+  private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
+
   /// How long a source that cannot be fenced must have had no writes.
   private static final long QUIET_NANOS = 5_000_000_000L;
 
@@ -174,6 +178,13 @@ final class Switchover {
                       + String.join(",", review.requiredConsent())
                       + ", or cancel with resume");
         });
+  }
+
+  CompletableFuture<?> timeOut() {
+    LedgerEntry next = host.decide(link, last(), new LinkEvent.TimedOut(), List.of()).next();
+    LOG.warn(
+        "Link {} cancels its switch, which has timed out waiting for {}", link.name(), waitingFor);
+    return host.update(host.ledger(link).append(next));
   }
 
   /// CANCELLING.

@@ -68,7 +68,8 @@ public record Ledger(MetadataImage image, Link link) {
         Math.max(known.decision(), decided ? link.epoch() : 0),
         Math.max(known.seen(), decided ? 0 : link.epoch()),
         known.remote(),
-        List.of());
+        List.of(),
+        null);
   }
 
   /// Null also for a planned link: an earlier release may have left the ledger of a deleted one.

@@ -18,11 +18,14 @@ public sealed interface LinkEvent {
   /// Changes only the definition.
   record Redefine() implements LinkEvent {}
 
-  record Promote() implements LinkEvent {}
+  record Promote(long timeoutMs) implements LinkEvent {}
 
   /// @param remoteIsOutdated whether the remote cluster has lost the last switch, and accepts
   ///   writes
-  record Reverse(boolean remoteIsOutdated) implements LinkEvent {}
+  record Reverse(boolean remoteIsOutdated, long timeoutMs) implements LinkEvent {}
+
+  /// A planned switch has not completed within its timeout.
+  record TimedOut() implements LinkEvent {}
 
   /// @param remote null if the remote cluster was not asked, or has not responded
   /// @param lacksLease whether the link has a lease that this cluster does not hold

@@ -23,6 +23,7 @@ import io.millrace.linking.state.Claim;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
 
 /// The transition function of a link. A plan shows its result, and applying the plan stores it.
 ///
@@ -56,6 +57,7 @@ public final class Transitions {
   private int decision;
   private int seen;
   private ClusterIdentity remote;
+  private @Nullable Long timeoutMs;
 
   private Review review = Review.SAFE;
   private boolean forcesEntry;
@@ -82,12 +84,13 @@ public final class Transitions {
         Math.max(0, source.seen()),
         source.decision(),
         source.cluster(),
-        List.of());
+        List.of(),
+        null);
   }
 
   /// The state of a source that has not stored the link.
   public static LedgerEntry origin(ClusterIdentity mirror) {
-    return new LedgerEntry(0, 0, Cause.CREATE, PRIMARY, 0, 0, 0, mirror, List.of());
+    return new LedgerEntry(0, 0, Cause.CREATE, PRIMARY, 0, 0, 0, mirror, List.of(), null);
   }
 
   public static Transition decide(LedgerEntry last, LinkEvent event, Inputs inputs) {
@@ -96,8 +99,10 @@ public final class Transitions {
       case LinkEvent.Pause _ -> next.pause();
       case LinkEvent.Resume resume -> next.resume(resume);
       case LinkEvent.Redefine _ -> next.redefine();
-      case LinkEvent.Promote _ -> next.startSwitch(PROMOTING, Cause.PROMOTE);
+      case LinkEvent.Promote promote ->
+          next.startSwitch(PROMOTING, Cause.PROMOTE, promote.timeoutMs());
       case LinkEvent.Reverse reverse -> next.reverse(reverse);
+      case LinkEvent.TimedOut _ -> next.timeOut();
       case LinkEvent.Failover failover ->
           last.state().claimsPrimary() ? next.confirm(failover) : next.failOver(failover);
       case LinkEvent.Notified(Claim sender) -> next.follow(sender);
@@ -154,11 +159,16 @@ public final class Transitions {
       state = FAILED_OVER;
       return result(Cause.REVERSE);
     }
-    return startSwitch(REVERSING, Cause.REVERSE);
+    return startSwitch(REVERSING, Cause.REVERSE, event.timeoutMs());
   }
 
-  private Transition startSwitch(LinkState target, Cause cause) {
+  private Transition startSwitch(LinkState target, Cause cause, long requestedMs) {
+    if (requestedMs <= 0 || requestedMs > Integer.MAX_VALUE) {
+      return refuse("The timeout must be between 1 ms and 24 days.");
+    }
     if (state == MIRRORING || state == PAUSED) {
+      // A source that is not fenced accepts writes throughout.
+      timeoutMs = inputs.controlsRemote ? requestedMs : null;
       state = target;
       epoch++;
       recordDecision();
@@ -168,6 +178,16 @@ public final class Transitions {
       return wrongState("switched");
     }
     return result(cause);
+  }
+
+  /// Only this cluster can cancel: the source does not know whether the switch has completed.
+  private Transition timeOut() {
+    if (state.isSwitching() && last.timeoutMs() != null) {
+      state = CANCELLING;
+      epoch++;
+      timeoutMs = last.timeoutMs();
+    }
+    return result(Cause.RESUME);
   }
 
   private Transition failOver(LinkEvent.Failover event) {
@@ -385,7 +405,7 @@ public final class Transitions {
         && new Claim(remote, state, epoch, decision, seen).equals(Claim.of(last.remote(), last))) {
       return new Transition(last, review);
     }
-    // Consent lasts until its switch ends.
+    // Consent and the timeout last until their switch ends.
     boolean continues = state == last.state() && (state.isSwitching() || state == FAILING_OVER);
     List<String> accepted =
         Stream.concat(
@@ -403,7 +423,8 @@ public final class Transitions {
             decision,
             seen,
             remote,
-            accepted);
+            accepted,
+            continues ? last.timeoutMs() : timeoutMs);
     LedgerInvariants.checkTransition(last, next);
     return new Transition(next, review);
   }

@@ -37,7 +37,16 @@ record DeletedLink(MetadataImage image, String name) {
     }
     var mirror =
         new LedgerEntry(
-            0, nowMs, Cause.UNKNOWN, LinkState.PAUSED, 0, 0, 0, ClusterIdentity.of(""), List.of());
+            0,
+            nowMs,
+            Cause.UNKNOWN,
+            LinkState.PAUSED,
+            0,
+            0,
+            0,
+            ClusterIdentity.of(""),
+            List.of(),
+            null);
     LedgerEntry entry =
         Transitions.decide(
                 mirror,

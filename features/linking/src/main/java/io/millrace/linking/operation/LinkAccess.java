@@ -120,7 +120,8 @@ public final class LinkAccess {
         spec.replicationFactor(),
         spec.witness(),
         spec.leaseMs(),
-        spec.regions());
+        spec.regions(),
+        spec.accept());
   }
 
   private List<String> filters(ResourceType type, List<String> filters) {

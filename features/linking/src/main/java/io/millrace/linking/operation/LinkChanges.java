@@ -180,16 +180,16 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     return completedFuture(draft.deletion());
   }
 
-  public CompletableFuture<LinkPlan> promote(Link link) {
+  public CompletableFuture<LinkPlan> promote(Link link, long timeoutMs) {
     require(!link.isMesh(), "A link of a mesh cannot be promoted. Use reverse.");
-    return planSwitch(link, new LinkEvent.Promote())
+    return planSwitch(link, new LinkEvent.Promote(timeoutMs))
         .exceptionallyCompose(failure ->
             ErrorResponses.unwrap(failure) instanceof ClusterAuthorizationException
-                ? planSwitch(link.withRemoteSupport(false), new LinkEvent.Promote())
+                ? planSwitch(link.withRemoteSupport(false), new LinkEvent.Promote(timeoutMs))
                 : failedFuture(failure));
   }
 
-  public CompletableFuture<LinkPlan> reverse(Link link) {
+  public CompletableFuture<LinkPlan> reverse(Link link, long timeoutMs) {
     new LinkAccess(context, link.spec()).requireCopy();
     require(link.prefix().isEmpty(), "A link with a prefix cannot be reversed.");
     require(
@@ -200,7 +200,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
             ? new OutdatedPrimary(host, link).exists()
             : completedFuture(false);
     return outdated
-        .thenCompose(it -> planSwitch(link, new LinkEvent.Reverse(it)))
+        .thenCompose(it -> planSwitch(link, new LinkEvent.Reverse(it, timeoutMs)))
         .exceptionallyCompose(failure ->
             failedFuture(
                 ErrorResponses.unwrap(failure) instanceof ClusterAuthorizationException
@@ -253,6 +253,10 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
               event instanceof LinkEvent.Reverse
                   ? "Make the source the mirror."
                   : "Stop mirroring.");
+          if (draft.next().timeoutMs() instanceof Long timeoutMs) {
+            draft.step(
+                "If this cluster accepts no writes after " + timeoutMs + " ms, cancel the switch.");
+          }
           CompletableFuture<?> checked =
               link.controlsRemote()
                   ? host.notifyRemote(link, draft.next(), true)

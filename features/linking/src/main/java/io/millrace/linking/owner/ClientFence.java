@@ -48,6 +48,15 @@ public final class ClientFence {
 
   public ClientFence(LinkHost host) {
     this.host = host;
+    host.broker().groups().fenceCopies(ClientFence::hasSwitched);
+  }
+
+  /// A link that cannot fence its source leaves it to the operator to stop the clients.
+  private static boolean hasSwitched(MetadataImage image, String topic) {
+    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+        && (!linked.isMirror() || linked.isFormerPrimary())
+        && Link.find(image, linked.link()) instanceof Link link
+        && link.controlsRemote();
   }
 
   /// A transaction has one tick to end. It would delay the switch until its timeout.

@@ -13,6 +13,7 @@ import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ public record MeshWorkers(
     LinkSpec spec, Set<String> topics, Set<String> owned, List<GroupActivity> groups) {
 
   /// Workers follow a switch within this time.
-  static final long MOVE_MS = 30_000;
+  static final long MOVE_MS = 10_000;
 
   /// @param withViews whether to include the groups that show no sign of being workers
   public record Query(String name, boolean withViews) {}
@@ -149,23 +150,34 @@ public record MeshWorkers(
       if (isUnlisted(group)) {
         risks.add(unlisted(group.id()));
       } else if (isListed(group)) {
-        List<String> unread = unsubscribed(group).filter(topic -> wouldMiss(group, topic)).toList();
-        if (!unread.isEmpty()) {
-          risks.add(
-              Risk.of(
-                  Risk.Kind.SKIPS_RECORDS,
-                  "group " + group.id(),
-                  "The worker "
-                      + group.id()
-                      + " would not read "
-                      + String.join(", ", unread)
-                      + (group.members() == 0
-                          ? ": it has no members in this region."
-                          : ": its subscription in this region does not cover that.")));
-        }
+        Map<Boolean, List<String>> missed =
+            unsubscribed(group)
+                .collect(Collectors.partitioningBy(topic -> wouldMiss(group, topic)));
+        missed.forEach((certain, names) -> {
+          if (!names.isEmpty()) {
+            risks.add(unread(group, String.join(", ", names), certain));
+          }
+        });
       }
     }
     return risks.stream().distinct().toList();
+  }
+
+  private static Risk unread(GroupActivity group, String topics, boolean certain) {
+    String reason =
+        group.members() == 0
+            ? "it has no members in this region."
+            : "its subscription in this region does not cover that.";
+    return Risk.of(
+        certain ? Risk.Kind.SKIPS_RECORDS : Risk.Kind.UNKNOWN,
+        "group " + group.id(),
+        "The worker "
+            + group.id()
+            + (certain
+                ? " would not read " + topics + ": " + reason
+                : " reads "
+                    + topics
+                    + " only if its pattern in this region matches that. Check it, because brokers do not see patterns."));
   }
 
   public static Risk unlisted(String group) {
@@ -177,8 +189,9 @@ public record MeshWorkers(
             + " is not listed as a worker, so it repeats here the records that it has processed in the other region.");
   }
 
-  /// Brokers see only the matches of a client's pattern, and a worker's omit the mirrors. So the
-  /// evidence is whether it reads this region's topic of the same name.
+  /// Brokers see only the matches of a client's pattern, and a worker's omit the mirrors. Showing
+  /// it a mirror would make it consume that. So a miss is certain only if the worker does not even
+  /// read this region's topic of the same name.
   private boolean wouldMiss(GroupActivity group, String topic) {
     if (group.members() == 0 || group.workerMembers() == 0) {
       return true;

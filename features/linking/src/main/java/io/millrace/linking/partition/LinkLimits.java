@@ -44,7 +44,7 @@ record LinkLimits(@Nullable LinkedTopic topic, LinkConstraints constraints) {
       return Errors.NONE;
     }
     return switch (topic.mode()) {
-      case MIRROR, FENCED -> LinkedAppends.decideRefusal(topic, false, false);
+      case MIRROR, FENCED -> LinkedAppends.decideRefusal(topic, false);
       // A new partition waits for a leader epoch that the former primary cannot have used.
       case WRITABLE ->
           replica.leaderEpoch() < topic.sinceLeaderEpoch()

@@ -1,6 +1,5 @@
 package io.millrace.linking.partition;
 
-import io.millrace.linking.state.Link;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkStore;
@@ -23,12 +22,7 @@ public final class LinkPolicies implements PolicySource {
     var limits = new LinkLimits(LinkedTopic.of(image, topic), LinkConstraints.of(image, topic));
     LinkConstraints constraints = limits.constraints();
     if (constraints.clusterIsLinked() || constraints.lease() != null) {
-      boolean gaveUpInMesh =
-          limits.topic() instanceof LinkedTopic linked
-              && linked.isFormerPrimary()
-              && Link.find(image, linked.link()) instanceof Link link
-              && link.isMesh();
-      policy = policy.withAppends(new LinkedAppends(limits, gaveUpInMesh));
+      policy = policy.withAppends(new LinkedAppends(limits));
     }
     if (limits.topic() != null || constraints.formerlyCompacted()) {
       policy = policy.withHistory(new LinkedHistory(limits));

@@ -11,9 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides on the appends of clients and coordinators in a linked cluster.
-///
-/// @param inMesh whether the topic is a former primary in a mesh
-record LinkedAppends(LinkLimits limits, boolean inMesh) implements AppendRules {
+record LinkedAppends(LinkLimits limits) implements AppendRules {
 
   private static final Refusal NO_LEASE =
       new Refusal(
@@ -72,7 +70,7 @@ record LinkedAppends(LinkLimits limits, boolean inMesh) implements AppendRules {
     }
     boolean transactional =
         length >= BatchHeader.SIZE && BatchHeader.isTransactional(bytes, position);
-    Errors refusal = decideRefusal(topic, transactional, inMesh);
+    Errors refusal = decideRefusal(topic, transactional);
     if (topic.mode() == Mode.FENCED && !transactional) {
       // A cancelled switch reopens the partition in the same leader epoch.
       replica.awaitRetry(bytes, position, length);
@@ -84,10 +82,10 @@ record LinkedAppends(LinkLimits limits, boolean inMesh) implements AppendRules {
             + "'. Write to the primary cluster");
   }
 
-  /// A retry could succeed when the topic returns, after the other cluster has done the same work.
-  /// So a cluster that has given up a topic lets only those producers retry that take their batches
-  /// to the new primary, which excludes transactions and the producers of a mesh.
-  static Errors decideRefusal(LinkedTopic topic, boolean transactional, boolean inMesh) {
+  /// A retry could succeed when the topic returns, after the other cluster has done the same work,
+  /// and a batch does not show when its producer first sent it. So a cluster that gives up a topic
+  /// lets producers retry only while the switch may be cancelled, and transactions not at all.
+  static Errors decideRefusal(LinkedTopic topic, boolean transactional) {
     if (topic.isMirror() && topic.switching()) {
       return Errors.NOT_ENOUGH_REPLICAS;
     }
@@ -97,7 +95,7 @@ record LinkedAppends(LinkLimits limits, boolean inMesh) implements AppendRules {
     if (transactional) {
       return Errors.TRANSACTION_ABORTABLE;
     }
-    return inMesh && topic.isMirror() ? Errors.POLICY_VIOLATION : Errors.NOT_ENOUGH_REPLICAS;
+    return topic.isMirror() ? Errors.POLICY_VIOLATION : Errors.NOT_ENOUGH_REPLICAS;
   }
 
   /// Repeated on each tick, because a full disk can refuse the markers.

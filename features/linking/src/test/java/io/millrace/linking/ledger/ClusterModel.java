@@ -50,7 +50,8 @@ record ClusterModel(List<End> ends, int commands) {
               entry.decision(),
               entry.seen(),
               entry.remote(),
-              List.of());
+              List.of(),
+              entry.timeoutMs());
       return new End(
           self, plain, decidedAt, failedOver, notice, plain.equals(followed) ? followed : null);
     }

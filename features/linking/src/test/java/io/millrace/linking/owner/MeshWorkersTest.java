@@ -71,7 +71,9 @@ class MeshWorkersTest {
     var workers = inUs(group("billing", true, "eu.orders", "us.orders"));
 
     assertThat(workers.problems(LinkState.MIRRORING, SETTLED_MS)).isEmpty();
-    assertThat(workers.beforeSwitch(List.of())).isEmpty();
+    assertThat(workers.beforeSwitch(List.of()))
+        .extracting(Risk::kind)
+        .containsOnly(Risk.Kind.UNKNOWN);
   }
 
   @Test
@@ -121,10 +123,13 @@ class MeshWorkersTest {
   }
 
   @Test
-  void aPatternThatOnlyTheSwitchCanTestIsReportedAfterIt() {
+  void aPatternThatOnlyTheSwitchCanTestIsNamedBeforeItAndReportedAfterIt() {
     var workers = inUs(group("billing", true, "eu.returns", "us.orders"));
 
-    assertThat(workers.beforeSwitch(List.of())).isEmpty();
+    assertThat(workers.beforeSwitch(List.of()))
+        .singleElement()
+        .asString()
+        .contains("billing reads eu.returns only if");
     assertThat(workers.problems(LinkState.PRIMARY, 0)).isEmpty();
     assertThat(workers.problems(LinkState.PRIMARY, SETTLED_MS))
         .singleElement()

@@ -12,26 +12,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LinkedAppendsTest {
   @ParameterizedTest
   @CsvSource({
-    // Mode, was the primary, switching, transactional, in a mesh.
-    "FENCED, false, false, true,  false, TRANSACTION_ABORTABLE",
-    "FENCED, false, false, false, true,  NOT_ENOUGH_REPLICAS",
-    "MIRROR, true,  false, true,  false, TRANSACTION_ABORTABLE",
-    "MIRROR, true,  false, true,  true,  TRANSACTION_ABORTABLE",
-    "MIRROR, true,  false, false, false, NOT_ENOUGH_REPLICAS",
-    "MIRROR, true,  false, false, true,  POLICY_VIOLATION",
-    "MIRROR, false, false, true,  false, POLICY_VIOLATION",
-    "MIRROR, true,  true,  true,  true,  NOT_ENOUGH_REPLICAS",
-    "MIRROR, false, true,  false, true,  NOT_ENOUGH_REPLICAS"
+    // Mode, was the primary, switching, transactional.
+    "FENCED, false, false, true,  TRANSACTION_ABORTABLE",
+    "FENCED, false, false, false, NOT_ENOUGH_REPLICAS",
+    "MIRROR, true,  false, true,  TRANSACTION_ABORTABLE",
+    "MIRROR, true,  false, false, POLICY_VIOLATION",
+    "MIRROR, false, false, true,  POLICY_VIOLATION",
+    "MIRROR, true,  true,  true,  NOT_ENOUGH_REPLICAS",
+    "MIRROR, false, true,  false, NOT_ENOUGH_REPLICAS"
   })
   void onlyABatchThatMayStillReachThePrimaryIsRetried(
-      Mode mode,
-      boolean wasPrimary,
-      boolean switching,
-      boolean transactional,
-      boolean inMesh,
-      Errors expected) {
+      Mode mode, boolean wasPrimary, boolean switching, boolean transactional, Errors expected) {
     var topic = new LinkedTopic("eu", Uuid.ONE_UUID, mode, wasPrimary ? 7 : 0, switching);
 
-    assertThat(LinkedAppends.decideRefusal(topic, transactional, inMesh)).isEqualTo(expected);
+    assertThat(LinkedAppends.decideRefusal(topic, transactional)).isEqualTo(expected);
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.spi.management;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
-import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.plan.Consent;
 import io.millrace.admin.plan.Reviewed;
 import io.millrace.network.request.ErrorResponses;
@@ -14,7 +13,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -188,17 +186,12 @@ public final class ChangeCoordinator {
         });
   }
 
-  /// A request without a field for consent has it in its client id, as Kafka's requests do.
-  ///
   /// The whole plan decides. The message comes from the part that the caller may see.
   private static <Q, P> P requireConsent(
       OperationContext context, ChangeHandler<Q, P> handler, Q request, P plan) {
     if (plan instanceof Reviewed whole
         && handler.visible(context, plan) instanceof Reviewed visible) {
-      List<String> accept =
-          request instanceof Consent consent
-              ? consent.accept()
-              : ClientConsent.accepted(Objects.toString(context.caller().clientId(), ""));
+      List<String> accept = request instanceof Consent consent ? consent.accept() : List.of();
       visible.review().requireAccepted(accept);
       whole.review().withoutDetails().requireAccepted(accept);
     }

@@ -44,8 +44,8 @@ class StoredLinksTest {
         "deleted");
     west.node(1).stop();
     open(release, LinkedClusters.EAST, east);
-    assertReadOnly(
-        east, NotEnoughReplicasException.class, "leased", "reversed", "promoted", "healed");
+    assertReadOnly(east, NotEnoughReplicasException.class, "leased", "promoted");
+    assertReadOnly(east, PolicyViolationException.class, "reversed", "healed");
     open(release, LinkedClusters.WITNESS, clusters.witness);
     west.start();
 

@@ -35,7 +35,7 @@ public final class SwitchScenes {
     pair.west.apply(LinkOperations.REVERSE, LINK);
     pair.await(pair.west, LinkState.PRIMARY);
     assertThat(west.committed("billing")).isEqualTo(1);
-    assertThat(pair.east.produce(ORDERS, "refused")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(pair.east.produce(ORDERS, "refused")).isEqualTo(Errors.POLICY_VIOLATION);
     pair.write(pair.west, "c");
     west.commit("billing", ORDERS, 3);
 

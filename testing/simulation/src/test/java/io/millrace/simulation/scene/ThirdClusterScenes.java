@@ -72,7 +72,7 @@ public final class ThirdClusterScenes {
 
     pair.clusters.heal();
     pair.await(pair.west, LinkState.PRIMARY);
-    assertThat(pair.east.produce(ORDERS, "late")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(pair.east.produce(ORDERS, "late")).isEqualTo(Errors.POLICY_VIOLATION);
     assertThat(pair.west.read(LinkOperations.REPORT, LINK).complete()).isFalse();
 
     // A mirror can show a divergence only when it has a record of a later leader epoch.
@@ -100,7 +100,7 @@ public final class ThirdClusterScenes {
 
     pair.await(() -> pair.west.values(ORDERS).equals(List.of("a", "north", "next")));
     assertThat(pair.east.values(new TopicPartition("orders.diverged", 0))).containsExactly("west");
-    assertThat(pair.west.produce(ORDERS, "late")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(pair.west.produce(ORDERS, "late")).isEqualTo(Errors.POLICY_VIOLATION);
   }
 
   public static void aFailoverDemotesTheSourcesOwnTopicsAndReportsItsMirrors() {
@@ -113,7 +113,7 @@ public final class ThirdClusterScenes {
     north.apply(LinkOperations.FAILOVER, SECOND);
     pair.awaitProblem(north, "1 topic(s) may also be writable in a third cluster");
 
-    assertThat(pair.west.produce(payments, "late")).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(pair.west.produce(payments, "late")).isEqualTo(Errors.POLICY_VIOLATION);
     assertThat(north.read(LinkOperations.REPORT, SECOND).complete()).isFalse();
     new SiteAdmin(pair.clusters, north).deleteTopic("orders");
     pair.await(() -> north.read(LinkOperations.REPORT, SECOND).complete());

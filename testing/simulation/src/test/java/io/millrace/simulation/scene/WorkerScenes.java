@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -27,17 +28,17 @@ public final class WorkerScenes {
   private WorkerScenes() {}
 
   public static void aMeshRefusesWorkThatBeganBeforeASwitch() {
-    refusesEarlierWork(new ActiveRegions(2, "eu", "us").mesh(), Errors.POLICY_VIOLATION);
+    refusesEarlierWork(new ActiveRegions(2, "eu", "us").mesh());
   }
 
   public static void aPlainLinkRefusesWorkThatBeganBeforeASwitch() {
     var it = new ActiveRegions(2, "eu", "us");
     it.clusters.site("us").apply(CREATE, LinkSpec.of("eu", "eu", List.of("eu.*")));
     it.runSeconds(4);
-    refusesEarlierWork(it, Errors.NOT_ENOUGH_REPLICAS);
+    refusesEarlierWork(it);
   }
 
-  private static void refusesEarlierWork(ActiveRegions it, Errors ofPlainProducer) {
+  private static void refusesEarlierWork(ActiveRegions it) {
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
     eu.produce(orders(eu), "a", "b", "c");
@@ -51,7 +52,7 @@ public final class WorkerScenes {
     assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
     assertThatThrownBy(() -> it.admin(eu).beginTransaction("other", orders(eu), "invoice"))
         .isInstanceOf(InvalidProducerEpochException.class);
-    assertThat(eu.produce(orders(eu), "late")).isEqualTo(ofPlainProducer);
+    assertThat(eu.produce(orders(eu), "late")).isEqualTo(Errors.POLICY_VIOLATION);
     eu.createTopic("local", 1, Map.of());
     assertThat(sendOffset(eu, producer, new TopicPartition("local", 0))).isEqualTo(Errors.NONE);
 
@@ -60,6 +61,83 @@ public final class WorkerScenes {
     assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
     assertThat(it.startOffset(eu, "billing", eu)).isEqualTo(3);
     assertThat(sendOffset(eu, producer, orders(eu))).isEqualTo(Errors.NONE);
+  }
+
+  public static void aMonitorDoesNotLiftTheFenceAtANewOrReturningOwner() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.produce(orders(eu), "a", "b", "c");
+    it.admin(eu).commit("billing", orders(eu), 1);
+    for (Site owner : List.of(us, eu)) {
+      var producer = it.admin(owner).initProducer("billing");
+      it.move(REVERSE, eu, owner);
+      it.startOffset(owner, "billing", eu);
+
+      assertThat(sendOffset(owner, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
+      assertThat(sendOffset(owner, producer, orders(eu))).isEqualTo(Errors.ILLEGAL_GENERATION);
+      it.startOffset(owner, "billing", eu);
+      assertThat(sendOffset(owner, producer, orders(eu))).isEqualTo(Errors.NONE);
+      it.admin(owner).commit("billing", orders(eu), 3);
+      it.runSeconds(3);
+    }
+  }
+
+  public static void aConsumerWithoutAMembershipCannotLowerAnotherRegionsOffset() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.produce(orders(eu), "a", "b", "c", "d");
+    it.admin(eu).commit("billing", orders(eu), 1);
+    it.move(REVERSE, eu, us);
+    it.admin(us).commit("billing", orders(eu), 3);
+    it.await(() -> it.committed(eu, "billing", eu) == 3);
+    assertThat(commitAsConsumer(eu, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+
+    it.move(REVERSE, eu, eu);
+
+    assertThat(commitAsConsumer(eu, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(it.committed(eu, "billing", eu)).isEqualTo(3);
+    assertThat(commitAsConsumer(eu, 4)).isEqualTo(Errors.NONE);
+  }
+
+  private static Errors commitAsConsumer(Site site, long offset) {
+    var request = Requests.commit("billing", site.topicId("eu.orders"), 0, offset);
+    request.topics().getFirst().partitions().getFirst().setCommittedLeaderEpoch(0);
+    return Requests.error(site.send(request));
+  }
+
+  public static void theBrokersCancelASwitchAfterTheDefaultTimeout() {
+    var it = new ActiveRegions(2, "eu", "us").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    us.apply(REVERSE, new LinkName("eu"));
+    it.await(() -> !it.owns(eu, eu));
+    it.clusters.isolate(us);
+
+    it.runSeconds(13);
+    assertThat(it.links(us).getFirst().state()).isEqualTo(LinkState.REVERSING);
+    it.runSeconds(3);
+    assertThat(it.links(us).getFirst().state()).isEqualTo(LinkState.CANCELLING);
+    it.clusters.heal();
+
+    it.write(eu, eu, "accepted");
+    it.converge(eu);
+    assertThat(it.owns(us, eu)).isFalse();
+  }
+
+  public static void theTimeoutOfASwitchSurvivesARestart() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.west.apply(REVERSE, new LinkName(LinkPair.LINK.name(), List.of(), 40_000L));
+    pair.clusters.isolate(pair.west);
+    pair.runSeconds(30);
+    pair.restartLeader(pair.west);
+    long restartNanos = pair.clusters.world.nanos();
+
+    pair.await(pair.west, LinkState.CANCELLING);
+
+    assertThat((pair.clusters.world.nanos() - restartNanos) / LinkedClusters.SECOND)
+        .isBetween(1L, 10L);
   }
 
   public static void aMemberThatHasMissedTwoSwitchesIsRemoved() {
@@ -85,9 +163,10 @@ public final class WorkerScenes {
     for (int round = 0; round < 50; round++) {
       Site from = round % 2 == 0 ? eu : us;
       Site to = from == eu ? us : eu;
-      it.startOffset(from, "billing", eu);
       var producer = it.admin(from).initProducer("billing");
-      it.await(() -> sendOffset(from, producer, orders(eu)) == Errors.NONE);
+      it.await(() ->
+          it.startOffset(from, "billing", eu) == 0
+              && sendOffset(from, producer, orders(eu)) == Errors.NONE);
       it.admin(from).beginTransaction("other", orders(eu), "never");
 
       to.apply(REVERSE, new LinkName("eu"));
@@ -115,6 +194,10 @@ public final class WorkerScenes {
 
     assertThat(it.links(us).getFirst().link().groupsInclude())
         .containsExactly("billing", "shipping");
+
+    LinkSpec fewer = LinkSpec.inMesh("eu", "eu", regions, List.of("shipping"));
+    us.apply(CREATE, fewer.accepting(List.of("loses-offsets")));
+    assertThat(it.links(us).getFirst().link()).isEqualTo(fewer);
   }
 
   public static void plansNameAnUnlistedGroupAndAWorkerThatIsDown() {

@@ -2,14 +2,22 @@ package org.apache.kafka.coordinator.group;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
@@ -29,6 +37,15 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
 
     /// Refuses a commit by throwing its error.
     default void check(TxnOffsetCommitRequestData request) {}
+
+    /// Whether to store this part of a commit outside a transaction.
+    default boolean admits(
+        OffsetCommitRequestData request,
+        String clientId,
+        String topic,
+        OffsetCommitRequestPartition commit) {
+      return true;
+    }
   }
 
   private final OffsetMetadataManager offsets;
@@ -91,6 +108,42 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
           AuthorizableRequestContext context, TxnOffsetCommitRequestData request) {
     filter.check(request);
     return super.commitTransactionalOffset(context, request);
+  }
+
+  /// Clients report UNKNOWN_MEMBER_ID as a commit that has failed because of a rebalance.
+  @Override
+  public CoordinatorResult<OffsetCommitResponseData, CoordinatorRecord> commitOffset(
+      AuthorizableRequestContext context, OffsetCommitRequestData request) {
+    String clientId = Objects.toString(context.clientId(), "");
+    Map<String, Set<Integer>> refused = new HashMap<>();
+    for (var topic : request.topics()) {
+      for (var commit : topic.partitions()) {
+        if (!filter.admits(request, clientId, topic.name(), commit)) {
+          refused.computeIfAbsent(topic.name(), _ -> new TreeSet<>()).add(commit.partitionIndex());
+        }
+      }
+    }
+    if (refused.isEmpty()) {
+      return super.commitOffset(context, request);
+    }
+    // If this fails, Kafka derives the response from the original request.
+    OffsetCommitRequestData rest = request.duplicate();
+    for (var topic : rest.topics()) {
+      Set<Integer> omitted = refused.getOrDefault(topic.name(), Set.of());
+      topic.partitions().removeIf(it -> omitted.contains(it.partitionIndex()));
+    }
+    var result = super.commitOffset(context, rest);
+    for (var topic : result.response().topics()) {
+      for (int partition : refused.getOrDefault(topic.name(), Set.of())) {
+        topic
+            .partitions()
+            .add(
+                new OffsetCommitResponsePartition()
+                    .setPartitionIndex(partition)
+                    .setErrorCode(Errors.UNKNOWN_MEMBER_ID.code()));
+      }
+    }
+    return result;
   }
 
   /// The producers whose open transactions have an offset of a selected group and topic.

@@ -1,5 +1,6 @@
 package io.millrace.server.api.group;
 
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.network.request.ApiHandler;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.Responder;
@@ -29,7 +30,7 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
     MetadataImage image = groups.cluster().image();
     List<OffsetCommitRequestTopic> accepted = new ArrayList<>(body.topics().size());
     for (OffsetCommitRequestTopic topic : body.topics()) {
-      OffsetCommitRequestTopic rest = accept(request, topic, byId, image, answers);
+      OffsetCommitRequestTopic rest = accept(request, body.groupId(), topic, byId, image, answers);
       if (rest != null) {
         accepted.add(rest);
       }
@@ -58,6 +59,7 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
   /// The part of the topic that can be committed; null if nothing of it. The rest is answered.
   private @Nullable OffsetCommitRequestTopic accept(
       Request request,
+      String group,
       OffsetCommitRequestTopic topic,
       boolean byId,
       MetadataImage image,
@@ -76,6 +78,13 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
     }
     if (known == null) {
       refuse(answers, topic, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      return null;
+    }
+    // A commit during a switch may still be copied.
+    if (groups.cluster().hasMoved(group, name)
+        && LinkedTopic.of(image, name) instanceof LinkedTopic linked
+        && linked.isMirror()) {
+      refuse(answers, topic, Errors.UNKNOWN_MEMBER_ID);
       return null;
     }
     if (groups.cluster().fencesCommits(name)) {
