@@ -91,6 +91,8 @@ final class ProgramRun {
     each(ClusterRun::setUp);
     shared.forEach(SharedWork::setUp);
     shared.forEach(SharedWork::start);
+    shared.forEach(SharedWork::grow);
+    shared.forEach(SharedWork::startOperator);
     long from = world.nanos();
     long to = from + program.scenario().seconds() * SECOND;
     clusters.forEach((name, cluster) ->

@@ -4,6 +4,7 @@ import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
+import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.ShareRequests;
@@ -14,6 +15,7 @@ import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.operator.TopicCommands;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -23,8 +25,47 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Creates the topics, ACLs, group settings and links that a program starts with.
 record SharedSetUp(Program program, LinkedClusters clusters) {
-  /// Returns when every link mirrors every topic, in three of four seeds with whole transactions.
+  private static final String LATE_REGION = "north";
+
+  /// Omits what [#grow] adds.
   void run() {
+    if (!hasLateTopics()) {
+      createTopics();
+    }
+    configureGroups();
+    for (Topology.Edge link : program.links()) {
+      LinkSpec spec = ManagementCommands.spec(program, link, link.mirror());
+      if (!program.has(Step.ADD_REGION)) {
+        create(link, spec, !hasLateTopics());
+      } else if (!List.of(link.source(), link.mirror()).contains(LATE_REGION)) {
+        List<String> regions = List.of(Topology.ORIGIN, "west");
+        create(
+            link,
+            spec.withMesh(regions, spec.groupsInclude(), spec.groupsExclude()),
+            !hasLateTopics());
+      }
+    }
+  }
+
+  /// Adds the late topics and the late region, while the clients run.
+  void grow() {
+    if (hasLateTopics()) {
+      createTopics();
+    }
+    if (hasLateTopics() || program.has(Step.ADD_REGION)) {
+      clusters.world.runFor(SECOND);
+      program
+          .links()
+          .forEach(
+              link -> create(link, ManagementCommands.spec(program, link, link.mirror()), true));
+    }
+  }
+
+  private boolean hasLateTopics() {
+    return program.has(Step.ADD_TOPICS) && program.origin().equals(Topology.ORIGIN);
+  }
+
+  private void createTopics() {
     Site origin = clusters.site(program.origin());
     for (Program.SharedTopic topic : program.topics()) {
       origin.createTopic(topic.name(), topic.partitions(), topic.settings().values());
@@ -32,6 +73,10 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
         Requests.error(origin.send(TopicCommands.grant(topic.name()))).maybeThrow();
       }
     }
+  }
+
+  private void configureGroups() {
+    Site origin = clusters.site(program.origin());
     for (Program.Client client : program.clients()) {
       if (client.kind() == ClientKind.SHARE_CONSUMER) {
         configure(origin, client, "share.isolation.level=read_committed");
@@ -42,9 +87,13 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
     }
     // The last changes have to reach every broker.
     clusters.world.runFor(SECOND / 2);
-    for (Topology.Edge link : program.links()) {
-      Site mirror = clusters.site(link.mirror());
-      mirror.apply(LinkOperations.CREATE, ManagementCommands.spec(program, link, link.mirror()));
+  }
+
+  /// Returns when the link mirrors every topic, in three of four seeds with whole transactions.
+  private void create(Topology.Edge link, LinkSpec spec, boolean hasTopics) {
+    Site mirror = clusters.site(link.mirror());
+    mirror.apply(LinkOperations.CREATE, spec);
+    if (hasTopics) {
       boolean awaitsCut =
           program.topology() != Topology.PREFIXED
               && link.source().equals(program.origin())

@@ -171,7 +171,6 @@ final class SharedWork {
     if (program.topology() == Topology.TWO_WAY && isFirstOrigin()) {
       new SharedSetUp(program, clusters).startViews();
     }
-    operator.start();
     long pauseNanos = program.scenario().hasDefaultTimers() ? 2 * SECOND : 160 * MS;
     for (String name : program.topology().dataClusters()) {
       Site site = clusters.site(name);
@@ -206,6 +205,15 @@ final class SharedWork {
     }
   }
 
+  /// After the clients of all origins have started.
+  void grow() {
+    new SharedSetUp(program, clusters).grow();
+  }
+
+  void startOperator() {
+    operator.start();
+  }
+
   /// A link's commands belong to its origin, and a client stops for all origins.
   private boolean isResponsibleFor(Step step) {
     return step.options().has("link")
@@ -214,7 +222,7 @@ final class SharedWork {
   }
 
   void execute(Step step) {
-    if (!isResponsibleFor(step)) {
+    if (!isResponsibleFor(step) || Step.ADDITIONS.contains(step.action())) {
       return;
     }
     if (step.isFault()) {

@@ -27,6 +27,8 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -124,10 +126,13 @@ final class MirrorRepair {
               decision,
               tail,
               receipt ->
-                  cutAt(
-                      Math.min(receipt.decision().saveFrom(), uncompacted),
-                      divergence,
-                      sourceStart));
+                  firstUnread(divergence, outcomes)
+                      .thenCompose(unread ->
+                          cutAt(
+                              Math.min(receipt.decision().saveFrom(), uncompacted),
+                              unread,
+                              divergence,
+                              sourceStart)));
         });
   }
 
@@ -210,7 +215,8 @@ final class MirrorRepair {
 
   CompletableFuture<?> copyAgain() {
     boolean unmatched = gaps().hasUnmatchedWrites(log);
-    Supplier<CompletableFuture<Void>> empty = () -> cutAt(log.startOffset(), log.endOffset(), 0);
+    Supplier<CompletableFuture<Void>> empty =
+        () -> cutAt(log.startOffset(), log.endOffset(), log.endOffset(), 0);
     return (unmatched
             ? source
                 .startOffset()
@@ -239,7 +245,7 @@ final class MirrorRepair {
     if (!local.mayBeCompacted()) {
       return Long.MAX_VALUE;
     }
-    if (endAfterCut(divergence) == divergence && mayUndoAbort(divergence, outcomes)) {
+    if (endAfterCut(divergence) == divergence && !undoneAborts(divergence, outcomes).isEmpty()) {
       return log.startOffset();
     }
     return aborted.isEmpty()
@@ -247,19 +253,34 @@ final class MirrorRepair {
         : Math.max(log.startOffset(), Collections.min(aborted.values()));
   }
 
+  /// Consumers have skipped the records of a transaction that only a failover here aborted.
+  private CompletableFuture<Long> firstUnread(long divergence, SourceOutcomes outcomes) {
+    Set<Long> producers = undoneAborts(divergence, outcomes);
+    return producers.isEmpty()
+        ? completedFuture(divergence)
+        : saver
+            .openTransactions(local, divergence)
+            .thenApply(open ->
+                producers.stream()
+                    .map(it -> open.getOrDefault(it, divergence))
+                    .reduce(divergence, Math::min));
+  }
+
+  /// The producers whose transactions a failover here has ended, and the source may have committed.
   /// A failover ends the open transactions before any other write in its leader epoch.
-  private boolean mayUndoAbort(long divergence, SourceOutcomes outcomes) {
+  private Set<Long> undoneAborts(long divergence, SourceOutcomes outcomes) {
+    Set<Long> producers = new TreeSet<>();
     int commonEpoch = local.epochAt(divergence - 1);
     long offset = divergence;
     while (local.header(offset) instanceof ByteBuffer header
         && BatchHeader.isControl(header, 0)
         && BatchHeader.leaderEpoch(header, 0) > commonEpoch) {
       if (!outcomes.provesAbort(BatchHeader.producerId(header, 0))) {
-        return true;
+        producers.add(BatchHeader.producerId(header, 0));
       }
       offset = BatchHeader.lastOffset(header, 0) + 1;
     }
-    return false;
+    return producers;
   }
 
   /// A compacted log that is truncated below its active segment is copied again.
@@ -272,11 +293,12 @@ final class MirrorRepair {
   /// Groups are rewound no further than the source's log start, because a lower offset is out of
   /// range. A failover must know that the log may lack valid records, until they are copied again.
   ///
+  /// @param unread groups are rewound at least to this offset
   /// @param validEnd the end of the records that the source may have too
-  private CompletableFuture<Void> cutAt(long offset, long validEnd, long sourceStart) {
+  private CompletableFuture<Void> cutAt(long offset, long unread, long validEnd, long sourceStart) {
     long kept = Math.max(endAfterCut(offset), sourceStart);
     return saver
-        .rewindGroups(local, kept)
+        .rewindGroups(local, Math.clamp(unread, sourceStart, kept))
         .thenCompose(_ ->
             (local.mayLeaveOnlyRemote(offset) ? sourceStart : kept) < validEnd
                 ? host.update(link, List.of(gaps().startRecopy(partition.id(), validEnd)))

@@ -89,6 +89,8 @@ public final class Programs {
             step.options().requireKeys("for").nanos("for");
           } else if (step.action().equals(Step.STOP_CLIENT)) {
             step.options().requireKeys("for", "group").nanos("for");
+          } else if (Step.ADDITIONS.contains(step.action())) {
+            step.options().requireKeys();
           } else {
             Command.named(step.action()).validate(step.options());
           }

@@ -59,6 +59,10 @@ final class StepGenerator {
       var random = new Choices(program.seed(), scenario, "pause");
       if (durationMs >= MIN_DURATION_FOR_PAUSE_MS && random.oneIn(4)) {
         addPause(random);
+      } else if (topology == Topology.MESH
+          && durationMs >= MIN_DURATION_FOR_PAUSE_MS
+          && random.oneIn(5)) {
+        addCompetingFailovers(random);
       } else {
         addSwitches(topology.links().getFirst());
       }
@@ -73,6 +77,9 @@ final class StepGenerator {
       addCommand(Command.named("delete-records"));
     }
     addFaults();
+    if (topology == Topology.MESH) {
+      addGrowth();
+    }
     return steps.stream()
         .map(it ->
             new Step(it.id(), it.atNanos() * stretch, it.cluster(), it.action(), it.options()))
@@ -121,6 +128,27 @@ final class StepGenerator {
         Step.STOP_CLIENT,
         "for=" + random.between(2, 8) + " group=" + view.name());
     addWorkerSteps();
+  }
+
+  /// A region fails over while it is cut off, and so with fewer records than the third region,
+  /// which then overrules it.
+  private void addCompetingFailovers(Choices random) {
+    String link = "link=" + topology.links().getFirst().name();
+    int cutMs = random.between(1_000, 3_000);
+    add(cutMs, "west", Words.of(WanFault.WAN_CUT), "for=6");
+    add(cutMs + random.between(0, 500), "west", "links/failover", link);
+    add(cutMs + random.between(500, 3_000), "north", "links/failover", link);
+    add(cutMs + random.between(9_000, 11_000), "north", "links/failover", link);
+  }
+
+  private void addGrowth() {
+    var random = new Choices(program.seed(), scenario, "growth");
+    if (random.oneIn(4)) {
+      add(0, Topology.ORIGIN, Step.ADD_TOPICS, "");
+    }
+    if (random.oneIn(4)) {
+      add(0, "north", Step.ADD_REGION, "");
+    }
   }
 
   /// A worker is down during a switch, and the operator of a mesh changes the list of workers.

@@ -18,7 +18,13 @@ final class SwitchesPauseBriefly {
   private static final long MAX_PAUSE_NANOS = 3 * SECOND;
   private static final int MAX_ROUND_TRIPS = 60;
   private static final Set<String> UNDISTURBED =
-      Set.of("links/reverse", "links/failover", "links/create", Step.STOP_CLIENT);
+      Set.of(
+          "links/reverse",
+          "links/failover",
+          "links/create",
+          Step.STOP_CLIENT,
+          Step.ADD_TOPICS,
+          Step.ADD_REGION);
 
   /// By cluster and link, when the status first showed the fence.
   private final Map<List<String>, Long> sinceNanos = new HashMap<>();

@@ -9,6 +9,7 @@ import io.millrace.admin.report.ScrubStatus;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
@@ -79,11 +80,13 @@ public final class ManagementCommands {
     boolean mesh = program.topology() == Topology.MESH;
     boolean copiesAccess = !mesh && program.origin().equals(Topology.ORIGIN);
     List<String> views = mesh ? List.of("*-" + Words.of(ClientKind.REGIONAL_CONSUMER)) : List.of();
+    // A link can name only existing topics.
+    String wildcard = program.has(Step.ADD_TOPICS) ? "*" : "";
     var spec =
         new LinkSpec(
             link.name(),
             link.peerOf(mirror),
-            program.topicNames(),
+            program.topicNames().stream().map(it -> it + wildcard).toList(),
             List.of(),
             List.of(),
             views,
@@ -94,7 +97,8 @@ public final class ManagementCommands {
             null,
             null,
             null,
-            mesh ? program.topology().clusters().stream().sorted().toList() : List.of());
+            mesh ? program.topology().clusters().stream().sorted().toList() : List.of(),
+            List.of());
     return program.topology() == Topology.LEASE ? spec.withLease(Topology.WITNESS, LEASE_MS) : spec;
   }
 

@@ -17,6 +17,15 @@ public record Step(int id, long atNanos, String cluster, String action, Options 
   /// The action that stops one client in one cluster for a time.
   public static final String STOP_CLIENT = "stop-client";
 
+  /// The topics of `east` are created after their links, while the clients run.
+  public static final String ADD_TOPICS = "add-topics";
+
+  /// `north` joins a mesh while the clients run.
+  public static final String ADD_REGION = "add-region";
+
+  /// These actions are complete before all other steps.
+  public static final Set<String> ADDITIONS = Set.of(ADD_TOPICS, ADD_REGION);
+
   private static final Set<String> FAULTS = Set.copyOf(Words.all(FaultKind.class));
 
   public static Step of(Fault fault, String cluster) {

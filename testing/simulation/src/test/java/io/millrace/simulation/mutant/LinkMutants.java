@@ -260,6 +260,10 @@ final class LinkMutants {
             "WorkerScenes.aMeshRefusesWorkThatBeganBeforeASwitch",
             in("coordination.group.CopiedOffsetFilter", "check").isEmpty()),
         scene(
+            "a view misses a transaction whose abort is undone",
+            "ActiveActiveScenes.aViewIsRewoundToATransactionThatOnlyAnOverruledFailoverAborted",
+            in("linking.mirror.MirrorRepair", "firstUnread").takes("isEmpty", true)),
+        scene(
             "a member keeps its position across two switches",
             "WorkerScenes.aMemberThatHasMissedTwoSwitchesIsRemoved",
             in("linking.owner.ClientFence", "removeMembers").takes("disjoint", true)),

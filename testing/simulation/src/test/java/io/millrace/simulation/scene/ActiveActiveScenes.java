@@ -243,6 +243,31 @@ public final class ActiveActiveScenes {
     assertThat(it.owns(eu, eu)).isFalse();
   }
 
+  public static void aViewIsRewoundToATransactionThatOnlyAnOverruledFailoverAborted() {
+    var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    Site ap = it.clusters.site("ap");
+    Runnable commit = it.admin(eu).beginTransaction("checkout", orders(eu), "late");
+    it.write(eu, eu, "plain");
+    it.runSeconds(2);
+    it.clusters.isolate(us);
+    commit.run();
+    it.move(FAILOVER, eu, us, "two-writers");
+    it.write(us, eu, "us");
+    it.admin(us).commit("search", orders(eu), us.leaderReplica(orders(eu)).logEndOffset());
+    it.runSeconds(2);
+    it.move(FAILOVER, eu, ap, "two-writers");
+    it.clusters.heal();
+    it.runSeconds(5);
+
+    it.move(FAILOVER, eu, ap, "loses-records");
+    it.converge(eu);
+
+    assertThat(us.values(orders(eu))).containsExactly("late", "plain");
+    assertThat(it.committed(us, "search", eu)).isZero();
+  }
+
   public static void separatedRegionsFailOverOnlyWithConsentAndKeepBothHistories() {
     var it = new ActiveRegions(2, "eu", "us", "ap").mesh();
     Site eu = it.clusters.site("eu");
