@@ -6,6 +6,8 @@
 /// | `raft` | the quorum's log and elections |
 /// | `controller` | Kafka's controller, and the way to the active one |
 /// | `image` | the cluster's metadata for the other parts of the node |
+/// | `table` | Millrace's own tables in the metadata log |
+/// | `link` | the rows of cluster links that the core reads, and atomic updates |
 /// | `broker` | this broker's registration and heartbeats |
 /// | `evidence` | dead nodes are noticed before their sessions end |
 /// | `config` | settings, addresses and identity of this node |

@@ -6,13 +6,11 @@ import io.millrace.linking.coordinator.LinkCoordinator;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.host.LinkSettings;
 import io.millrace.linking.host.LocalBroker;
-import io.millrace.linking.lease.Lease;
 import io.millrace.linking.lease.LeaseRenewer;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.mirror.LinkMirror;
 import io.millrace.linking.mirror.SwitchRecorder;
 import io.millrace.linking.owner.ClientFence;
-import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteSettings;
 import io.millrace.linking.remote.Requests;
@@ -22,8 +20,8 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.sync.MirrorCompaction;
 import io.millrace.linking.tail.SideTopicSaver;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.TopicTable;
@@ -124,10 +122,10 @@ public final class Links {
     boolean relevant =
         delta.topicsDelta() != null
             || delta.clusterDelta() != null
-            || LinkStore.isChanged(delta, Link.TABLE)
-            || LinkStore.isChanged(delta, Link.ORPHANS_TABLE)
-            || LinkStore.isChanged(delta, LinkConstraints.LEASED_TABLE)
-            || LinkStore.isChanged(delta, LinkedTopic.TABLE);
+            || TableRegistry.LINKS.isChanged(delta)
+            || TableRegistry.ORPHANS.isChanged(delta)
+            || TableRegistry.LEASED.isChanged(delta)
+            || TableRegistry.TOPICS.isChanged(delta);
     if (relevant
         && (isInUse(image) || isInUse(delta.image()))
         && updateRequested.compareAndSet(false, true)) {
@@ -136,9 +134,9 @@ public final class Links {
   }
 
   private static boolean isInUse(MetadataImage image) {
-    return !LinkStore.isEmpty(image, Link.TABLE)
-        || !LinkStore.isEmpty(image, Lease.TABLE)
-        || !LinkStore.isEmpty(image, LinkedTopic.TABLE);
+    return !TableRegistry.LINKS.isEmpty(image)
+        || !TableRegistry.LEASES.isEmpty(image)
+        || !TableRegistry.TOPICS.isEmpty(image);
   }
 
   private void update() {

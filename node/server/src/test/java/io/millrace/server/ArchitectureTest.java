@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.millrace.config.builtin.Features;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.hosted.LogOwner;
+import io.millrace.metadata.table.Put;
 import io.millrace.spi.Feature;
 import org.junit.jupiter.api.Test;
 
@@ -145,6 +146,17 @@ class ArchitectureTest {
                     tree("metadata.link"), tree("linking"), tree("tiering"), tree("trash"))
                 .or(simpleName("MetadataRestores")))
         .because("a feature supplies a PartitionPolicy")
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyRegisteredTablesAreWritten() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(tree("metadata.table"))
+        .should()
+        .callCodeUnitWhere(calls(Put.class, "<init>"))
+        .because("a table has an entry in TableRegistry, and its MetadataTable encodes the rows")
         .check(CLASSES);
   }
 

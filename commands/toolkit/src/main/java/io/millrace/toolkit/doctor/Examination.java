@@ -7,12 +7,12 @@ import io.millrace.log.inspect.PartitionReport;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.format.DirectoryChecks;
 import io.millrace.metadata.format.MetaPropertiesFile;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.metadata.raft.QuorumStateFile;
 import io.millrace.metadata.stored.Admission;
 import io.millrace.metadata.stored.StoredImage;
 import io.millrace.metadata.stored.StoredQuorum;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ public final class Examination {
         .resourceData()
         .forEach((resource, settings) -> {
           if (resource.type() == ConfigResource.Type.TOPIC
-              && !LinkStore.isStoredName(resource.name())) {
+              && !TableRegistry.isStoredName(resource.name())) {
             OutdatedSettings.of(settings.toMap())
                 .forEach((name, value) ->
                     findings.add(

@@ -1,9 +1,9 @@
 package io.millrace.coordination.group;
 
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.MirrorStarts;
 import io.millrace.metadata.link.OppositeTopics;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,7 +39,7 @@ record CopiedOffsetFilter(
   @Override
   public void apply(GroupShardBridge shard, OffsetFetchResponseGroup response) {
     MetadataImage image = images.get();
-    if (!LinkStore.isEmpty(image, LinkedTopic.TABLE)) {
+    if (!TableRegistry.TOPICS.isEmpty(image)) {
       for (var topic : response.topics()) {
         for (var it : topic.partitions()) {
           copies.onFetched(
@@ -49,7 +49,7 @@ record CopiedOffsetFilter(
         }
       }
     }
-    if (LinkStore.isEmpty(image, OppositeTopics.TABLE)) {
+    if (TableRegistry.OPPOSITE_TOPICS.isEmpty(image)) {
       return;
     }
     Map<String, Boolean> byLink = new HashMap<>();

@@ -9,6 +9,7 @@ import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.identity.NodeHistory;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Put;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +131,7 @@ public final class RestoreCheck {
 
   private void raise(Runnable onDone) {
     List<LinkUpdate.TopicChange> topics = nextTopics();
-    List<LinkUpdate.Put> count =
+    List<Put> count =
         restored ? MetadataRestores.raise(latestImage.get(), knownRestores + 1) : List.of();
     controller.send(
         new LinkUpdate(count, topics, List.of(), List.of(), ProducerIds.nextEra(nextProducerId))

@@ -1,6 +1,8 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.coordinator.group.GroupConfig;
@@ -13,9 +15,6 @@ public final class DeadLetterSettings {
   public static final String TOPIC = GroupConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_CONFIG;
   public static final String COPY_RECORD = "errors.deadletterqueue.copy.record.enable";
   public static final List<String> KEYS = List.of(TOPIC, COPY_RECORD, QueueSettings.COPY_HEADERS);
-
-  /// A table of the [LinkStore]. Kafka would reject an unknown key among the group's settings.
-  public static final String AUTHORS_TABLE = "dead-letter-authors";
 
   /// Replaces an author that may read and write all topics.
   public static final String UNRESTRICTED = "*";
@@ -37,15 +36,18 @@ public final class DeadLetterSettings {
         .trim();
   }
 
-  public static String authorKey(String group, String key) {
-    return key + " " + group;
+  /// The authors of one setting, by group. Kafka would reject an unknown key among a group's
+  /// settings.
+  public static MetadataTable<String, String> authorTable(String key) {
+    return MetadataTable.of(TableRegistry.DEAD_LETTER_AUTHORS, Codec.STRING, Codec.STRING)
+        .within(key);
   }
 
   /// The restricted authors of the settings that are in effect.
   public static List<String> authors(MetadataImage image, String group) {
     return KEYS.stream()
         .filter(key -> enablesCopy(key, value(image, group, key)))
-        .map(key -> LinkStore.get(image, AUTHORS_TABLE, authorKey(group, key)))
+        .map(key -> authorTable(key).get(image, group))
         .filter(author -> author != null && !author.equals(UNRESTRICTED))
         .distinct()
         .toList();
@@ -59,7 +61,7 @@ public final class DeadLetterSettings {
     }
     return KEYS.stream()
         .filter(key -> enablesCopy(key, value(image, group, key)))
-        .filter(key -> LinkStore.get(image, AUTHORS_TABLE, authorKey(group, key)) == null)
+        .filter(key -> !authorTable(key).contains(image, group))
         .toList();
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.TableRegistry;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.image.MetadataImage;
@@ -13,8 +13,8 @@ public final class LinkSupport {
 
   /// Fails if the cluster has link state, unless the new voter has registered its support.
   public static ApiError checkVoter(MetadataImage image, int nodeId) {
-    if (LinkStore.isEmpty(image, LinkStore.LINKS_TABLE)
-        && LinkStore.isEmpty(image, LinkStore.LEASED_TABLE)
+    if (TableRegistry.LINKS.isEmpty(image)
+        && TableRegistry.LEASED.isEmpty(image)
         && !LinkedTopic.anyIsReadOnly(image)) {
       return ApiError.NONE;
     }

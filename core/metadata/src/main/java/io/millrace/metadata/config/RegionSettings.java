@@ -1,6 +1,6 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +73,7 @@ public record RegionSettings(int minInSyncRacks, @Nullable String preferredLeade
     SupportedConfigChecker kafka = new DefaultSupportedConfigChecker();
     return (type, name) ->
         AddedTopicSettings.TOPIC_KEYS.containsKey(name)
-            || LinkStore.isStoredName(name)
+            || TableRegistry.isStoredName(name)
             || kafka.isSupported(type, name)
             || (type == ConfigResource.Type.GROUP
                 && QueueSettings.DEFINITIONS.names().contains(name));

@@ -10,13 +10,13 @@ import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.impairment.ClusterConditions;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.placement.RegionPlacer;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.metadata.raft.RaftHost;
 import io.millrace.metadata.raft.RunningClock;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -353,7 +353,7 @@ public final class ControllerHost implements AutoCloseable {
       ControllerRequestContext context, BrokerRegistrationRequestData request) {
     if (!Capability.LINKS.isIn(request)
         && (LinkedTopic.anyIsReadOnly(latestImage.get())
-            || !LinkStore.isEmpty(latestImage.get(), LinkStore.LEASED_TABLE))) {
+            || !TableRegistry.LEASED.isEmpty(latestImage.get()))) {
       String reason =
           "Broker "
               + request.brokerId()

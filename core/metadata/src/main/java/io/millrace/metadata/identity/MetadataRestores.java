@@ -1,7 +1,9 @@
 package io.millrace.metadata.identity;
 
-import io.millrace.metadata.link.LinkStore;
-import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -15,7 +17,8 @@ import org.apache.kafka.image.MetadataImage;
 public final class MetadataRestores {
   public static final String CONFIRMED = "metadata.restore.confirmed";
 
-  private static final String TABLE = "restores";
+  private static final MetadataTable<String, Integer> TABLE =
+      MetadataTable.of(TableRegistry.RESTORES, Codec.STRING, Codec.INT);
   private static final String KEY = "count";
   private static final ConfigResource ALL_BROKERS =
       new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -23,27 +26,23 @@ public final class MetadataRestores {
   private MetadataRestores() {}
 
   public static int count(MetadataImage image) {
-    return LinkStore.get(image, TABLE, KEY) instanceof String count ? Integer.parseInt(count) : 0;
+    return TABLE.getOrDefault(image, KEY, 0);
   }
 
   public static boolean isUnconfirmed(MetadataImage image) {
-    return LinkStore.get(image, TABLE, KEY) instanceof String count
-        && !count.equals(image.configs().configMapForResource(ALL_BROKERS).get(CONFIRMED));
+    return TABLE.get(image, KEY) instanceof Integer count
+        && !count
+            .toString()
+            .equals(image.configs().configMapForResource(ALL_BROKERS).get(CONFIRMED));
   }
 
   /// Empty if the image has reached the count.
-  public static List<LinkUpdate.Put> raise(MetadataImage image, int count) {
-    return count(image) < count
-        ? List.of(LinkUpdate.Put.of(image, TABLE, KEY, Integer.toString(count)))
-        : List.of();
+  public static List<Put> raise(MetadataImage image, int count) {
+    return count(image) < count ? List.of(TABLE.put(image, KEY, count)) : List.of();
   }
 
   /// Sets the count unconditionally.
   public static ConfigRecord toRecord(int count) {
-    return new ConfigRecord()
-        .setResourceType(ConfigResource.Type.TOPIC.id())
-        .setResourceName(LinkStore.storedName(TABLE))
-        .setName(LinkStore.storedName(KEY))
-        .setValue(Integer.toString(count));
+    return TABLE.put(KEY, count).toRecord();
   }
 }

@@ -1,18 +1,30 @@
 package io.millrace.metadata.identity;
 
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
 /// The controller's record of a deleted topic. Without it, a broker that was down cannot tell a
 /// deletion from metadata that is older than its logs. The row also outlives a restore that reuses
 /// the topic id.
 ///
 /// @param offset in the metadata log, after all earlier changes
-public record TopicDeletion(Uuid topicId, String topic, long offset, long timeMs, Copies copies) {
-  /// Its keys are topic ids.
-  public static final String TABLE = "deleted-topics";
+public record TopicDeletion(String topic, long offset, long timeMs, Copies copies) {
+  /// By topic id.
+  public static final MetadataTable<Uuid, TopicDeletion> TABLE =
+      MetadataTable.of(
+          TableRegistry.DELETED_TOPICS,
+          Codec.UUID,
+          Codec.fields(
+              it -> List.of(it.topic, it.offset, it.timeMs, it.copies),
+              fields ->
+                  new TopicDeletion(
+                      fields[0],
+                      Long.parseLong(fields[1]),
+                      Long.parseLong(fields[2]),
+                      Copies.valueOf(fields[3]))));
 
   /// What brokers do with their copies. The names are stored.
   public enum Copies {
@@ -25,27 +37,7 @@ public record TopicDeletion(Uuid topicId, String topic, long offset, long timeMs
     ERASED
   }
 
-  public static @Nullable TopicDeletion find(MetadataImage image, Uuid topicId) {
-    return LinkStore.get(image, TABLE, topicId.toString()) instanceof String text
-        ? parse(topicId.toString(), text)
-        : null;
-  }
-
-  public static TopicDeletion parse(String key, String text) {
-    String[] fields = text.split(" ", -1);
-    return new TopicDeletion(
-        Uuid.fromString(key),
-        fields[0],
-        Long.parseLong(fields[1]),
-        Long.parseLong(fields[2]),
-        Copies.valueOf(fields[3]));
-  }
-
-  public String text() {
-    return topic + " " + offset + " " + timeMs + " " + copies;
-  }
-
   public TopicDeletion with(Copies next) {
-    return new TopicDeletion(topicId, topic, offset, timeMs, next);
+    return new TopicDeletion(topic, offset, timeMs, next);
   }
 }

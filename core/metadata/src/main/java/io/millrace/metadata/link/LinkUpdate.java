@@ -2,6 +2,7 @@ package io.millrace.metadata.link;
 
 import static io.millrace.metadata.json.PlainJson.JSON;
 
+import io.millrace.metadata.table.Put;
 import io.millrace.peer.WireTags;
 import java.io.IOException;
 import java.util.List;
@@ -10,11 +11,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// An atomic, conditional change of the metadata for cluster links.
+/// An atomic, conditional change of metadata tables and of linked topics.
 ///
 /// A broker sends it to the controller as JSON in tagged field 10001 of an IncrementalAlterConfigs
 /// request without resources. The response has one resource, whose name is the metadata offset of
@@ -27,15 +27,6 @@ public record LinkUpdate(
     List<EpochRaise> raises,
     List<SettingsChange> settings,
     long firstProducerId) {
-
-  /// A compare-and-set in the [LinkStore]; null stands for no entry. It also succeeds if the entry
-  /// already has the new value.
-  public record Put(String table, String key, @Nullable String expected, @Nullable String value) {
-    /// Expects the value that the image has.
-    public static Put of(MetadataImage image, String table, String key, @Nullable String value) {
-      return new Put(table, key, LinkStore.get(image, table, key), value);
-    }
-  }
 
   /// Gives a topic at least these partitions, and each of them at least this leader epoch.
   ///
@@ -61,7 +52,16 @@ public record LinkUpdate(
   public record SettingsChange(String topic, Map<String, String> values, List<String> deleted) {}
 
   public static LinkUpdate of(Put... puts) {
-    return new LinkUpdate(List.of(puts), List.of(), List.of(), List.of(), 0);
+    return of(List.of(puts));
+  }
+
+  public static LinkUpdate of(List<Put> puts) {
+    return new LinkUpdate(List.copyOf(puts), List.of(), List.of(), List.of(), 0);
+  }
+
+  /// One update for each put, so that each may fail alone.
+  public static List<LinkUpdate> each(List<Put> puts) {
+    return puts.stream().map(LinkUpdate::of).toList();
   }
 
   public static LinkUpdate of(TopicChange topic, Put... puts) {

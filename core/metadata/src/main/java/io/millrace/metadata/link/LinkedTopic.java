@@ -1,5 +1,9 @@
 package io.millrace.metadata.link;
 
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
@@ -16,7 +20,13 @@ public record LinkedTopic(
     String link, Uuid topicId, Mode mode, int sinceLeaderEpoch, boolean switching) {
 
   /// By topic name. An entry outlives its topic.
-  public static final String TABLE = "topics";
+  public static final MetadataTable<String, LinkedTopic> TABLE =
+      MetadataTable.of(
+          TableRegistry.TOPICS,
+          Codec.STRING,
+          Codec.fields(
+              it -> List.of(it.link, it.topicId, it.mode, it.sinceLeaderEpoch, it.switching),
+              LinkedTopic::parse));
 
   /// The subscription patterns of clients whose id begins with this match only writable topics.
   public static final String WORKER_CLIENT_ID = "region-worker";
@@ -31,18 +41,16 @@ public record LinkedTopic(
 
   /// Null unless the topic exists and has been part of a link.
   public static @Nullable LinkedTopic of(MetadataImage image, String topic) {
-    String text = LinkStore.get(image, TABLE, topic);
-    TopicImage existing = image.topics().getTopic(topic);
-    if (text == null || existing == null) {
-      return null;
-    }
-    LinkedTopic stored = parse(text);
-    return stored.topicId.equals(existing.id()) ? stored : null;
+    return image.topics().getTopic(topic) instanceof TopicImage existing
+            && TABLE.get(image, topic) instanceof LinkedTopic stored
+            && stored.topicId.equals(existing.id())
+        ? stored
+        : null;
   }
 
   /// Whether a topic exists that a broker without links would wrongly accept writes for.
   public static boolean anyIsReadOnly(MetadataImage image) {
-    return LinkStore.table(image, TABLE).keySet().stream()
+    return TABLE.keys(image).stream()
         .anyMatch(
             name -> of(image, name) instanceof LinkedTopic topic && topic.mode != Mode.WRITABLE);
   }
@@ -58,21 +66,16 @@ public record LinkedTopic(
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
-    return !Objects.equals(LinkStore.get(before, TABLE, topic), LinkStore.get(after, TABLE, topic));
+    return !Objects.equals(TABLE.version(before, topic), TABLE.version(after, topic));
   }
 
-  public static LinkedTopic parse(String text) {
-    String[] fields = text.split(" ", -1);
+  private static LinkedTopic parse(String[] fields) {
     return new LinkedTopic(
         fields[0],
         Uuid.fromString(fields[1]),
         Mode.valueOf(fields[2]),
         Integer.parseInt(fields[3]),
         Boolean.parseBoolean(fields[4]));
-  }
-
-  public String text() {
-    return link + " " + topicId + " " + mode + " " + sinceLeaderEpoch + " " + switching;
   }
 
   public boolean isMirror() {

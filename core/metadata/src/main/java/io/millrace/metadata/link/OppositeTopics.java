@@ -1,5 +1,8 @@
 package io.millrace.metadata.link;
 
+import io.millrace.metadata.table.ChunkedTable;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -8,21 +11,25 @@ import org.apache.kafka.image.TopicImage;
 
 /// The topics that are linked against the direction of a link, which makes it a *two-way* link.
 public final class OppositeTopics {
-  /// Topic ids as [LongValues], by link name.
-  public static final String TABLE = "opposite-topics";
+  /// Topic ids by link name.
+  private static final ChunkedTable<String, List<String>> TABLE =
+      ChunkedTable.of(
+          TableRegistry.OPPOSITE_TOPICS,
+          Codec.STRING,
+          new Codec<>(ids -> String.join("\n", ids), text -> text.lines().toList()));
 
   private OppositeTopics() {}
 
   public static boolean exist(MetadataImage image, String link) {
-    return LongValues.exists(image, TABLE, link);
+    return TABLE.contains(image, link);
   }
 
   public static List<String> ids(MetadataImage image, String link) {
-    return LongValues.get(image, TABLE, link).lines().toList();
+    return TABLE.get(image, link);
   }
 
   public static LinkUpdate replace(MetadataImage image, String link, List<String> ids) {
-    return LongValues.replace(image, TABLE, link, String.join("\n", ids));
+    return LinkUpdate.of(TABLE.put(image, link, ids));
   }
 
   /// The names of those that exist.

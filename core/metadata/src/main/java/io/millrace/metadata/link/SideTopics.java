@@ -1,5 +1,9 @@
 package io.millrace.metadata.link;
 
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
@@ -7,7 +11,11 @@ import org.apache.kafka.image.TopicImage;
 /// because applications may use the suffix too.
 public final class SideTopics {
   /// The name of a side topic by its id, written together with the topic.
-  public static final String TABLE = "side-topics";
+  public static final MetadataTable<Uuid, String> TABLE =
+      MetadataTable.of(TableRegistry.SIDE_TOPICS, Codec.UUID, Codec.STRING);
+
+  private static final MetadataTable<String, String> REPORTS =
+      MetadataTable.of(TableRegistry.TAILS, Codec.STRING, Codec.STRING);
 
   private static final String SUFFIX = ".diverged";
 
@@ -16,14 +24,12 @@ public final class SideTopics {
   public static boolean contains(MetadataImage image, String topic) {
     return topic.endsWith(SUFFIX)
         && image.topics().getTopic(topic) instanceof TopicImage existing
-        && (LinkStore.get(image, TABLE, existing.id().toString()) != null
-            || isReported(image, topic));
+        && (TABLE.contains(image, existing.id()) || isReported(image, topic));
   }
 
   /// Earlier releases name their side topics only in the JSON of the report.
   private static boolean isReported(MetadataImage image, String topic) {
     String field = "\"side_topic\":\"" + topic + "\"";
-    return LinkStore.table(image, LinkStore.TAILS_TABLE).values().stream()
-        .anyMatch(json -> json.contains(field));
+    return REPORTS.values(image).stream().anyMatch(json -> json.contains(field));
   }
 }

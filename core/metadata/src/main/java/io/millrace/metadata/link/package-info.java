@@ -1,4 +1,5 @@
-/// The state of cluster links in the metadata log, and atomic updates of it.
+/// The state of cluster links that the controller and the coordinators read, and atomic updates of
+/// the metadata. The links' rules are in `io.millrace.linking`.
 @NullMarked
 package io.millrace.metadata.link;
 

@@ -1,7 +1,7 @@
 package org.apache.kafka.controller;
 
 import io.millrace.metadata.config.DeadLetterSettings;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.Put;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,21 +60,16 @@ public record DeadLetterRecords(
   }
 
   private void putAuthor(String group, String key, List<ApiMessageAndVersion> records) {
-    String table = LinkStore.storedName(DeadLetterSettings.AUTHORS_TABLE);
-    String name = LinkStore.storedName(DeadLetterSettings.authorKey(group, key));
+    Put put = DeadLetterSettings.authorTable(key).put(group, author);
     if (Objects.equals(
-        author, controller.configurationControl().currentTopicConfig(table).get(name))) {
+        author, put.current(controller.configurationControl()::currentTopicConfig))) {
       return;
     }
-    if (Utils.utf8Length(name + author) > Short.MAX_VALUE) {
+    ConfigRecord entry = put.toRecord();
+    if (Utils.utf8Length(entry.name() + author) > Short.MAX_VALUE) {
       throw new PolicyViolationException("The group id is too long for dead letters.");
     }
-    var entry =
-        new ConfigRecord()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(table)
-            .setName(name)
-            .setValue(author);
+
     records.add(new ApiMessageAndVersion(entry, (short) 0));
   }
 }

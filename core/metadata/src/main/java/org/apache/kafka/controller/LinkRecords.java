@@ -1,13 +1,12 @@
 package org.apache.kafka.controller;
 
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.SettingsChange;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Put;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.writer.ImageWriterOptions;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
-import org.jspecify.annotations.Nullable;
 
 /// Turns a [LinkUpdate] into metadata records. Kafka has no request that sets a topic id or a
 /// leader epoch, so this uses the controller's package-private state, within one write event.
@@ -90,9 +88,9 @@ public final class LinkRecords {
     update.topics().forEach(this::change);
     update.settings().forEach(this::configure);
     for (EpochRaise raise : update.raises()) {
-      if (stored(LinkedTopic.TABLE, raise.topic()) instanceof String text
-          && LinkedTopic.parse(text).isMirror()) {
-        raise(LinkedTopic.parse(text).topicId(), raise.partition(), raise.leaderEpoch());
+      if (LinkedTopic.TABLE.get(this::topicConfigs, raise.topic()) instanceof LinkedTopic topic
+          && topic.isMirror()) {
+        raise(topic.topicId(), raise.partition(), raise.leaderEpoch());
       }
     }
     RestoredTopics.skipProducerIds(controller, update.firstProducerId(), records);
@@ -108,34 +106,24 @@ public final class LinkRecords {
             - 1);
   }
 
-  private @Nullable String stored(String table, String key) {
-    return controller
-        .configurationControl()
-        .currentTopicConfig(LinkStore.storedName(table))
-        .get(LinkStore.storedName(key));
+  private Map<String, String> topicConfigs(String name) {
+    return controller.configurationControl().currentTopicConfig(name);
   }
 
   private void put(Put put) {
     claim(put.table(), put.key());
-    String current = stored(put.table(), put.key());
+    String current = put.current(this::topicConfigs);
     if (Objects.equals(current, put.value())) {
       return;
     }
     if (!Objects.equals(current, put.expected())) {
       throw conflict();
     }
-    String name = LinkStore.storedName(put.key());
-    if (Utils.utf8Length(name + put.value()) > Short.MAX_VALUE) {
+    ConfigRecord record = put.toRecord();
+    if (Utils.utf8Length(record.name() + put.value()) > Short.MAX_VALUE) {
       throw new PolicyViolationException("A link's metadata entry is limited to 32 KB.");
     }
-    records.add(
-        new ApiMessageAndVersion(
-            new ConfigRecord()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(LinkStore.storedName(put.table()))
-                .setName(name)
-                .setValue(put.value()),
-            (short) 0));
+    records.add(new ApiMessageAndVersion(record, (short) 0));
   }
 
   private void change(TopicChange change) {

@@ -3,7 +3,7 @@ package org.apache.kafka.controller;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.TopicDeletion.Copies;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -51,8 +49,8 @@ public final class RecordedDeletions {
     for (ApiMessageAndVersion removal : deleted.records()) {
       Uuid id = ((RemoveTopicRecord) removal.message()).topicId();
       String topic = controller.replicationControl().getTopic(id).name();
-      var deletion = new TopicDeletion(id, topic, offset, nowMs, copies(settings, topic));
-      records.add(row(id, deletion.text()));
+      var deletion = new TopicDeletion(topic, offset, nowMs, copies(settings, topic));
+      records.add(row(id, deletion));
       records.add(removal);
     }
     oldestRows(settings).stream()
@@ -74,27 +72,21 @@ public final class RecordedDeletions {
 
   private static List<Uuid> oldestRows(ConfigurationControlManager settings) {
     Map<String, String> rows =
-        settings.currentTopicConfig(LinkStore.storedName(TopicDeletion.TABLE));
-    int prefix = LinkStore.storedName("").length();
+        settings.currentTopicConfig(TableRegistry.DELETED_TOPICS.resourceName());
     return rows.size() <= RETAINED_ROWS + SLACK_ROWS
         ? List.of()
-        : rows.entrySet().stream()
-            .map(row -> TopicDeletion.parse(row.getKey().substring(prefix), row.getValue()))
+        : TopicDeletion.TABLE.rows(rows).entrySet().stream()
             .sorted(
-                Comparator.comparingLong(TopicDeletion::offset)
-                    .thenComparing(TopicDeletion::topicId))
+                Map.Entry.<Uuid, TopicDeletion>comparingByValue(
+                        Comparator.comparingLong(TopicDeletion::offset))
+                    .thenComparing(Map.Entry.comparingByKey()))
             .limit(rows.size() - RETAINED_ROWS)
-            .map(TopicDeletion::topicId)
+            .map(Map.Entry::getKey)
             .toList();
   }
 
-  private static ApiMessageAndVersion row(Uuid topicId, @Nullable String text) {
+  private static ApiMessageAndVersion row(Uuid topicId, @Nullable TopicDeletion deletion) {
     return new ApiMessageAndVersion(
-        new ConfigRecord()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(LinkStore.storedName(TopicDeletion.TABLE))
-            .setName(LinkStore.storedName(topicId.toString()))
-            .setValue(text),
-        (short) 0);
+        TopicDeletion.TABLE.put(topicId, deletion).toRecord(), (short) 0);
   }
 }

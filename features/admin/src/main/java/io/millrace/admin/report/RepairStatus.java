@@ -3,8 +3,11 @@ package io.millrace.admin.report;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.text.Counts;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,7 +31,11 @@ public record RepairStatus(
 
   public static final RepairStatus NONE = new RepairStatus(0, -1, 0, 0, 0, -1, List.of());
 
-  private static final String TABLE = "repair";
+  private static final MetadataTable<String, Stored> TABLE =
+      MetadataTable.of(
+          TableRegistry.REPAIR,
+          Codec.STRING,
+          new Codec<>(stored -> ApiJson.write(stored), Stored::decode));
   private static final String KEY = "status";
 
   /// Why a repair does not start.
@@ -59,29 +66,30 @@ public record RepairStatus(
 
   /// A controller of an earlier release leaves its predecessor's status behind, so a status counts
   /// only in its own quorum epoch.
-  private record Stored(int epoch, RepairStatus status) {}
+  private record Stored(int epoch, RepairStatus status) {
+    /// A status that a later release wrote differently counts in no epoch.
+    static Stored decode(String json) {
+      return Objects.requireNonNullElse(
+          ApiJson.readIfKnown(Stored.class, json), new Stored(-1, NONE));
+    }
+  }
 
   /// Null if no replica needs a repair, or the balancer is not in use.
   public static @Nullable RepairStatus of(MetadataImage image) {
-    return LinkStore.get(image, TABLE, KEY) instanceof String json
-            && ApiJson.readIfKnown(Stored.class, json) instanceof Stored stored
+    return TABLE.get(image, KEY) instanceof Stored stored
             && stored.epoch == image.highestOffsetAndEpoch().epoch()
         ? stored.status
         : null;
   }
 
   public static boolean isStored(MetadataImage image) {
-    return !LinkStore.isEmpty(image, TABLE);
+    return !TableRegistry.REPAIR.isEmpty(image);
   }
 
   /// Empty if the image already has this status.
   public static Optional<LinkUpdate> update(
       MetadataImage image, int epoch, @Nullable RepairStatus status) {
-    var put =
-        LinkUpdate.Put.of(
-            image, TABLE, KEY, status == null ? null : ApiJson.write(new Stored(epoch, status)));
-    return Objects.equals(put.expected(), put.value())
-        ? Optional.empty()
-        : Optional.of(LinkUpdate.of(put));
+    Put put = TABLE.put(image, KEY, status == null ? null : new Stored(epoch, status));
+    return put.changesRow() ? Optional.of(LinkUpdate.of(put)) : Optional.empty();
   }
 }

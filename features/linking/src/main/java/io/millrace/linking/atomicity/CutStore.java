@@ -2,27 +2,25 @@ package io.millrace.linking.atomicity;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.linking.cut.CommittedOffset;
 import io.millrace.linking.cut.CutSnapshot;
 import io.millrace.linking.cut.PartitionCut;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.LongValues;
+import io.millrace.metadata.table.ChunkedTable;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -47,17 +45,16 @@ public final class CutStore {
     Map<TopicPartition, PartitionCut> partitions = new LinkedHashMap<>();
     Stream.concat(INTERNAL_TOPICS.stream(), stored.topics(image).keySet().stream())
         .forEach(topic ->
-            PartitionCut.parse(get(image, link, key(image, topic)))
+            PartitionCut.table(link)
+                .get(image, key(image, topic))
                 .forEach((index, cut) -> partitions.put(new TopicPartition(topic, index), cut)));
     return new CutSnapshot(
-        partitions,
-        List.of(ApiJson.read(CommittedOffset[].class, get(image, link, OFFSETS))),
-        ApiJson.read(CutSnapshot.Guarantee.class, get(image, link, GUARANTEE)));
+        partitions, offsets(link).get(image, OFFSETS), guarantee(link).get(image, GUARANTEE));
   }
 
   /// Empty if no cut is stored.
   static String version(MetadataImage image, String link) {
-    return get(image, link, VERSION);
+    return words(link).get(image, VERSION);
   }
 
   static String newVersion(LinkHost host) {
@@ -65,7 +62,7 @@ public final class CutStore {
   }
 
   static boolean isFinal(MetadataImage image, String link) {
-    return !get(image, link, PartitionCut.FINAL).isEmpty();
+    return words(link).contains(image, PartitionCut.FINAL);
   }
 
   static LinkUpdate replace(
@@ -76,20 +73,18 @@ public final class CutStore {
             topics
                 .computeIfAbsent(id.topic(), _ -> new TreeMap<>())
                 .put(id.partition(), partition));
-    Map<String, String> entries = new TreeMap<>();
-    BiConsumer<String, String> add =
-        (key, value) -> entries.putAll(LongValues.entries(link + " " + key, value));
-    topics.forEach(
-        (topic, partitions) -> add.accept(key(image, topic), PartitionCut.format(partitions)));
-    add.accept(VERSION, version);
-    add.accept(GUARANTEE, ApiJson.write(cut.guarantee()));
-    add.accept(OFFSETS, ApiJson.write(cut.groupOffsets()));
-    add.accept(PartitionCut.FINAL, isFinal ? "true" : "");
-    return difference(image, link, entries);
+    List<Put> puts = new ArrayList<>();
+    topics.forEach((topic, partitions) ->
+        puts.addAll(PartitionCut.table(link).put(image, key(image, topic), partitions)));
+    puts.addAll(words(link).put(image, VERSION, version));
+    puts.addAll(words(link).put(image, PartitionCut.FINAL, isFinal ? "true" : ""));
+    puts.addAll(guarantee(link).put(image, GUARANTEE, cut.guarantee()));
+    puts.addAll(offsets(link).put(image, OFFSETS, cut.groupOffsets()));
+    return LinkUpdate.of(words(link).retainOnly(image, puts));
   }
 
   public static LinkUpdate delete(MetadataImage image, String link) {
-    return difference(image, link, Map.of());
+    return LinkUpdate.of(words(link).retainOnly(image, List.of()));
   }
 
   /// Discards the cut before the link truncates a log in it, so that it is computed again.
@@ -101,26 +96,25 @@ public final class CutStore {
         : completedFuture(null);
   }
 
-  private static LinkUpdate difference(
-      MetadataImage image, String link, Map<String, String> entries) {
-    Set<String> keys = new TreeSet<>(entries.keySet());
-    LinkStore.table(image, PartitionCut.TABLE).keySet().stream()
-        .filter(key -> key.startsWith(link + " "))
-        .forEach(keys::add);
-    return LinkUpdate.of(
-        keys.stream()
-            .map(key -> Put.of(image, PartitionCut.TABLE, key, entries.get(key)))
-            .filter(put -> !Objects.equals(put.expected(), put.value()))
-            .toArray(Put[]::new));
-  }
-
   private static String key(MetadataImage image, String topic) {
     return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
         ? linked.topicId().toString()
         : "/" + topic;
   }
 
-  private static String get(MetadataImage image, String link, String key) {
-    return LongValues.get(image, PartitionCut.TABLE, link + " " + key);
+  private static ChunkedTable<String, String> words(String link) {
+    return ChunkedTable.of(TableRegistry.CUTS, Codec.STRING, Codec.STRING).within(link);
+  }
+
+  private static ChunkedTable<String, CutSnapshot.Guarantee> guarantee(String link) {
+    return ChunkedTable.of(
+            TableRegistry.CUTS, Codec.STRING, JsonCodecs.of(CutSnapshot.Guarantee.class))
+        .within(link);
+  }
+
+  private static ChunkedTable<String, List<CommittedOffset>> offsets(String link) {
+    return ChunkedTable.of(
+            TableRegistry.CUTS, Codec.STRING, JsonCodecs.listOf(CommittedOffset[].class))
+        .within(link);
   }
 }

@@ -2,33 +2,24 @@ package io.millrace.linking.coordinator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
-import io.millrace.admin.link.LinkReport.SavedTail;
+import io.millrace.admin.link.StoredLinks;
 import io.millrace.linking.host.LinkHost;
-import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
-import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Handovers;
 import io.millrace.linking.state.LeaderEpochSteps;
 import io.millrace.linking.state.Link;
-import io.millrace.linking.state.Promotions;
-import io.millrace.linking.sync.CaughtUpTimes;
-import io.millrace.linking.tail.SideTopicSaver;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.SideTopics;
+import io.millrace.metadata.table.CleanupRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +77,9 @@ public final class LinkCoordinator {
   /// Opens the new partitions of promoted topics, and removes obsolete entries.
   private static List<LinkUpdate> decideMaintenance(MetadataImage image) {
     List<LinkUpdate> updates = new ArrayList<>();
-    LinkStore.table(image, LinkedTopic.TABLE)
-        .forEach((name, text) -> {
-          LinkedTopic linked = LinkedTopic.parse(text);
+    LinkedTopic.TABLE
+        .rows(image)
+        .forEach((name, linked) -> {
           if (image.topics().getTopic(linked.topicId()) instanceof TopicImage topic) {
             if (LeaderEpochSteps.of(topic).getMin() < linked.sinceLeaderEpoch()) {
               updates.add(
@@ -96,29 +87,19 @@ public final class LinkCoordinator {
                       TopicChange.atLeast(
                           topic, topic.partitions().size(), linked.sinceLeaderEpoch())));
             }
-          } else if (LinkStore.get(image, Link.TABLE, linked.link()) == null) {
-            updates.add(LinkUpdate.of(Put.of(image, LinkedTopic.TABLE, name, null)));
+          } else if (!Link.TABLE.contains(image, linked.link())) {
+            updates.add(LinkUpdate.of(LinkedTopic.TABLE.put(image, name, null)));
           }
         });
-    LinkStore.table(image, SideTopicSaver.TABLE)
-        .forEach((key, json) -> {
-          if (image.topics().getTopic(ApiJson.read(SavedTail.class, json).sideTopic()) == null) {
-            updates.add(LinkUpdate.of(Put.of(image, SideTopicSaver.TABLE, key, null)));
+    StoredLinks.TAILS
+        .rows(image)
+        .forEach((key, tail) -> {
+          if (image.topics().getTopic(tail.sideTopic()) == null) {
+            updates.add(LinkUpdate.of(StoredLinks.TAILS.put(image, key, null)));
           }
         });
-    for (String table :
-        List.of(
-            CaughtUpTimes.TABLE,
-            Link.ORPHANS_TABLE,
-            SideTopics.TABLE,
-            GroupOwners.ADOPTIONS_TABLE,
-            Promotions.TABLE,
-            FormerlyCompacted.TABLE)) {
-      LinkStore.table(image, table).keySet().stream()
-          .filter(key -> image.topics().getTopic(Uuid.fromString(key.split(" ", 2)[0])) == null)
-          .forEach(key -> updates.add(LinkUpdate.of(Put.of(image, table, key, null))));
-    }
-    new Handovers(image).removeObsolete().forEach(put -> updates.add(LinkUpdate.of(put)));
+    updates.addAll(LinkUpdate.each(CleanupRule.removeDeletedTopics(image)));
+    updates.addAll(LinkUpdate.each(new Handovers(image).removeObsolete()));
     return updates;
   }
 

@@ -26,7 +26,6 @@ import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.spi.TopicGrowth;
@@ -347,9 +346,7 @@ final class Switchover {
             List.of(ledger.append(next), ledger.addSwitch(next, offsets(image, logs, entry))));
     if (link.state() == LinkState.DEMOTED) {
       updates.add(CutStore.delete(image, link.name()));
-      updates.add(
-          LinkUpdate.of(
-              Put.of(image, Link.DEMOTIONS_TABLE, link.name(), String.valueOf(link.epoch()))));
+      updates.add(LinkUpdate.of(Link.DEMOTIONS.put(image, link.name(), link.epoch())));
     }
     return host.update(LinkUpdate.merge(updates));
   }

@@ -9,10 +9,10 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.Promotions;
 import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
+import io.millrace.metadata.table.Put;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ public record TopicModes(LinkHost host, Link link) {
             ? Math.addExact(LeaderEpochSteps.of(topic).getMax(), step)
             : before.sinceLeaderEpoch();
     var after = new LinkedTopic(link.name(), topic.id(), mode, epoch, isSwitching());
-    Put put = Put.of(image, LinkedTopic.TABLE, topic.name(), after.text());
+    Put put = LinkedTopic.TABLE.put(image, topic.name(), after);
     if (!newEpoch) {
       return LinkUpdate.of(put);
     }

@@ -1,5 +1,8 @@
 package io.millrace.linking.cut;
 
+import io.millrace.metadata.table.ChunkedTable;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +22,18 @@ import java.util.stream.Stream;
 public record PartitionCut(
     long offset, long stableOffset, long resumeOffset, List<Long> committing) {
 
-  /// The key is the name of the link, a space, and a topic id or a word such as [#FINAL].
-  public static final String TABLE = "cuts";
-
   /// This entry exists once a failover has chosen the cut.
   public static final String FINAL = "final";
+
+  /// A link's cuts by partition. The key is a mirror's topic id, or a slash and another topic's
+  /// name.
+  public static ChunkedTable<String, Map<Integer, PartitionCut>> table(String link) {
+    return ChunkedTable.of(
+            TableRegistry.CUTS,
+            Codec.STRING,
+            new Codec<>(PartitionCut::format, PartitionCut::parse))
+        .within(link);
+  }
 
   public static PartitionCut at(long offset) {
     return new PartitionCut(offset, offset, offset, List.of());
@@ -31,7 +41,7 @@ public record PartitionCut(
 
   /// For each partition: its index, the offset, the distances of the two other offsets from it, and
   /// the producer ids. Spaces separate the numbers, and semicolons the partitions.
-  public static String format(Map<Integer, PartitionCut> topic) {
+  private static String format(Map<Integer, PartitionCut> topic) {
     StringJoiner text = new StringJoiner(";");
     topic.forEach((index, cut) ->
         text.add(
@@ -47,7 +57,7 @@ public record PartitionCut(
     return text.toString();
   }
 
-  public static Map<Integer, PartitionCut> parse(String text) {
+  private static Map<Integer, PartitionCut> parse(String text) {
     Map<Integer, PartitionCut> topic = new TreeMap<>();
     for (String partition : text.isEmpty() ? new String[0] : text.split(";", -1)) {
       List<Long> fields = Arrays.stream(partition.split(" ", -1)).map(Long::valueOf).toList();

@@ -2,7 +2,7 @@ package io.millrace.linking.host;
 
 import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.spi.CommitFence;
 import java.util.Collections;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class CommitLeases implements CommitFence {
   @Override
   public boolean isActive(MetadataImage image) {
     Held current = held;
-    return !LinkStore.isEmpty(image, LinkConstraints.LEASED_TABLE)
+    return !TableRegistry.LEASED.isEmpty(image)
         && (current.endNanos.isEmpty()
             || current.nanos.getAsLong() >= Collections.min(current.endNanos.values()));
   }

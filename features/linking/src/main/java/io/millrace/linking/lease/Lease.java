@@ -1,14 +1,15 @@
 package io.millrace.linking.lease;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,11 @@ import org.jspecify.annotations.Nullable;
 public record Lease(String link, List<String> clusterIds, String witnessId, int durationMs) {
 
   /// By [#key], in both clusters of the link.
-  public static final String TABLE = "leases";
+  static final MetadataTable<String, Lease> TABLE =
+      MetadataTable.of(TableRegistry.LEASES, Codec.STRING, JsonCodecs.of(Lease.class));
 
   public static List<Lease> all(MetadataImage image) {
-    return LinkStore.table(image, TABLE).values().stream()
-        .map(json -> ApiJson.read(Lease.class, json))
-        .toList();
+    return TABLE.values(image);
   }
 
   public static @Nullable Lease of(MetadataImage image, Link link) {
@@ -52,7 +52,7 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
   }
 
   public boolean covers(MetadataImage image, String topicId) {
-    return key().equals(LinkStore.get(image, LinkConstraints.LEASED_TABLE, topicId));
+    return LinkConstraints.LEASED.contains(image, topicId, key());
   }
 
   public boolean includes(ClusterIdentity cluster) {
@@ -74,18 +74,17 @@ public record Lease(String link, List<String> clusterIds, String witnessId, int 
   /// Empty if the topics are already subject to this lease. Fails for a topic of another lease.
   List<Put> add(MetadataImage image, List<String> topicIds) {
     return Stream.concat(
-            Stream.of(Put.of(image, TABLE, key(), ApiJson.write(this))),
-            topicIds.stream().map(id -> new Put(LinkConstraints.LEASED_TABLE, id, null, key())))
-        .filter(put -> !Objects.equals(put.value(), LinkStore.get(image, put.table(), put.key())))
+            Stream.of(TABLE.put(image, key(), this)).filter(Put::changesRow),
+            topicIds.stream()
+                .filter(id -> !covers(image, id))
+                .map(id -> LinkConstraints.LEASED.put(id, key())))
         .toList();
   }
 
   public LinkUpdate remove(MetadataImage image) {
     Stream<Put> topics =
-        LinkStore.table(image, LinkConstraints.LEASED_TABLE).entrySet().stream()
-            .filter(entry -> entry.getValue().equals(key()))
-            .map(entry -> Put.of(image, LinkConstraints.LEASED_TABLE, entry.getKey(), null));
-    return LinkUpdate.of(
-        Stream.concat(topics, Stream.of(Put.of(image, TABLE, key(), null))).toArray(Put[]::new));
+        LinkConstraints.LEASED.keys(image, key()).stream()
+            .map(id -> LinkConstraints.LEASED.put(image, id, null));
+    return LinkUpdate.of(Stream.concat(topics, Stream.of(TABLE.put(image, key(), null))).toList());
   }
 }

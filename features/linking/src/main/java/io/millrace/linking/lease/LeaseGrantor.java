@@ -3,19 +3,21 @@ package io.millrace.linking.lease;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.host.LinkHost;
+import io.millrace.linking.partition.LinkConstraints;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.metadata.config.Capability;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// Handles the lease requests of other clusters. Every grant commits a metadata record, so a broker
 /// or controller with outdated metadata cannot grant.
 public record LeaseGrantor(LinkHost host) {
-  private static final String TABLE = "grants";
+  /// At the witness, by the key of a lease.
+  private static final MetadataTable<String, Holder> HOLDERS =
+      MetadataTable.of(TableRegistry.GRANTS, Codec.STRING, JsonCodecs.of(Holder.class));
 
   /// The higher epoch wins, then the higher cluster id.
   public record Holder(int epoch, String clusterId) {
@@ -74,14 +78,11 @@ public record LeaseGrantor(LinkHost host) {
       return completedFuture(Decision.REFUSED);
     }
     if (Lease.names(lease.witnessId(), host.identity())) {
-      return LinkStore.get(image, TABLE, lease.key()) instanceof String json
-              && holder.precedes(ApiJson.read(Holder.class, json))
+      return HOLDERS.get(image, lease.key()) instanceof Holder current && holder.precedes(current)
           ? completedFuture(Decision.REFUSED)
-          : commit(
-              request, Put.of(image, TABLE, lease.key(), ApiJson.write(holder)), Decision.GRANTED);
+          : commit(request, HOLDERS.put(image, lease.key(), holder), Decision.GRANTED);
     }
-    Put unchanged =
-        Put.of(image, Link.TABLE, lease.link(), LinkStore.get(image, Link.TABLE, lease.link()));
+    Put unchanged = Link.TABLE.unchanged(image, lease.link());
     if (lease.findLink(image) instanceof Link link) {
       return link.state().claimsPrimary()
           ? completedFuture(Decision.REFUSED)
@@ -91,7 +92,7 @@ public record LeaseGrantor(LinkHost host) {
               link.spec().witness() == null ? Decision.LINK_DELETED : Decision.GRANTED);
     }
     // The first primary has the lease, but no link.
-    return LinkStore.get(image, Lease.TABLE, lease.key()) != null
+    return Lease.TABLE.contains(image, lease.key())
         ? completedFuture(Decision.REFUSED)
         : commit(request, unchanged, Decision.LINK_DELETED);
   }
@@ -99,12 +100,14 @@ public record LeaseGrantor(LinkHost host) {
   private CompletableFuture<Decision> commit(
       LeaseRequest request, Put condition, Decision decision) {
     Put nonce =
-        Put.of(
-            host.image(),
-            TABLE,
-            request.lease.key() + " " + request.brokerId,
-            host.broker().world().entropy().uuid().toString());
+        nonces(request.lease.key())
+            .put(host.image(), request.brokerId, host.broker().world().entropy().uuid().toString());
     return host.update(LinkUpdate.of(condition, nonce)).thenApply(_ -> decision);
+  }
+
+  /// By broker id: a random value that makes each grant a write.
+  private static MetadataTable<Integer, String> nonces(String lease) {
+    return MetadataTable.of(TableRegistry.GRANTS, Codec.INT, Codec.STRING).within(lease);
   }
 
   /// A new lease requires that this cluster can call both grantors. Further topics do not, so they
@@ -119,10 +122,10 @@ public record LeaseGrantor(LinkHost host) {
     host.broker().quorum().refusal(Capability.LINKS).ifPresent(reason -> require(false, reason));
     List<Put> puts = lease.add(host.image(), request.topicIds);
     require(
-        puts.stream()
-            .allMatch(put ->
-                Objects.equals(
-                    put.expected(), LinkStore.get(host.image(), put.table(), put.key()))),
+        request.topicIds.stream()
+            .allMatch(id ->
+                lease.covers(host.image(), id)
+                    || !LinkConstraints.LEASED.contains(host.image(), id)),
         "A topic already has the lease of another link.");
     List<String> unchecked =
         Lease.all(host.image()).contains(lease)
@@ -131,10 +134,8 @@ public record LeaseGrantor(LinkHost host) {
     return puts.isEmpty()
         ? completedFuture(0)
         : Requests.forAll(unchecked, grantor -> request(host, lease, grantor, null))
-            .thenCompose(_ ->
-                request.dryRun
-                    ? completedFuture(null)
-                    : host.update(LinkUpdate.of(puts.toArray(Put[]::new))))
+            .thenCompose(
+                _ -> request.dryRun ? completedFuture(null) : host.update(LinkUpdate.of(puts)))
             .thenApply(_ -> puts.size());
   }
 

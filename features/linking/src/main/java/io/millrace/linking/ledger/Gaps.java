@@ -1,16 +1,20 @@
 package io.millrace.linking.ledger;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.link.LinkGap;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.PartitionKey;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,35 +26,24 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The part of a ledger that lists the offsets that a mirror lacks. A leader stores an entry before
-/// it changes its log. Keys are `LINK TOPIC-ID PARTITION`.
+/// it changes its log.
 public record Gaps(MetadataImage image, Link link) {
-  /// Arrays of [LinkGap].
-  static final String TABLE = "gaps";
-
-  /// The offset that a partition had reached before it was emptied for a new copy.
-  static final String RECOPIES = "recopies";
-
-  /// By `LINK TOPIC-ID`: the topic's last `sinceLeaderEpoch` in which all its partitions have been
-  /// fetched.
-  static final String STARTED = "started";
 
   private static final Logger LOG = LoggerFactory.getLogger(Gaps.class);
   private static final int MAX_PER_PARTITION = 20;
 
   public List<LinkGap> all() {
-    return Ledger.rows(image, TABLE, link.name()).values().stream()
-        .flatMap(json -> parse(json).stream())
-        .toList();
+    return table(link.name()).values(image).stream().flatMap(List::stream).toList();
   }
 
   /// Empty if the range is empty or already listed. It replaces a gap that it extends.
   public List<LinkUpdate> add(TopicIdPartition id, long from, long to, long nowMs) {
-    List<LinkGap> gaps = new ArrayList<>(parse(LinkStore.get(image, TABLE, key(id))));
+    var table = table(link.name());
+    List<LinkGap> gaps = new ArrayList<>(table.getOrDefault(image, PartitionKey.of(id), List.of()));
     if (from >= to
         || gaps.stream().anyMatch(it -> it.fromOffset() == from && it.toOffset() == to)) {
       return List.of();
@@ -78,19 +71,16 @@ public record Gaps(MetadataImage image, Link link) {
               second.foundAtMs(),
               second.acknowledged()));
     }
-    return List.of(LinkUpdate.of(Put.of(image, TABLE, key(id), ApiJson.write(gaps))));
+    return List.of(LinkUpdate.of(table.put(image, PartitionKey.of(id), gaps)));
   }
 
   public List<LinkUpdate> acknowledge() {
-    return Ledger.rows(image, TABLE, link.name()).entrySet().stream()
+    var table = table(link.name());
+    return table.rows(image).entrySet().stream()
         .map(row ->
-            LinkUpdate.of(
-                Put.of(
-                    image,
-                    TABLE,
-                    row.getKey(),
-                    ApiJson.write(
-                        parse(row.getValue()).stream().map(Gaps::acknowledged).toList()))))
+            table.put(
+                image, row.getKey(), row.getValue().stream().map(Gaps::acknowledged).toList()))
+        .map(LinkUpdate::of)
         .toList();
   }
 
@@ -106,15 +96,14 @@ public record Gaps(MetadataImage image, Link link) {
   }
 
   public boolean hasStarted(Uuid topicId) {
-    return LinkStore.get(image, STARTED, link.name() + " " + topicId) != null;
+    return started(link.name()).contains(image, topicId);
   }
 
   /// Whether this cluster was the topic's primary, and not all partitions have matched the source
   /// since.
   public boolean isHealing(LinkedTopic topic) {
     return topic.isFormerPrimary()
-        && !String.valueOf(topic.sinceLeaderEpoch())
-            .equals(LinkStore.get(image, STARTED, link.name() + " " + topic.topicId()));
+        && !started(link.name()).contains(image, topic.topicId(), topic.sinceLeaderEpoch());
   }
 
   public boolean hasUnmatchedWrites(PartitionLink.Position log) {
@@ -123,27 +112,27 @@ public record Gaps(MetadataImage image, Link link) {
 
   /// Adds the topics that have started, and removes those that have left the link.
   public List<LinkUpdate> updateStarted(Map<TopicPartition, LinkedPartitionStatus> logs) {
-    List<LinkUpdate> updates = new ArrayList<>();
-    Map<String, String> obsolete = Ledger.rows(image, STARTED, link.name());
+    var started = started(link.name());
+    List<Put> puts = new ArrayList<>();
+    Set<Uuid> linked = new HashSet<>();
     link.topics(image)
         .forEach((name, topic) -> {
-          String key = link.name() + " " + topic.topicId();
-          String since = String.valueOf(topic.sinceLeaderEpoch());
-          if (!since.equals(obsolete.remove(key))
+          linked.add(topic.topicId());
+          if (!started.contains(image, topic.topicId(), topic.sinceLeaderEpoch())
               && image.topics().getTopic(name).partitions().keySet().stream()
                   .allMatch(index ->
                       logs.get(new TopicPartition(name, index)) instanceof LinkedPartitionStatus log
                           && log.verified())) {
-            updates.add(LinkUpdate.of(Put.of(image, STARTED, key, since)));
+            puts.add(started.put(image, topic.topicId(), topic.sinceLeaderEpoch()));
           }
         });
-    obsolete.keySet().forEach(key -> updates.add(LinkUpdate.of(Put.of(image, STARTED, key, null))));
-    return updates;
+    puts.addAll(started.removeIf(image, id -> !linked.contains(id)));
+    return LinkUpdate.each(puts);
   }
 
   public LinkUpdate startRecopy(TopicIdPartition id, long reached) {
     return LinkUpdate.of(
-        Put.of(image, RECOPIES, key(id), String.valueOf(Math.max(reached, recopyEnd(id)))));
+        recopyEnds(link.name()).put(image, PartitionKey.of(id), Math.max(reached, recopyEnd(id))));
   }
 
   /// The offsets that partitions had before their new copy, and still lack.
@@ -189,27 +178,33 @@ public record Gaps(MetadataImage image, Link link) {
                 && (log.writable()
                     || (log.verified()
                         && (log.endOffset() >= recopyEnd(id) || Objects.equals(log.lag(), 0L)))))
-        .map(id -> LinkUpdate.of(Put.of(image, RECOPIES, key(id), null)))
+        .map(id -> LinkUpdate.of(recopyEnds(link.name()).put(image, PartitionKey.of(id), null)))
         .toList();
   }
 
   private Stream<TopicIdPartition> recopies() {
-    return LinkStore.isEmpty(image, RECOPIES)
+    return TableRegistry.RECOPIES.isEmpty(image)
         ? Stream.empty()
         : link.partitions(image).stream().filter(id -> recopyEnd(id) >= 0);
   }
 
   private long recopyEnd(TopicIdPartition id) {
-    return LinkStore.get(image, RECOPIES, key(id)) instanceof String offset
-        ? Long.parseLong(offset)
-        : -1;
+    return recopyEnds(link.name()).getOrDefault(image, PartitionKey.of(id), -1L);
   }
 
-  private static List<LinkGap> parse(@Nullable String json) {
-    return json == null ? List.of() : List.of(ApiJson.read(LinkGap[].class, json));
+  private static MetadataTable<PartitionKey, List<LinkGap>> table(String link) {
+    return MetadataTable.of(
+            TableRegistry.GAPS, PartitionKey.CODEC, JsonCodecs.listOf(LinkGap[].class))
+        .within(link);
   }
 
-  private String key(TopicIdPartition id) {
-    return link.name() + " " + id.topicId() + " " + id.partition();
+  /// The offset that a partition had reached before it was emptied for a new copy.
+  private static MetadataTable<PartitionKey, Long> recopyEnds(String link) {
+    return MetadataTable.of(TableRegistry.RECOPIES, PartitionKey.CODEC, Codec.LONG).within(link);
+  }
+
+  /// By topic id: the last `sinceLeaderEpoch` in which all its partitions have been fetched.
+  private static MetadataTable<Uuid, Integer> started(String link) {
+    return MetadataTable.of(TableRegistry.STARTED, Codec.UUID, Codec.INT).within(link);
   }
 }

@@ -1,22 +1,22 @@
 package io.millrace.linking.ledger;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LedgerEntry.Cause;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.SwitchOffsets;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
-import io.millrace.metadata.link.LongValues;
-import io.millrace.metadata.link.MirrorStarts;
-import io.millrace.metadata.link.OppositeTopics;
+import io.millrace.metadata.table.ChunkedTable;
+import io.millrace.metadata.table.CleanupRule;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,20 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and extends the history of a link. Every change of a link's state goes through [#append].
 public record Ledger(MetadataImage image, Link link) {
-  /// The last [LedgerEntry], by link name.
-  private static final String LAST = "ledger";
-
-  /// The earlier entries, by `LINK SEQUENCE`.
-  private static final String HISTORY = "history";
-
-  /// [SwitchOffsets] as [LongValues], by `LINK SEQUENCE`.
-  private static final String SWITCHES = "switches";
-
-  /// The group offsets of a two-way link that take effect at the next switch.
-  public static final String HELD_OFFSETS = "held-offsets";
-
-  /// The groups of a two-way link that have consumed a mirror, by `LINK GROUP`.
-  public static final String VIEWS = "views";
+  /// The last entry, by link name.
+  private static final MetadataTable<String, LedgerEntry> LAST =
+      MetadataTable.of(TableRegistry.LEDGER, Codec.STRING, JsonCodecs.of(LedgerEntry.class));
 
   private static final int MAX_ENTRIES = 1_000;
   private static final int MAX_SWITCHES = 10;
@@ -74,22 +63,16 @@ public record Ledger(MetadataImage image, Link link) {
 
   /// Null also for a planned link: an earlier release may have left the ledger of a deleted one.
   private @Nullable LedgerEntry stored() {
-    return exists() && LinkStore.get(image, LAST, link.name()) instanceof String json
-        ? ApiJson.read(LedgerEntry.class, json)
-        : null;
-  }
-
-  private boolean exists() {
-    return LinkStore.get(image, Link.TABLE, link.name()) != null;
+    return Link.TABLE.contains(image, link.name()) ? LAST.get(image, link.name()) : null;
   }
 
   /// The latest entries, oldest first.
   public List<LedgerEntry> entries(int limit) {
     List<LedgerEntry> entries = new ArrayList<>(unarchived().reversed());
     while (entries.size() < limit
-        && LinkStore.get(image, HISTORY, key(entries.getLast().sequence() - 1))
-            instanceof String json) {
-      entries.add(ApiJson.read(LedgerEntry.class, json));
+        && history(link.name()).get(image, entries.getLast().sequence() - 1)
+            instanceof LedgerEntry earlier) {
+      entries.add(earlier);
     }
     return List.copyOf(entries.reversed());
   }
@@ -101,9 +84,7 @@ public record Ledger(MetadataImage image, Link link) {
   /// Whether the link was created in the remote cluster, and a switch has stored it here.
   public boolean startedAsSource() {
     LedgerEntry first =
-        LinkStore.get(image, HISTORY, key(1)) instanceof String json
-            ? ApiJson.read(LedgerEntry.class, json)
-            : last();
+        history(link.name()).get(image, 1) instanceof LedgerEntry archived ? archived : last();
     return first.sequence() == 1 && first.cause() == Cause.REMOTE;
   }
 
@@ -145,13 +126,13 @@ public record Ledger(MetadataImage image, Link link) {
           "The link was changed concurrently. Try again.");
     }
     List<Put> puts = new ArrayList<>();
-    puts.add(Put.of(image, Link.TABLE, link.name(), ApiJson.write(link.at(entry))));
-    puts.add(Put.of(image, LAST, link.name(), ApiJson.write(entry)));
+    puts.add(Link.TABLE.put(image, link.name(), link.at(entry)));
+    puts.add(LAST.put(image, link.name(), entry));
     for (LedgerEntry earlier : previous) {
-      puts.add(Put.of(image, HISTORY, key(earlier.sequence()), ApiJson.write(earlier)));
-      puts.add(Put.of(image, HISTORY, key(earlier.sequence() - MAX_ENTRIES), null));
+      puts.add(history(link.name()).put(image, earlier.sequence(), earlier));
+      puts.add(history(link.name()).put(image, earlier.sequence() - MAX_ENTRIES, null));
     }
-    return LinkUpdate.of(puts.toArray(Put[]::new));
+    return LinkUpdate.of(puts);
   }
 
   public List<SwitchOffsets> switches() {
@@ -190,57 +171,40 @@ public record Ledger(MetadataImage image, Link link) {
   }
 
   private SwitchOffsets switchAt(int sequence) {
-    return ApiJson.read(SwitchOffsets.class, LongValues.get(image, SWITCHES, key(sequence)));
+    return switchTable(link.name()).get(image, sequence);
   }
 
   /// Apply this together with the entry.
   public LinkUpdate addSwitch(LedgerEntry entry, SwitchOffsets offsets) {
-    List<Put> puts = new ArrayList<>();
-    LongValues.entries(key(entry.sequence()), ApiJson.write(offsets))
-        .forEach((key, chunk) -> puts.add(Put.of(image, SWITCHES, key, chunk)));
+    var table = switchTable(link.name());
+    List<Put> puts = new ArrayList<>(table.put(image, entry.sequence(), offsets));
     switchSequences().reversed().stream()
         .skip(MAX_SWITCHES - 1)
-        .flatMap(sequence -> rows(image, SWITCHES, key(sequence)).keySet().stream())
-        .forEach(key -> puts.add(Put.of(image, SWITCHES, key, null)));
-    return LinkUpdate.of(puts.toArray(Put[]::new));
+        .forEach(sequence -> puts.addAll(table.remove(image, sequence)));
+    return LinkUpdate.of(puts);
   }
 
   private List<Integer> switchSequences() {
-    return rows(image, SWITCHES, link.name()).keySet().stream()
-        .map(key -> Integer.valueOf(key.split(" ", -1)[1]))
-        .distinct()
-        .sorted()
-        .toList();
+    return switchTable(link.name()).keys(image).stream().sorted().toList();
   }
 
   /// Removes the ledger of a deleted link, unless the name is in use again.
   public static List<LinkUpdate> remove(MetadataImage image, String name) {
-    Put absent = new Put(Link.TABLE, name, null, null);
-    return Stream.of(
-            LAST,
-            HISTORY,
-            SWITCHES,
-            Gaps.TABLE,
-            Gaps.RECOPIES,
-            Gaps.STARTED,
-            HELD_OFFSETS,
-            VIEWS,
-            MirrorStarts.TABLE,
-            OppositeTopics.TABLE,
-            SourceFacts.TABLE,
-            RemoteCommit.TABLE)
-        .flatMap(table ->
-            rows(image, table, name).keySet().stream()
-                .map(key -> LinkUpdate.of(absent, Put.of(image, table, key, null))))
+    Put absent = Link.TABLE.put(name, null);
+    return CleanupRule.WITH_LINK.removeLink(image, name).stream()
+        .map(removal -> LinkUpdate.of(absent, removal))
         .toList();
   }
 
-  /// The rows whose key is these words, or begins with them.
-  static SortedMap<String, String> rows(MetadataImage image, String table, String words) {
-    return LinkStore.table(image, table).subMap(words, words + " " + Character.MAX_VALUE);
+  /// The earlier entries, by sequence.
+  private static MetadataTable<Integer, LedgerEntry> history(String link) {
+    return MetadataTable.of(TableRegistry.HISTORY, Codec.INT, JsonCodecs.of(LedgerEntry.class))
+        .within(link);
   }
 
-  private String key(int sequence) {
-    return link.name() + " " + sequence;
+  /// By the sequence of their entry.
+  private static ChunkedTable<Integer, SwitchOffsets> switchTable(String link) {
+    return ChunkedTable.of(TableRegistry.SWITCHES, Codec.INT, JsonCodecs.of(SwitchOffsets.class))
+        .within(link);
   }
 }

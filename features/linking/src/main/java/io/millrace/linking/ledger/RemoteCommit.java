@@ -1,12 +1,13 @@
 package io.millrace.linking.ledger;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.identity.CommitPoint;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import org.apache.kafka.image.MetadataImage;
 
@@ -16,11 +17,13 @@ import org.apache.kafka.image.MetadataImage;
 ///   it
 public record RemoteCommit(ClusterIdentity cluster, CommitPoint commit, boolean restored) {
   /// By link name.
-  static final String TABLE = "remote-commits";
+  private static final MetadataTable<String, RemoteCommit> TABLE =
+      MetadataTable.of(
+          TableRegistry.REMOTE_COMMITS, Codec.STRING, JsonCodecs.of(RemoteCommit.class));
 
   public static RemoteCommit of(MetadataImage image, Link link) {
-    return LinkStore.get(image, TABLE, link.name()) instanceof String json
-        ? ApiJson.read(RemoteCommit.class, json)
+    return TABLE.get(image, link.name()) instanceof RemoteCommit stored
+        ? stored
         : new RemoteCommit(ClusterIdentity.of(link.remoteClusterId()), CommitPoint.NONE, false);
   }
 
@@ -32,7 +35,7 @@ public record RemoteCommit(ClusterIdentity cluster, CommitPoint commit, boolean 
   public List<LinkUpdate> store(MetadataImage image, Link link) {
     return equals(of(image, link))
         ? List.of()
-        : List.of(LinkUpdate.of(Put.of(image, TABLE, link.name(), ApiJson.write(this))));
+        : List.of(LinkUpdate.of(TABLE.put(image, link.name(), this)));
   }
 
   public List<String> problems(Link link) {

@@ -1,10 +1,11 @@
 package io.millrace.linking.ledger;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import org.apache.kafka.image.MetadataImage;
 
@@ -23,11 +24,12 @@ public record SourceFacts(
   public static final int MAX_NAMES = 50;
 
   /// By link name.
-  static final String TABLE = "sources";
+  private static final MetadataTable<String, SourceFacts> TABLE =
+      MetadataTable.of(TableRegistry.SOURCES, Codec.STRING, JsonCodecs.of(SourceFacts.class));
 
   public static SourceFacts of(MetadataImage image, Link link) {
-    return LinkStore.get(image, TABLE, link.name()) instanceof String json
-        ? ApiJson.read(SourceFacts.class, json)
+    return TABLE.get(image, link.name()) instanceof SourceFacts stored
+        ? stored
         : new SourceFacts(List.of(), List.of(), false, false);
   }
 
@@ -35,6 +37,6 @@ public record SourceFacts(
   public List<LinkUpdate> store(MetadataImage image, Link link) {
     return equals(of(image, link))
         ? List.of()
-        : List.of(LinkUpdate.of(Put.of(image, TABLE, link.name(), ApiJson.write(this))));
+        : List.of(LinkUpdate.of(TABLE.put(image, link.name(), this)));
   }
 }

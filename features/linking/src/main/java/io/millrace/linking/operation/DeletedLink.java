@@ -11,10 +11,9 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.linking.ledger.LinkEvent;
 import io.millrace.linking.ledger.Transitions;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Put;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,14 +74,13 @@ record DeletedLink(MetadataImage image, String name) {
   /// Gives the selected topics to the new link of this name, and detaches the others. Apply these
   /// updates before storing that link.
   List<LinkUpdate> retain(BiPredicate<String, LinkedTopic> selected) {
-    Put linkUnchanged = Put.of(image, Link.TABLE, name, LinkStore.get(image, Link.TABLE, name));
+    Put linkUnchanged = Link.TABLE.unchanged(image, name);
     List<LinkUpdate> updates = new ArrayList<>();
     topics()
         .forEach((topic, entry) -> {
           LinkedTopic next = entry.inLink(selected.test(topic, entry) ? name : detachedName());
           if (!next.equals(entry)) {
-            updates.add(
-                LinkUpdate.of(linkUnchanged, Put.of(image, LinkedTopic.TABLE, topic, next.text())));
+            updates.add(LinkUpdate.of(linkUnchanged, LinkedTopic.TABLE.put(image, topic, next)));
           }
         });
     return updates;
@@ -99,7 +97,7 @@ record DeletedLink(MetadataImage image, String name) {
 
   private Map<String, LinkedTopic> topics() {
     Map<String, LinkedTopic> topics = new TreeMap<>();
-    for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+    for (String topic : LinkedTopic.TABLE.keys(image)) {
       if (LinkedTopic.of(image, topic) instanceof LinkedTopic entry
           && (entry.link().equals(name) || entry.link().equals(detachedName()))) {
         topics.put(topic, entry);

@@ -7,7 +7,6 @@ import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.spi.management.OperationContext;
@@ -45,7 +44,7 @@ public record HandshakeHandler(LinkHost host) {
             }
           });
     }
-    for (String name : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+    for (String name : LinkedTopic.TABLE.keys(image)) {
       if (LinkedTopic.of(image, name) instanceof LinkedTopic topic
           && topic.mode() != Mode.WRITABLE
           && context.seesTopic(name)) {

@@ -17,7 +17,6 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.CopiedTables;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import java.util.ArrayList;
@@ -87,11 +86,8 @@ public record LinkWriter(LinkHost host) {
           && image.topics().getTopic(name) instanceof TopicImage topic) {
         updates.add(
             LinkUpdate.of(
-                Put.of(
-                    image,
-                    LinkedTopic.TABLE,
-                    name,
-                    new LinkedTopic(link, topic.id(), Mode.WRITABLE, 0, false).text())));
+                LinkedTopic.TABLE.put(
+                    image, name, new LinkedTopic(link, topic.id(), Mode.WRITABLE, 0, false))));
       }
     }
     return updates;
@@ -119,8 +115,7 @@ public record LinkWriter(LinkHost host) {
         LinkUpdate.merge(
             List.of(
                 LinkUpdate.of(
-                    Put.of(image, Link.TABLE, name, null),
-                    Put.of(image, Link.DEMOTIONS_TABLE, name, null)),
+                    Link.TABLE.put(image, name, null), Link.DEMOTIONS.put(image, name, null)),
                 CutStore.delete(image, name),
                 Lease.of(image, link) instanceof Lease held
                     ? held.remove(image)

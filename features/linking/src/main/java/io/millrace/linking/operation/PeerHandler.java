@@ -24,7 +24,6 @@ import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerTopic;
 import io.millrace.linking.sync.SyncOperations;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.spi.management.OperationContext;
@@ -177,9 +176,9 @@ public record PeerHandler(LinkHost host) {
         updates.add(
             LinkUpdate.of(
                 Stream.concat(
-                        Stream.of(Put.of(image, LinkedTopic.TABLE, topic.name(), adopted.text())),
+                        Stream.of(LinkedTopic.TABLE.put(image, topic.name(), adopted)),
                         Stream.ofNullable(linked).flatMap(new Handovers(image)::add))
-                    .toArray(Put[]::new)));
+                    .toList()));
       }
     }
     return updates;

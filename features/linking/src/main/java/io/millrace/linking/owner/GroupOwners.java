@@ -12,10 +12,11 @@ import io.millrace.linking.owner.Ownership.Owner;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.peer.Leaders;
 import java.util.Collection;
 import java.util.List;
@@ -26,17 +27,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 
 /// Keeps the [Ownership] of groups in the ledger.
 ///
 /// When a topic becomes a mirror, the link *adopts* the offsets that it already has, by marking
 /// them as copies. From then on, an offset without that mark was committed at the mirror.
 public record GroupOwners(LinkHost host, Link link) {
-  /// The rows outlive their link, which is deleted and created to change its filters.
-  public static final String TABLE = "groups";
 
   /// By topic id: the topic's `sinceLeaderEpoch` when its offsets were last adopted.
-  public static final String ADOPTIONS_TABLE = "adoptions";
+  private static final MetadataTable<Uuid, Integer> ADOPTIONS =
+      MetadataTable.of(TableRegistry.ADOPTIONS, Codec.UUID, Codec.INT);
 
   public record Adoption(Link link, int shard, List<String> groups) {}
 
@@ -49,15 +50,15 @@ public record GroupOwners(LinkHost host, Link link) {
       PeerOperations.peer("groups", LinkName.class, new TypeReference<>() {}, null);
 
   public Ownership get(String group) {
-    return rows().get(group) instanceof String text ? Ownership.parse(text) : Ownership.INITIAL;
+    return table(link.name()).getOrDefault(host.image(), group, Ownership.INITIAL);
   }
 
   public CompletableFuture<Void> put(String group, Ownership next) {
-    return rows().put(group, next.equals(Ownership.INITIAL) ? null : next.text());
+    return rows().put(group, next.equals(Ownership.INITIAL) ? null : next);
   }
 
   public List<String> localGroups() {
-    return rows().all().keySet().stream().filter(group -> !get(group).isCopied()).toList();
+    return rows().keys().stream().filter(group -> !get(group).isCopied()).toList();
   }
 
   /// The mirrors whose offsets have been adopted, or the link's other topics.
@@ -69,8 +70,7 @@ public record GroupOwners(LinkHost host, Link link) {
 
   private boolean isAdopted(LinkedTopic topic) {
     return topic.isMirror()
-        && String.valueOf(topic.sinceLeaderEpoch())
-            .equals(LinkStore.get(host.image(), ADOPTIONS_TABLE, topic.topicId().toString()));
+        && ADOPTIONS.contains(host.image(), topic.topicId(), topic.sinceLeaderEpoch());
   }
 
   /// Whether this cluster has been the primary since the last adoption.
@@ -109,7 +109,7 @@ public record GroupOwners(LinkHost host, Link link) {
         .thenCompose(survey -> {
           Map<String, Ownership> next = new TreeMap<>();
           if (survey.coversAll(host.image()) && !topics(true).isEmpty()) {
-            rows().all().keySet().stream()
+            rows().keys().stream()
                 .filter(link::selectsGroup)
                 .forEach(group -> next.put(group, Ownership.INITIAL));
           }
@@ -207,11 +207,7 @@ public record GroupOwners(LinkHost host, Link link) {
             .filter(LinkedTopic::isMirror)
             .map(topic ->
                 LinkUpdate.of(
-                    Put.of(
-                        host.image(),
-                        ADOPTIONS_TABLE,
-                        topic.topicId().toString(),
-                        String.valueOf(topic.sinceLeaderEpoch()))))
+                    ADOPTIONS.put(host.image(), topic.topicId(), topic.sinceLeaderEpoch())))
             .toList());
   }
 
@@ -219,7 +215,12 @@ public record GroupOwners(LinkHost host, Link link) {
     return Requests.forAll(next.entrySet(), row -> put(row.getKey(), row.getValue()));
   }
 
-  private LedgerRows rows() {
-    return new LedgerRows(host, link, TABLE);
+  private LedgerRows<String, Ownership> rows() {
+    return new LedgerRows<>(host, link, table(link.name()));
+  }
+
+  /// By group. The rows outlive their link, which is deleted and created to change its filters.
+  private static MetadataTable<String, Ownership> table(String link) {
+    return MetadataTable.of(TableRegistry.GROUPS, Codec.STRING, Ownership.CODEC).within(link);
   }
 }

@@ -2,19 +2,20 @@ package io.millrace.linking.owner;
 
 import io.millrace.admin.api.ApiJson;
 import io.millrace.linking.host.LinkHost;
-import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.LongValues;
+import io.millrace.metadata.table.ChunkedTable;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,6 +60,7 @@ public record HeldOffsets(LinkHost host, Link link) {
         offsets.stream().collect(Collectors.groupingBy(HeldOffsets::bucketOf));
     List<GroupOffset> stored = new ArrayList<>();
     List<LinkUpdate> updates = new ArrayList<>();
+    var table = table(link.name());
     long nowMs = host.nowMs();
     boolean overflowed = false;
     int index = firstBucket;
@@ -66,8 +68,7 @@ public record HeldOffsets(LinkHost host, Link link) {
         characters < CHARACTERS_PER_ROUND && index < firstBucket + BUCKETS;
         index++) {
       int bucket = index % BUCKETS;
-      String before = read(bucket);
-      List<Entry> entries = decode(before);
+      List<Entry> entries = table.get(host.image(), bucket);
       Map<String, Entry> next = new TreeMap<>();
       entries.stream()
           .filter(it ->
@@ -79,14 +80,18 @@ public record HeldOffsets(LinkHost host, Link link) {
       added.stream()
           .map(it -> new Entry(it, role(it), nowMs))
           .forEach(it -> next.put(it.key(), it));
-      String after =
-          added.isEmpty() && next.size() == entries.size() ? before : encode(next.values());
-      characters += Math.max(before.length(), after.length());
-      if (after.length() > MAX_BUCKET_CHARACTERS) {
+      List<Put> puts =
+          added.isEmpty() && next.size() == entries.size()
+              ? List.of()
+              : table.put(host.image(), bucket, List.copyOf(next.values()));
+      int before = table.storedLength(host.image(), bucket);
+      int after = puts.isEmpty() ? before : ChunkedTable.storedLength(puts);
+      characters += Math.max(before, after);
+      if (after > MAX_BUCKET_CHARACTERS) {
         overflowed = true;
-      } else if (!after.equals(before)) {
+      } else if (puts.stream().anyMatch(Put::changesRow)) {
         stored.addAll(added);
-        updates.add(LongValues.replace(host.image(), Ledger.HELD_OFFSETS, key(bucket), after));
+        updates.add(LinkUpdate.of(puts));
       }
     }
     var round = new Round(stored, index % BUCKETS, overflowed);
@@ -96,7 +101,7 @@ public record HeldOffsets(LinkHost host, Link link) {
   public Stream<GroupOffset> all() {
     return IntStream.range(0, BUCKETS)
         .boxed()
-        .flatMap(bucket -> decode(read(bucket)).stream())
+        .flatMap(bucket -> table(link.name()).get(host.image(), bucket).stream())
         .filter(this::isValid)
         .map(Entry::offset);
   }
@@ -105,7 +110,7 @@ public record HeldOffsets(LinkHost host, Link link) {
     return host.update(
         link,
         IntStream.range(0, BUCKETS)
-            .mapToObj(it -> LongValues.replace(host.image(), Ledger.HELD_OFFSETS, key(it), ""))
+            .mapToObj(it -> LinkUpdate.of(table(link.name()).put(host.image(), it, List.of())))
             .toList());
   }
 
@@ -126,15 +131,16 @@ public record HeldOffsets(LinkHost host, Link link) {
         : "";
   }
 
-  private String key(int bucket) {
-    return link.name() + " " + bucket;
+  /// By bucket.
+  private static ChunkedTable<Integer, List<Entry>> table(String link) {
+    return ChunkedTable.of(
+            TableRegistry.HELD_OFFSETS,
+            Codec.INT,
+            new Codec<>(HeldOffsets::encode, HeldOffsets::decode))
+        .within(link);
   }
 
-  private String read(int bucket) {
-    return LongValues.get(host.image(), Ledger.HELD_OFFSETS, key(bucket));
-  }
-
-  private static String encode(Collection<Entry> entries) {
+  private static String encode(List<Entry> entries) {
     if (entries.isEmpty()) {
       return "";
     }

@@ -1,6 +1,8 @@
 package io.millrace.linking.owner;
 
 import io.millrace.coordination.group.GroupActivity;
+import io.millrace.metadata.table.Codec;
+import java.util.List;
 
 /// The owner of a group's offsets in one cluster. The transitions are pure.
 ///
@@ -18,6 +20,11 @@ import io.millrace.coordination.group.GroupActivity;
 public record Ownership(Owner owner, int assignmentEpoch) {
   /// Of a group without a row.
   public static final Ownership INITIAL = new Ownership(Owner.LINK, 1);
+
+  static final Codec<Ownership> CODEC =
+      Codec.fields(
+          it -> List.of(it.owner, it.assignmentEpoch),
+          fields -> new Ownership(Owner.valueOf(fields[0]), Integer.parseInt(fields[1])));
 
   public enum Owner {
     LINK,
@@ -78,14 +85,5 @@ public record Ownership(Owner owner, int assignmentEpoch) {
 
   private static Ownership linked(GroupActivity group) {
     return new Ownership(Owner.LINK, Math.max(INITIAL.assignmentEpoch, group.assignmentEpoch()));
-  }
-
-  static Ownership parse(String text) {
-    String[] fields = text.split(" ", -1);
-    return new Ownership(Owner.valueOf(fields[0]), Integer.parseInt(fields[1]));
-  }
-
-  String text() {
-    return owner + " " + assignmentEpoch;
   }
 }

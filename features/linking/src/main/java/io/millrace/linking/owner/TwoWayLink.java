@@ -9,7 +9,6 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.linking.host.LinkHost;
-import io.millrace.linking.ledger.Ledger;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
@@ -17,6 +16,10 @@ import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.MirrorStarts;
 import io.millrace.metadata.link.OppositeTopics;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.PartitionKey;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,11 +47,6 @@ public record TwoWayLink(LinkHost host, Link link) {
   /// The groups that have consumed a mirror at the receiver, and that the caller may describe.
   public static final Operation<LinkName, List<String>> VIEWS =
       PeerOperations.peer("views", LinkName.class, new TypeReference<>() {}, null);
-
-  /// A view that may have its own position in this cluster's mirrors.
-  private static final String STARTED = "started";
-
-  private static final String NOT_STARTED = "not-started";
 
   /// The source's groups that need more than a copy of their offsets.
   ///
@@ -170,7 +168,7 @@ public record TwoWayLink(LinkHost host, Link link) {
     boolean complete = survey.coversAll(host.image());
     var owners = new GroupOwners(host, link);
     var groups = new Groups(new TreeSet<>(), new HashSet<>());
-    Map<String, String> views = new TreeMap<>();
+    Map<String, Boolean> views = new TreeMap<>();
     for (String id : atSource) {
       boolean mayRunHere =
           hadMembers.contains(id)
@@ -179,7 +177,7 @@ public record TwoWayLink(LinkHost host, Link link) {
                   && !survey.shards().contains(host.broker().groups().service().partitionFor(id)));
       if (localViews.contains(id) || remoteViews.contains(id)) {
         boolean started = !owners.get(id).isCopied() || (formerPrimary && mayRunHere);
-        views.put(id, started ? STARTED : NOT_STARTED);
+        views.put(id, started);
         if (!started) {
           groups.held.add(id);
         }
@@ -201,7 +199,7 @@ public record TwoWayLink(LinkHost host, Link link) {
     return host.brokers()
         .partitions(link)
         .thenCompose(logs -> {
-          Map<String, String> rows = new TreeMap<>();
+          Map<PartitionKey, Long> rows = new HashMap<>();
           for (TopicIdPartition id : link.partitions(host.image())) {
             long start =
                 logs.get(id.topicPartition()) instanceof LinkedPartitionStatus log
@@ -209,7 +207,7 @@ public record TwoWayLink(LinkHost host, Link link) {
                     ? reported
                     : MirrorStarts.get(host.image(), link.name(), id.topicId(), id.partition());
             if (start > 0) {
-              rows.put(MirrorStarts.key(id.topicId(), id.partition()), Long.toString(start));
+              rows.put(PartitionKey.of(id), start);
             }
           }
           return starts().replaceAll(rows);
@@ -224,7 +222,7 @@ public record TwoWayLink(LinkHost host, Link link) {
   /// offset 0, so that it repeats records even with `auto.offset.reset=latest`.
   public List<GroupOffset> withoutViewProgress(List<GroupOffset> offsets) {
     return offsets.stream()
-        .filter(it -> !STARTED.equals(views().get(it.group())))
+        .filter(it -> !viewTable(link.name()).contains(host.image(), it.group(), true))
         .map(it -> isView(it.group()) ? it.resetTo(Math.min(it.offset(), 0)) : it)
         .toList();
   }
@@ -244,11 +242,20 @@ public record TwoWayLink(LinkHost host, Link link) {
         .toList();
   }
 
-  private LedgerRows starts() {
-    return new LedgerRows(host, link, MirrorStarts.TABLE);
+  private LedgerRows<PartitionKey, Long> starts() {
+    return new LedgerRows<>(host, link, MirrorStarts.table(link.name()));
   }
 
-  private LedgerRows views() {
-    return new LedgerRows(host, link, Ledger.VIEWS);
+  private LedgerRows<String, Boolean> views() {
+    return new LedgerRows<>(host, link, viewTable(link.name()));
+  }
+
+  /// By group: whether the view has started in this cluster.
+  private static MetadataTable<String, Boolean> viewTable(String link) {
+    return MetadataTable.of(
+            TableRegistry.VIEWS,
+            Codec.STRING,
+            new Codec<Boolean>(started -> started ? "started" : "not-started", "started"::equals))
+        .within(link);
   }
 }

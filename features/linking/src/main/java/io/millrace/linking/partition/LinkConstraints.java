@@ -3,9 +3,11 @@ package io.millrace.linking.partition;
 import io.millrace.linking.cut.PartitionCut;
 import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Promotions;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.metadata.link.LongValues;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.image.MetadataImage;
@@ -29,57 +31,53 @@ public record LinkConstraints(
     boolean formerlyCompacted) {
 
   /// The key of the lease by topic id.
-  public static final String LEASED_TABLE = LinkStore.LEASED_TABLE;
+  public static final MetadataTable<String, String> LEASED =
+      MetadataTable.of(TableRegistry.LEASED, Codec.STRING, Codec.STRING);
 
   public static final LinkConstraints NONE =
       new LinkConstraints(Map.of(), false, Map.of(), null, false, false);
 
   public static LinkConstraints of(MetadataImage image, String topic) {
+    LinkedTopic linked = LinkedTopic.of(image, topic);
     return new LinkConstraints(
-        PartitionCut.parse(cuts(image, topic)),
-        isFinal(image, topic),
-        LinkedTopic.of(image, topic) instanceof LinkedTopic linked
-            ? Promotions.offsets(image, linked)
-            : Map.of(),
+        linked == null
+            ? Map.of()
+            : PartitionCut.table(linked.link()).get(image, linked.topicId().toString()),
+        isFinal(image, linked),
+        linked == null ? Map.of() : Promotions.offsets(image, linked),
         lease(image, topic),
         isLinked(image),
         FormerlyCompacted.contains(image, topic));
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
-    return !cuts(before, topic).equals(cuts(after, topic))
-        || !promotion(before, topic).equals(promotion(after, topic))
+    return !versions(before, topic).equals(versions(after, topic))
         || isLinked(before) != isLinked(after)
         || FormerlyCompacted.contains(before, topic) != FormerlyCompacted.contains(after, topic)
-        || isFinal(before, topic) != isFinal(after, topic)
         || !Objects.equals(lease(before, topic), lease(after, topic));
   }
 
   public static @Nullable String lease(MetadataImage image, String topic) {
     return image.topics().getTopic(topic) instanceof TopicImage existing
-        ? LinkStore.get(image, LEASED_TABLE, existing.id().toString())
+        ? LEASED.get(image, existing.id().toString())
         : null;
   }
 
-  private static String cuts(MetadataImage image, String topic) {
+  /// Equal for equal cuts and promotions, without decoding them.
+  private static List<Object> versions(MetadataImage image, String topic) {
     return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
-        ? LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + linked.topicId())
-        : "";
+        ? List.of(
+            PartitionCut.table(linked.link()).version(image, linked.topicId().toString()),
+            Promotions.version(image, linked),
+            isFinal(image, linked))
+        : List.of();
   }
 
-  private static String promotion(MetadataImage image, String topic) {
-    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
-        ? Promotions.text(image, linked)
-        : "";
-  }
-
-  private static boolean isFinal(MetadataImage image, String topic) {
-    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
-        && !LongValues.get(image, PartitionCut.TABLE, linked.link() + " " + PartitionCut.FINAL)
-            .isEmpty();
+  private static boolean isFinal(MetadataImage image, @Nullable LinkedTopic topic) {
+    return topic != null && PartitionCut.table(topic.link()).contains(image, PartitionCut.FINAL);
   }
 
   private static boolean isLinked(MetadataImage image) {
-    return !LinkStore.isEmpty(image, LinkedTopic.TABLE);
+    return !TableRegistry.TOPICS.isEmpty(image);
   }
 }

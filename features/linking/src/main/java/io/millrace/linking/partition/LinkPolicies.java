@@ -1,9 +1,8 @@
 package io.millrace.linking.partition;
 
 import io.millrace.log.config.LogConfig;
-import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.policy.PolicySource;
 import java.util.function.Predicate;
@@ -42,7 +41,7 @@ public final class LinkPolicies implements PolicySource {
   }
 
   private static boolean isLinkState(ConfigResource resource) {
-    return LinkStore.isStoredName(resource.name())
-        && !resource.name().equals(LinkStore.storedName(TopicDeletion.TABLE));
+    return TableRegistry.isStoredName(resource.name())
+        && !resource.name().equals(TableRegistry.DELETED_TOPICS.resourceName());
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.linking.peer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.ClusterIdentity;
 import io.millrace.admin.link.LinkOperations.LinkQuery;
@@ -18,9 +18,11 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.metadata.config.Capability;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.spi.management.OperationContext;
 import java.util.Collection;
 import java.util.Comparator;
@@ -45,8 +47,9 @@ import org.jspecify.annotations.Nullable;
 /// The source's knowledge of the clusters that link to it. Each sends heartbeats to one broker,
 /// which keeps the last in memory.
 public final class MirrorRegistry {
-  /// [Registration] by `LINK CLUSTER`, for mirrors that may demote this cluster.
-  private static final String TABLE = LinkStore.MIRRORS_TABLE;
+  /// By `LINK CLUSTER`, for mirrors that may demote this cluster.
+  private static final MetadataTable<String, Registration> TABLE =
+      MetadataTable.of(TableRegistry.MIRRORS, Codec.STRING, JsonCodecs.of(Registration.class));
 
   private static final int MAX_MIRRORS = 200;
   private static final long EXPIRY_MS = 600_000;
@@ -99,10 +102,7 @@ public final class MirrorRegistry {
 
   /// Lets a source that has never switched record a failover of its own.
   public static List<Registration> registered(MetadataImage image, String link) {
-    return LinkStore.table(image, TABLE).values().stream()
-        .map(json -> ApiJson.read(Registration.class, json))
-        .filter(it -> it.spec.name().equals(link))
-        .toList();
+    return TABLE.values(image).stream().filter(it -> it.spec.name().equals(link)).toList();
   }
 
   /// Whether this cluster has failed over with its own link since the sender was last a mirror. The
@@ -177,13 +177,11 @@ public final class MirrorRegistry {
     Link.all(host.image())
         .forEach(link -> decisions.put(link.name(), host.ledger(link).last().decision()));
     Put put =
-        Put.of(
+        TABLE.put(
             host.image(),
-            TABLE,
             request.key(),
-            ApiJson.write(
-                new Registration(request.link.spec().withRemote(""), request.sender, decisions)));
-    if (!Objects.equals(put.expected(), put.value())
+            new Registration(request.link.spec().withRemote(""), request.sender, decisions));
+    if (put.changesRow()
         && request.link.controlsRemote()
         && !request.link.state().claimsPrimary()
         && context.may(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)

@@ -1,8 +1,10 @@
 package io.millrace.linking.state;
 
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
@@ -10,16 +12,17 @@ import org.apache.kafka.image.TopicImage;
 /// checkpoint does not show that if the log was copied, or was compacted in tiered storage.
 public final class FormerlyCompacted {
   /// By topic id.
-  public static final String TABLE = "formerly-compacted";
+  private static final MetadataTable<Uuid, Boolean> TABLE =
+      MetadataTable.of(TableRegistry.FORMERLY_COMPACTED, Codec.UUID, Codec.BOOLEAN);
 
   private FormerlyCompacted() {}
 
   public static boolean contains(MetadataImage image, String name) {
     return image.topics().getTopic(name) instanceof TopicImage topic
-        && LinkStore.get(image, TABLE, topic.id().toString()) != null;
+        && TABLE.contains(image, topic.id());
   }
 
   public static LinkUpdate add(MetadataImage image, TopicImage topic) {
-    return LinkUpdate.of(Put.of(image, TABLE, topic.id().toString(), "true"));
+    return LinkUpdate.of(TABLE.put(image, topic.id(), true));
   }
 }

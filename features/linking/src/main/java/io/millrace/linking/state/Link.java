@@ -1,19 +1,22 @@
 package io.millrace.linking.state;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LedgerEntry;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
-import io.millrace.metadata.link.LinkStore;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -31,25 +34,26 @@ public record Link(
     int epoch,
     long stateSinceMs) {
 
-  public static final String TABLE = LinkStore.LINKS_TABLE;
+  /// By name.
+  public static final MetadataTable<String, Link> TABLE =
+      MetadataTable.of(TableRegistry.LINKS, Codec.STRING, JsonCodecs.of(Link.class));
 
-  public static final String DEMOTIONS_TABLE = LinkStore.DEMOTIONS_TABLE;
+  /// The link epoch of this cluster's last demotion, by link name.
+  public static final MetadataTable<String, Integer> DEMOTIONS =
+      MetadataTable.of(TableRegistry.DEMOTIONS, Codec.STRING, Codec.INT);
 
   /// By topic id: a mirror's `sinceLeaderEpoch` when its source topic was found to be deleted.
-  public static final String ORPHANS_TABLE = "orphans";
+  public static final MetadataTable<Uuid, Integer> ORPHANS =
+      MetadataTable.of(TableRegistry.ORPHANS, Codec.UUID, Codec.INT);
 
   public static final String NAME_PATTERN = "[\\w.-]{1,100}";
 
   public static List<Link> all(MetadataImage image) {
-    return LinkStore.table(image, TABLE).values().stream()
-        .map(json -> ApiJson.read(Link.class, json))
-        .toList();
+    return TABLE.values(image);
   }
 
   public static @Nullable Link find(MetadataImage image, String name) {
-    return LinkStore.get(image, TABLE, name) instanceof String json
-        ? ApiJson.read(Link.class, json)
-        : null;
+    return TABLE.get(image, name);
   }
 
   /// @throws ResourceNotFoundException if there is none
@@ -113,7 +117,7 @@ public record Link(
   /// The existing topics of this link, by name.
   public SortedMap<String, LinkedTopic> topics(MetadataImage image) {
     SortedMap<String, LinkedTopic> topics = new TreeMap<>();
-    for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+    for (String topic : LinkedTopic.TABLE.keys(image)) {
       if (LinkedTopic.of(image, topic) instanceof LinkedTopic linked
           && linked.link().equals(name())) {
         topics.put(topic, linked);
@@ -125,15 +129,14 @@ public record Link(
   /// Whether this cluster has given up the primary role. Its topics show that even after the link
   /// was created again, but the link may have only newer topics, or none.
   public boolean isFormerPrimary(MetadataImage image) {
-    return (!state.acceptsWrites() && LinkStore.get(image, DEMOTIONS_TABLE, name()) != null)
+    return (!state.acceptsWrites() && DEMOTIONS.contains(image, name()))
         || topics(image).values().stream()
             .anyMatch(topic -> topic.isFormerPrimary() || topic.mode() == LinkedTopic.Mode.FENCED);
   }
 
   /// Whether this is the mirror of a topic that its source has deleted.
   public static boolean isOrphan(MetadataImage image, LinkedTopic topic) {
-    return LinkStore.get(image, ORPHANS_TABLE, topic.topicId().toString()) instanceof String epoch
-        && Integer.parseInt(epoch) == topic.sinceLeaderEpoch();
+    return ORPHANS.contains(image, topic.topicId(), topic.sinceLeaderEpoch());
   }
 
   /// Whether the topic is read-only, and its link takes the group's offsets elsewhere. Outside a
@@ -171,7 +174,7 @@ public record Link(
   /// @throws ApiException if the image already has another state
   public Put replace(MetadataImage image, Link next) {
     requireCurrent(image);
-    return Put.of(image, TABLE, name(), ApiJson.write(next));
+    return TABLE.put(image, name(), next);
   }
 
   public void requireCurrent(MetadataImage image) {

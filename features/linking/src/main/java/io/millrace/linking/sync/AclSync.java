@@ -2,7 +2,6 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
@@ -98,9 +97,10 @@ public record AclSync(LinkHost host, Link link) {
 
   /// The source's ACLs that are not copied, because they were revoked in this cluster.
   public List<String> describeRevoked() {
-    return CopiedTables.uncopied(host, link, CopiedTables.ACLS).all().entrySet().stream()
-        .filter(row -> row.getValue().equals(CopiedTables.REVOKED))
-        .map(row -> ApiJson.read(Acl.class, row.getKey()))
+    return CopiedTables.ACLS
+        .uncopied(link.name())
+        .keys(host.image(), CopiedTables.Reason.REVOKED)
+        .stream()
         .map(acl ->
             "The source still allows %s to %s %s %s, %s. Delete that ACL there, or create it here."
                 .formatted(
@@ -111,7 +111,7 @@ public record AclSync(LinkHost host, Link link) {
   /// The baseline for a former primary. One that was replaced or restored may lack an ACL without
   /// having revoked it, so it receives only the ACLs that this cluster has removed.
   List<String> baseline() {
-    List<String> baseline = CopiedTables.baseline(host, link, CopiedTables.ACLS);
+    List<String> baseline = CopiedTables.ACLS.baseline(host.image(), link.name());
     if (!host.ledger(link).hasRemoteChangedSinceMirroring()) {
       return baseline;
     }
@@ -122,7 +122,7 @@ public record AclSync(LinkHost host, Link link) {
   /// All ACLs of this cluster, in the form of a baseline.
   static List<String> existing(LinkHost host) {
     return host.image().acls().acls().values().stream()
-        .map(acl -> ApiJson.write(Acl.of(acl.toBinding())))
+        .map(acl -> CopiedTables.ACLS.items().encode(Acl.of(acl.toBinding())))
         .sorted()
         .toList();
   }
@@ -141,7 +141,6 @@ public record AclSync(LinkHost host, Link link) {
                     new CopiedItems<>(
                             host,
                             link,
-                            Acl.class,
                             CopiedTables.ACLS,
                             new LocalAcls(this, new HashSet<>(local), topics))
                         .sync(

@@ -6,9 +6,11 @@ import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,8 @@ import org.apache.kafka.image.TopicImage;
 /// election, this tells a leader whether the source may have removed tombstones in the meantime.
 public record CaughtUpTimes(LinkHost host, Link link, Map<String, String> defaults) {
   /// Milliseconds since the epoch, by topic id.
-  public static final String TABLE = "caught-up";
+  private static final MetadataTable<Uuid, Long> TABLE =
+      MetadataTable.of(TableRegistry.CAUGHT_UP, Codec.UUID, Codec.LONG);
 
   /// A time is stored at most so often within `delete.retention.ms`.
   private static final int UPDATES_PER_RETENTION = 10;
@@ -36,13 +39,11 @@ public record CaughtUpTimes(LinkHost host, Link link, Map<String, String> defaul
 
   /// 0 if no time is stored.
   public static long storedMs(MetadataImage image, Uuid topicId) {
-    return LinkStore.get(image, TABLE, topicId.toString()) instanceof String text
-        ? Long.parseLong(text)
-        : 0;
+    return TABLE.getOrDefault(image, topicId, 0L);
   }
 
   static Put put(MetadataImage image, Uuid topicId, long timeMs) {
-    return Put.of(image, TABLE, topicId.toString(), String.valueOf(timeMs));
+    return TABLE.put(image, topicId, timeMs);
   }
 
   /// The compacted topics that are not known to have been complete within `delete.retention.ms`.

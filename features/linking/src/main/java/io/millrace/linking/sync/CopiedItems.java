@@ -2,21 +2,22 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.LedgerRows;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.linking.sync.CopiedTables.Reason;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// baseline once, so a removal in either cluster survives an outage.
 ///
 /// @param <T> a record
-record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table, Target<T> target) {
+record CopiedItems<T>(LinkHost host, Link link, CopiedTables<T> tables, Target<T> target) {
   private static final int ITEMS_PER_REQUEST = 500;
 
   /// The items of this cluster.
@@ -71,8 +72,7 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table, Tar
 
   private CompletableFuture<?> removeObsolete(Set<T> wanted) {
     return Requests.inChunks(
-        CopiedTables.copies(host.image(), link.name(), table)
-            .map(this::parse)
+        tables.owners().keys(host.image(), link.name()).stream()
             .filter(item -> !wanted.contains(item))
             .toList(),
         ITEMS_PER_REQUEST,
@@ -83,23 +83,24 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table, Tar
   }
 
   private CompletableFuture<?> maybeCompareWithBaseline(List<T> wanted) {
-    var comparisons = new LedgerRows(host, link, CopiedTables.COMPARISONS);
-    String demotion =
-        String.valueOf(
-            link.topics(host.image()).values().stream()
-                .mapToInt(LinkedTopic::sinceLeaderEpoch)
-                .max()
-                .orElse(0));
-    if (!link.isFormerPrimary(host.image()) || demotion.equals(comparisons.get(table))) {
+    var comparisons = comparisons(link.name());
+    String table = tables.copied().tableName();
+    int demotion =
+        link.topics(host.image()).values().stream()
+            .mapToInt(LinkedTopic::sinceLeaderEpoch)
+            .max()
+            .orElse(0);
+    if (!link.isFormerPrimary(host.image())
+        || comparisons.contains(host.image(), table, demotion)) {
       return completedFuture(null);
     }
     return new GroupOwners(host, link)
         .askPeer(SyncOperations.BASELINE, new SyncOperations.TableName(link.name(), table))
         .thenCompose(remote -> {
           List<T> baseline =
-              Stream.concat(remote.stream(), CopiedTables.baseline(host, link, table).stream())
+              Stream.concat(remote.stream(), tables.baseline(host.image(), link.name()).stream())
                   .distinct()
-                  .map(this::parse)
+                  .map(tables.items()::decode)
                   .filter(target::isSelected)
                   .toList();
           List<T> originals =
@@ -111,51 +112,51 @@ record CopiedItems<T>(LinkHost host, Link link, Class<T> type, String table, Tar
               baseline.stream().filter(item -> target.grants(item) && !target.has(item)).toList();
           return CompletableFuture.allOf(
               setOwner(originals, link.name()),
-              Requests.forAll(
-                  revoked, item -> uncopied().put(ApiJson.write(item), CopiedTables.REVOKED)));
+              Requests.forAll(revoked, item -> uncopied().put(item, Reason.REVOKED)));
         })
-        .thenCompose(_ -> comparisons.put(table, demotion));
+        .thenCompose(_ -> new LedgerRows<>(host, link, comparisons).put(table, demotion));
+  }
+
+  /// By table: the leader epoch of the last demotion after which the baseline was compared.
+  private static MetadataTable<String, Integer> comparisons(String link) {
+    return MetadataTable.of(TableRegistry.BASELINE_COMPARISONS, Codec.STRING, Codec.INT)
+        .within(link);
   }
 
   private CompletableFuture<?> recordUncopied(List<T> wanted) {
-    Map<String, String> rows = new TreeMap<>();
+    Map<T, Reason> rows = new HashMap<>();
     for (T item : wanted) {
       if (target.has(item) && !link.name().equals(owner(item))) {
-        rows.put(ApiJson.write(item), CopiedTables.SHARED);
+        rows.put(item, Reason.SHARED);
       } else if (!target.has(item) && isRevoked(item)) {
-        rows.put(ApiJson.write(item), CopiedTables.REVOKED);
+        rows.put(item, Reason.REVOKED);
       }
     }
     return uncopied().replaceAll(rows);
   }
 
   private boolean isRevoked(T item) {
-    return CopiedTables.REVOKED.equals(uncopied().get(ApiJson.write(item)));
+    return uncopied().get(item) == Reason.REVOKED;
   }
 
   /// A copy whose link was deleted while it mirrored.
   private boolean isOrphaned(T item) {
-    return owner(item) instanceof String owner
-        && LinkStore.get(host.image(), Link.TABLE, owner) == null;
+    return owner(item) instanceof String owner && !Link.TABLE.contains(host.image(), owner);
   }
 
   private @Nullable String owner(T item) {
-    return LinkStore.get(host.image(), table, ApiJson.write(item));
+    return tables.owners().get(host.image(), item);
   }
 
-  private T parse(String json) {
-    return ApiJson.read(type, json);
-  }
-
-  private LedgerRows uncopied() {
-    return CopiedTables.uncopied(host, link, table);
+  private LedgerRows<T, Reason> uncopied() {
+    return new LedgerRows<>(host, link, tables.uncopied(link.name()));
   }
 
   private CompletableFuture<?> setOwner(List<T> items, @Nullable String owner) {
     return host.update(
         link,
         items.stream()
-            .map(item -> LinkUpdate.of(Put.of(host.image(), table, ApiJson.write(item), owner)))
+            .map(item -> LinkUpdate.of(tables.owners().put(host.image(), item, owner)))
             .toList());
   }
 }

@@ -1,70 +1,78 @@
 package io.millrace.linking.sync;
 
-import io.millrace.linking.host.LinkHost;
-import io.millrace.linking.owner.LedgerRows;
-import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.CleanupRule;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 
-/// The ledger's tables of ACLs, quotas and group settings. An item's key is its JSON.
-public final class CopiedTables {
-  // The link that has copied each item.
-  static final String ACLS = "acls";
-  static final String QUOTAS = "quotas";
-  static final String GROUP_SETTINGS = "group-settings";
+/// The ledger's two tables for one kind of item: ACLs, quotas or group settings. An item's key is
+/// its JSON, which is also its form in a baseline.
+public record CopiedTables<T>(TableRegistry copied, TableRegistry notCopied, Codec<T> items) {
+  static final CopiedTables<AclSync.Acl> ACLS =
+      new CopiedTables<>(
+          TableRegistry.ACLS, TableRegistry.UNCOPIED_ACLS, JsonCodecs.of(AclSync.Acl.class));
+  static final CopiedTables<QuotaSync.Quota> QUOTAS =
+      new CopiedTables<>(
+          TableRegistry.QUOTAS,
+          TableRegistry.UNCOPIED_QUOTAS,
+          JsonCodecs.of(QuotaSync.Quota.class));
+  static final CopiedTables<GroupSettingsSync.Setting> GROUP_SETTINGS =
+      new CopiedTables<>(
+          TableRegistry.GROUP_SETTINGS,
+          TableRegistry.UNCOPIED_GROUP_SETTINGS,
+          JsonCodecs.of(GroupSettingsSync.Setting.class));
 
-  /// By table: the leader epoch of the last demotion after which the baseline was compared.
-  static final String COMPARISONS = "baseline-comparisons";
+  /// Why an item of the source is not copied.
+  enum Reason {
+    /// This cluster has an equal item of its own.
+    SHARED,
+    /// The item was removed here while this cluster was the primary.
+    REVOKED;
 
-  /// This cluster has an equal item of its own.
-  static final String SHARED = "shared";
-
-  /// The item was removed here while this cluster was the primary.
-  static final String REVOKED = "revoked";
-
-  private static final String UNCOPIED = "uncopied-";
-
-  private CopiedTables() {}
-
-  static Stream<String> copies(MetadataImage image, String link, String table) {
-    return LinkStore.table(image, table).entrySet().stream()
-        .filter(entry -> entry.getValue().equals(link))
-        .map(Map.Entry::getKey);
+    static final Codec<Reason> CODEC =
+        new Codec<>(
+            reason -> reason == REVOKED ? "revoked" : "shared",
+            text -> text.equals("revoked") ? REVOKED : SHARED);
   }
 
-  /// Items of the source that are [#SHARED] or [#REVOKED].
-  static LedgerRows uncopied(LinkHost host, Link link, String table) {
-    return new LedgerRows(host, link, UNCOPIED + table);
+  /// The link that has copied each item.
+  MetadataTable<T, String> owners() {
+    return MetadataTable.of(copied, items, Codec.STRING);
   }
 
-  /// The items that both clusters had, as of this cluster's last round as a mirror.
-  static List<String> baseline(LinkHost host, Link link, String table) {
+  MetadataTable<T, Reason> uncopied(String link) {
+    return MetadataTable.of(notCopied, items, Reason.CODEC).within(link);
+  }
+
+  /// The items that both clusters had, as of this cluster's last round as a mirror. They are not
+  /// decoded, so they keep the fields of a later release.
+  List<String> baseline(MetadataImage image, String link) {
+    var encoded = encoded();
     return Stream.concat(
-            copies(host.image(), link.name(), table),
-            uncopied(host, link, table).all().keySet().stream())
+            encoded.owners().keys(image, link).stream(),
+            encoded.uncopied(link).keys(image).stream())
         .toList();
   }
 
   /// Makes a link's copies this cluster's own, so that no later link removes them.
   public static List<LinkUpdate> release(MetadataImage image, String link) {
     List<Put> puts = new ArrayList<>();
-    List<String> keyedByLink =
-        new ArrayList<>(List.of(COMPARISONS, SourceUsers.TABLE, SourceChecks.TABLE));
-    for (String table : List.of(ACLS, QUOTAS, GROUP_SETTINGS)) {
-      copies(image, link, table).forEach(key -> puts.add(Put.of(image, table, key, null)));
-      keyedByLink.add(UNCOPIED + table);
+    for (CopiedTables<?> tables : List.of(ACLS, QUOTAS, GROUP_SETTINGS)) {
+      var owners = tables.encoded().owners();
+      owners.keys(image, link).forEach(item -> puts.add(owners.put(image, item, null)));
     }
-    for (String table : keyedByLink) {
-      LinkStore.table(image, table).keySet().stream()
-          .filter(key -> key.startsWith(link + " "))
-          .forEach(key -> puts.add(Put.of(image, table, key, null)));
-    }
-    return puts.stream().map(LinkUpdate::of).toList();
+    puts.addAll(CleanupRule.WITH_WRITABLE_LINK.removeLink(image, link));
+    return LinkUpdate.each(puts);
+  }
+
+  private CopiedTables<String> encoded() {
+    return new CopiedTables<>(copied, notCopied, Codec.STRING);
   }
 }

@@ -11,14 +11,11 @@ import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
 import io.millrace.linking.sync.GroupSettingsSync.Setting;
 import io.millrace.metadata.config.DeadLetterSettings;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -29,7 +26,7 @@ import org.apache.kafka.image.MetadataImage;
 /// The authors of a source's [DeadLetterSettings]. They follow the settings, or a group could copy
 /// records here that its author may not read.
 ///
-/// @param byKey by [DeadLetterSettings#authorKey]; empty for a setting without an author
+/// @param byKey by `SETTING GROUP`; empty for a setting without an author
 public record DeadLetterAuthors(Map<String, String> byKey) {
   private static final DeadLetterAuthors UNKNOWN = new DeadLetterAuthors(Map.of());
 
@@ -45,8 +42,9 @@ public record DeadLetterAuthors(Map<String, String> byKey) {
     for (String group : request.groups) {
       if (context.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, group)) {
         for (String setting : DeadLetterSettings.KEYS) {
-          String key = DeadLetterSettings.authorKey(group, setting);
-          authors.put(key, stored(image, key));
+          authors.put(
+              key(group, setting),
+              DeadLetterSettings.authorTable(setting).getOrDefault(image, group, ""));
         }
       }
     }
@@ -73,22 +71,17 @@ public record DeadLetterAuthors(Map<String, String> byKey) {
   List<LinkUpdate> updates(MetadataImage image, Stream<Setting> copies) {
     List<LinkUpdate> updates = new ArrayList<>();
     copies.forEach(copy -> {
-      String key = DeadLetterSettings.authorKey(copy.group(), copy.key());
-      if (byKey.get(key) instanceof String author && !author.equals(stored(image, key))) {
+      var table = DeadLetterSettings.authorTable(copy.key());
+      if (byKey.get(key(copy.group(), copy.key())) instanceof String author
+          && !author.equals(table.getOrDefault(image, copy.group(), ""))) {
         updates.add(
-            LinkUpdate.of(
-                Put.of(
-                    image,
-                    DeadLetterSettings.AUTHORS_TABLE,
-                    key,
-                    author.isEmpty() ? null : author)));
+            LinkUpdate.of(table.put(image, copy.group(), author.isEmpty() ? null : author)));
       }
     });
     return updates;
   }
 
-  private static String stored(MetadataImage image, String key) {
-    return Objects.requireNonNullElse(
-        LinkStore.get(image, DeadLetterSettings.AUTHORS_TABLE, key), "");
+  private static String key(String group, String setting) {
+    return setting + " " + group;
   }
 }

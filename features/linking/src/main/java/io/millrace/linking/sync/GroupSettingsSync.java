@@ -3,7 +3,6 @@ package io.millrace.linking.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
@@ -69,8 +68,7 @@ public final class GroupSettingsSync {
     Stream<Setting> unchanged =
         copies(host, link)
             .filter(it -> !described.contains(it.group) && it.value.equals(localValue(it)));
-    return new CopiedItems<>(
-            host, link, Setting.class, CopiedTables.GROUP_SETTINGS, new LocalSettings())
+    return new CopiedItems<>(host, link, CopiedTables.GROUP_SETTINGS, new LocalSettings())
         .sync(Stream.concat(wanted.stream(), unchanged).toList());
   }
 
@@ -101,8 +99,7 @@ public final class GroupSettingsSync {
   }
 
   static Stream<Setting> copies(LinkHost host, Link link) {
-    return CopiedTables.copies(host.image(), link.name(), CopiedTables.GROUP_SETTINGS)
-        .map(json -> ApiJson.read(Setting.class, json));
+    return CopiedTables.GROUP_SETTINGS.owners().keys(host.image(), link.name()).stream();
   }
 
   /// Finds groups that have settings before their first member, if the source lets the link list

@@ -6,7 +6,6 @@ import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.ledger.Gaps;
 import io.millrace.linking.state.Link;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,7 @@ public record Orphans(LinkHost host, Link link) {
         .thenCompose(response -> {
           for (MetadataResponseTopic found : ((MetadataResponseData) response).topics()) {
             if (missing.get(found.name()) instanceof LinkedTopic topic && isDeleted(topic, found)) {
-              updates.add(put(topic, String.valueOf(topic.sinceLeaderEpoch())));
+              updates.add(put(topic, topic.sinceLeaderEpoch()));
             }
           }
           return host.update(link, updates);
@@ -66,8 +65,7 @@ public record Orphans(LinkHost host, Link link) {
         || (found.errorCode() == Errors.NONE.code() && !found.topicId().equals(topic.topicId()));
   }
 
-  private LinkUpdate put(LinkedTopic topic, @Nullable String epoch) {
-    return LinkUpdate.of(
-        Put.of(host.image(), Link.ORPHANS_TABLE, topic.topicId().toString(), epoch));
+  private LinkUpdate put(LinkedTopic topic, @Nullable Integer epoch) {
+    return LinkUpdate.of(Link.ORPHANS.put(host.image(), topic.topicId(), epoch));
   }
 }

@@ -56,8 +56,7 @@ public record QuotaSync(LinkHost host, Link link) {
   public CompletableFuture<?> run() {
     return source()
         .thenCompose(
-            new CopiedItems<>(host, link, Quota.class, CopiedTables.QUOTAS, new LocalQuotas(this))
-                ::sync);
+            new CopiedItems<>(host, link, CopiedTables.QUOTAS, new LocalQuotas(this))::sync);
   }
 
   private @Nullable Double localValue(Quota quota) {

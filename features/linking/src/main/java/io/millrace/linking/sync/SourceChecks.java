@@ -2,7 +2,7 @@ package io.millrace.linking.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.owner.LedgerRows;
@@ -10,6 +10,9 @@ import io.millrace.linking.remote.RemoteCluster;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +23,6 @@ import java.util.stream.Stream;
 /// Repeats the checks that need the source, and keeps their findings in the ledger for the plan of
 /// a failover. A check that fails leaves its last findings in place.
 public final class SourceChecks {
-  /// A risk's JSON by `CHECK RESOURCE`. The key `CHECK` shows that the check has run.
-  static final String TABLE = "source-checks";
 
   static final String GROUP_SETTINGS = "settings";
   private static final String TOPICS = "topics";
@@ -61,8 +62,10 @@ public final class SourceChecks {
     wayBack(host, link)
         .thenCompose(risks ->
             record(host, link, WAY_BACK, risks)
-                .thenCompose(
-                    _ -> risks.isEmpty() ? ledger().put(TWO_WAY, "true") : completedFuture(null)))
+                .thenCompose(_ ->
+                    risks.isEmpty()
+                        ? new LedgerRows<>(host, link, checks(link.name())).put(TWO_WAY, "true")
+                        : completedFuture(null)))
         .whenComplete((_, failure) -> {
           if (failure != null || !brokenWayBack().isEmpty()) {
             dueNanos.remove(WAY_BACK);
@@ -71,11 +74,11 @@ public final class SourceChecks {
   }
 
   private List<Risk> brokenWayBack() {
-    return ledger().get(TWO_WAY) == null ? List.of() : findings(WAY_BACK);
+    return hasRun(TWO_WAY) ? findings(WAY_BACK) : List.of();
   }
 
-  private LedgerRows ledger() {
-    return new LedgerRows(host, link, TABLE);
+  private boolean hasRun(String check) {
+    return checks(link.name()).contains(host.image(), check);
   }
 
   private CompletableFuture<?> maybeRun(
@@ -125,20 +128,19 @@ public final class SourceChecks {
   }
 
   static CompletableFuture<?> record(LinkHost host, Link link, String check, List<Risk> risks) {
-    var ledger = new LedgerRows(host, link, TABLE);
-    Map<String, String> rows = ledger.all();
-    rows.keySet().removeIf(key -> key.startsWith(check + " "));
-    risks.forEach(risk -> rows.put(check + " " + risk.resource(), ApiJson.write(risk)));
-    rows.put(check, "done");
-    return ledger.replaceAll(rows);
+    Map<String, Risk> rows = new HashMap<>();
+    risks.forEach(risk -> rows.put(risk.resource(), risk));
+    return CompletableFuture.allOf(
+        new LedgerRows<>(host, link, checks(link.name())).put(check, "done"),
+        new LedgerRows<>(host, link, risks(link.name(), check)).replaceAll(rows));
   }
 
   /// The last findings of all checks.
   public List<Risk> findings() {
     return Stream.concat(
-            findings("").stream(),
+            checks(link.name()).parts(host.image()).stream().flatMap(it -> findings(it).stream()),
             Stream.of(TOPICS, GROUPS, USERS, GROUP_SETTINGS)
-                .filter(check -> ledger().get(check) == null)
+                .filter(check -> !hasRun(check))
                 .map(check ->
                     Risk.of(
                         Risk.Kind.UNKNOWN,
@@ -149,7 +151,7 @@ public final class SourceChecks {
 
   /// The parts of the topic filters that the link is known not to see.
   private List<Risk> hiddenTopics() {
-    return findings(TOPICS + " topic ");
+    return findings(TOPICS).stream().filter(risk -> risk.resource().startsWith("topic ")).toList();
   }
 
   /// The findings that are errors in the link's status.
@@ -160,10 +162,19 @@ public final class SourceChecks {
         .toList();
   }
 
-  private List<Risk> findings(String keyPrefix) {
-    return ledger().all().entrySet().stream()
-        .filter(row -> row.getKey().startsWith(keyPrefix) && row.getKey().contains(" "))
-        .map(row -> ApiJson.read(Risk.class, row.getValue()))
-        .toList();
+  private List<Risk> findings(String check) {
+    return risks(link.name(), check).values(host.image());
+  }
+
+  /// A row with the name of a check shows that it has run.
+  private static MetadataTable<String, String> checks(String link) {
+    return MetadataTable.of(TableRegistry.SOURCE_CHECKS, Codec.STRING, Codec.STRING).within(link);
+  }
+
+  /// By resource.
+  private static MetadataTable<String, Risk> risks(String link, String check) {
+    return MetadataTable.of(TableRegistry.SOURCE_CHECKS, Codec.STRING, JsonCodecs.of(Risk.class))
+        .within(link)
+        .within(check);
   }
 }

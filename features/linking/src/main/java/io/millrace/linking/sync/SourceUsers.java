@@ -9,6 +9,9 @@ import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.owner.LedgerRows;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.Link;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +25,16 @@ import org.apache.kafka.common.protocol.Errors;
 /// Compares the SCRAM users of both clusters. The protocol does not reveal credentials, so a link
 /// can only name the differences.
 record SourceUsers(LinkHost host, Link link) {
-  /// By name: the source's users, and those that it has deleted and that still exist here.
-  static final String TABLE = "source-users";
 
   private enum State {
     SOURCE_ONLY,
     BOTH,
-    DELETED_AT_SOURCE
+    DELETED_AT_SOURCE;
+
+    /// A state of a later release is no evidence that this cluster has had the user.
+    static State parse(String text) {
+      return Stream.of(values()).filter(it -> it.name().equals(text)).findAny().orElse(SOURCE_ONLY);
+    }
   }
 
   /// Records the source's users.
@@ -49,21 +55,22 @@ record SourceUsers(LinkHost host, Link link) {
   }
 
   List<Risk> recordedRisks() {
-    return risks(rows().all());
+    return risks(table(link.name()).rows(host.image()));
   }
 
   /// The users that both clusters had, as of this cluster's last round as a mirror.
   List<String> baseline() {
-    Map<String, String> users = rows().all();
-    users.values().removeIf(state -> !state.equals(State.BOTH.name()));
-    return List.copyOf(users.keySet());
+    return table(link.name()).keys(host.image(), State.BOTH);
   }
 
-  private CompletableFuture<Map<String, String>> read() {
+  private CompletableFuture<Map<String, State>> read() {
     CompletableFuture<List<String>> remoteBaseline =
         link.isFormerPrimary(host.image())
             ? new GroupOwners(host, link)
-                .askPeer(SyncOperations.BASELINE, new SyncOperations.TableName(link.name(), TABLE))
+                .askPeer(
+                    SyncOperations.BASELINE,
+                    new SyncOperations.TableName(
+                        link.name(), TableRegistry.SOURCE_USERS.tableName()))
             : completedFuture(List.of());
     return host.remote(link)
         // An empty list means all users. Kafka never responds to an unauthorized null.
@@ -73,24 +80,22 @@ record SourceUsers(LinkHost host, Link link) {
             (message, baseline) -> {
               var response = (DescribeUserScramCredentialsResponseData) message;
               Requests.check(response.errorCode(), "list the source's users");
-              Map<String, String> users = new TreeMap<>();
-              Stream.concat(baseline.stream(), rows().all().keySet().stream())
+              Map<String, State> users = new TreeMap<>();
+              Stream.concat(baseline.stream(), rows().keys().stream())
                   .filter(this::existsHere)
-                  .forEach(user -> users.put(user, State.DELETED_AT_SOURCE.name()));
+                  .forEach(user -> users.put(user, State.DELETED_AT_SOURCE));
               response
                   .results()
                   .forEach(it ->
-                      users.put(
-                          it.user(),
-                          (existsHere(it.user()) ? State.BOTH : State.SOURCE_ONLY).name()));
+                      users.put(it.user(), existsHere(it.user()) ? State.BOTH : State.SOURCE_ONLY));
               return users;
             });
   }
 
-  private List<Risk> risks(Map<String, String> users) {
+  private List<Risk> risks(Map<String, State> users) {
     List<Risk> risks = new ArrayList<>();
     users.forEach((user, state) -> {
-      boolean deleted = state.equals(State.DELETED_AT_SOURCE.name());
+      boolean deleted = state == State.DELETED_AT_SOURCE;
       if (deleted && existsHere(user)) {
         risks.add(
             Risk.of(
@@ -130,7 +135,13 @@ record SourceUsers(LinkHost host, Link link) {
         .anyMatch(users -> users.containsKey(user));
   }
 
-  private LedgerRows rows() {
-    return new LedgerRows(host, link, TABLE);
+  private LedgerRows<String, State> rows() {
+    return new LedgerRows<>(host, link, table(link.name()));
+  }
+
+  /// By name: the source's users, and those that it has deleted and that still exist here.
+  private static MetadataTable<String, State> table(String link) {
+    return MetadataTable.of(TableRegistry.SOURCE_USERS, Codec.STRING, Codec.of(State::parse))
+        .within(link);
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.linking.sync;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
@@ -10,10 +9,12 @@ import io.millrace.linking.owner.GroupOwners;
 import io.millrace.linking.state.BrokerOperations.GroupOffset;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -47,33 +48,39 @@ public final class SyncOperations {
 
   /// Needs the permission that reading the items themselves does.
   public static List<String> baseline(LinkHost host, OperationContext context, TableName request) {
-    String table = request.table;
-    switch (table) {
-      case CopiedTables.ACLS, SourceUsers.TABLE ->
-          context.require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-      case CopiedTables.QUOTAS ->
-          context.require(
-              AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-      case CopiedTables.GROUP_SETTINGS -> {}
-      default -> throw new InvalidRequestException("Unknown table.");
+    TableRegistry table =
+        Stream.of(
+                TableRegistry.ACLS,
+                TableRegistry.SOURCE_USERS,
+                TableRegistry.QUOTAS,
+                TableRegistry.GROUP_SETTINGS)
+            .filter(it -> it.tableName().equals(request.table))
+            .findFirst()
+            .orElseThrow(() -> new InvalidRequestException("Unknown table."));
+    if (table != TableRegistry.GROUP_SETTINGS) {
+      context.require(
+          table == TableRegistry.QUOTAS ? AclOperation.DESCRIBE_CONFIGS : AclOperation.DESCRIBE,
+          ResourceType.CLUSTER,
+          Resource.CLUSTER_NAME);
     }
     if (!(Link.find(host.image(), request.link) instanceof Link link)) {
       // The ledger was deleted, so the former primary may have revoked any ACL that it lacks.
-      return table.equals(CopiedTables.ACLS) ? AclSync.existing(host) : List.of();
+      return table == TableRegistry.ACLS ? AclSync.existing(host) : List.of();
     }
-    if (table.equals(CopiedTables.ACLS)) {
-      return new AclSync(host, link).baseline();
-    }
-    return table.equals(SourceUsers.TABLE)
-        ? new SourceUsers(host, link).baseline()
-        : CopiedTables.baseline(host, link, table).stream()
-            .filter(json ->
-                !table.equals(CopiedTables.GROUP_SETTINGS)
-                    || context.may(
-                        AclOperation.DESCRIBE_CONFIGS,
-                        ResourceType.GROUP,
-                        ApiJson.read(GroupSettingsSync.Setting.class, json).group()))
-            .toList();
+    var settings = CopiedTables.GROUP_SETTINGS;
+    return switch (table) {
+      case ACLS -> new AclSync(host, link).baseline();
+      case SOURCE_USERS -> new SourceUsers(host, link).baseline();
+      case QUOTAS -> CopiedTables.QUOTAS.baseline(host.image(), link.name());
+      default ->
+          settings.baseline(host.image(), link.name()).stream()
+              .filter(item ->
+                  context.may(
+                      AclOperation.DESCRIBE_CONFIGS,
+                      ResourceType.GROUP,
+                      settings.items().decode(item).group()))
+              .toList();
+    };
   }
 
   public static List<String> localGroups(

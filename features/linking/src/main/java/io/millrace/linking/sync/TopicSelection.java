@@ -3,7 +3,6 @@ package io.millrace.linking.sync;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.Link;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import java.util.Collection;
@@ -105,9 +104,9 @@ public record TopicSelection(
     if (image.topics().getTopic(name) != null) {
       return "another topic named " + name + " exists in this cluster";
     }
-    if (LinkStore.get(image, LinkedTopic.TABLE, name) instanceof String text
-        && LinkedTopic.parse(text).topicId().equals(id)
-        && Link.find(image, LinkedTopic.parse(text).link()) != null) {
+    if (LinkedTopic.TABLE.get(image, name) instanceof LinkedTopic deleted
+        && deleted.topicId().equals(id)
+        && Link.find(image, deleted.link()) != null) {
       return "its mirror was deleted in this cluster";
     }
     return Topic.isValid(name) ? null : "the name is too long with the prefix " + link.prefix();

@@ -11,7 +11,6 @@ import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Link;
 import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.SettingsChange;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
@@ -87,8 +86,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
       String name, MetadataResponseTopic remote, List<DescribeConfigsResourceResult> settings) {
     MetadataImage image = host.image();
     if (LinkedTopic.of(image, name) instanceof LinkedTopic detached) {
-      return LinkUpdate.of(
-          Put.of(image, LinkedTopic.TABLE, name, detached.inLink(link.name()).text()));
+      return LinkUpdate.of(LinkedTopic.TABLE.put(image, name, detached.inLink(link.name())));
     }
     int replicas =
         Math.clamp(
@@ -118,11 +116,8 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
         new TopicChange(
             remote.topicId().toString(), remote.partitions().size(), epoch, false, definition),
         CaughtUpTimes.put(image, remote.topicId(), host.nowMs()),
-        Put.of(
-            image,
-            LinkedTopic.TABLE,
-            name,
-            new LinkedTopic(link.name(), remote.topicId(), Mode.MIRROR, 0, false).text()));
+        LinkedTopic.TABLE.put(
+            image, name, new LinkedTopic(link.name(), remote.topicId(), Mode.MIRROR, 0, false)));
   }
 
   boolean follows(String key) {

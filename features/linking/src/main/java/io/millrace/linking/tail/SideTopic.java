@@ -7,7 +7,6 @@ import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.Requests;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkUpdate.TopicChange;
 import io.millrace.metadata.link.LinkUpdate.TopicDefinition;
 import io.millrace.metadata.link.SideTopics;
@@ -99,7 +98,7 @@ record SideTopic(LinkHost host, String name, Uuid id, int partition) {
                     0,
                     false,
                     new TopicDefinition(name, replicas, SETTINGS)),
-                Put.of(image, SideTopics.TABLE, id.toString(), name)))
+                SideTopics.TABLE.put(image, id, name)))
         .thenApply(_ -> new SideTopic(host, name, id, origin.partition()));
   }
 

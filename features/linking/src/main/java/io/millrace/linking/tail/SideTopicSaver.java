@@ -2,7 +2,7 @@ package io.millrace.linking.tail;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.api.JsonCodecs;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.partition.LocalLog;
@@ -12,10 +12,11 @@ import io.millrace.linking.state.Link;
 import io.millrace.log.history.Decision.SaveThenTruncate;
 import io.millrace.log.history.Receipt;
 import io.millrace.log.history.TruncationDriver;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.EpochRaise;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import java.util.Comparator;
@@ -25,9 +26,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +36,24 @@ import org.slf4j.LoggerFactory;
 /// stores the report entry. Any leader can repeat it after a crash. One tail is saved at a time,
 /// which bounds memory.
 public final class SideTopicSaver {
-  /// [SavedTail] by `LINK TOPIC-ID PARTITION OFFSET EPOCH`. An entry lasts as long as its side
-  /// topic.
-  public static final String TABLE = LinkStore.TAILS_TABLE;
 
   private static final Logger LOG = LoggerFactory.getLogger(SideTopicSaver.class);
 
   /// Identifies a tail: a mirror's log only grows within a leader epoch.
   private record TailId(String link, int leaderEpoch, long endOffset, TailBounds bounds) {}
+
+  /// The first offset of a tail, and its leader epoch.
+  private record Key(Uuid topicId, int partition, long offset, int epoch) {
+    static final Codec<Key> CODEC =
+        Codec.fields(
+            it -> List.of(it.topicId, it.partition, it.offset, it.epoch),
+            fields ->
+                new Key(
+                    Uuid.fromString(fields[0]),
+                    Integer.parseInt(fields[1]),
+                    Long.parseLong(fields[2]),
+                    Integer.parseInt(fields[3])));
+  }
 
   private record Saved(TailId tail, SideWriter writer) {}
 
@@ -61,9 +71,7 @@ public final class SideTopicSaver {
   }
 
   public static List<SavedTail> saved(MetadataImage image, String link) {
-    return LinkStore.table(image, TABLE).entrySet().stream()
-        .filter(entry -> entry.getKey().startsWith(link + " "))
-        .map(entry -> ApiJson.read(SavedTail.class, entry.getValue()))
+    return table(link).values(image).stream()
         .sorted(
             Comparator.comparing(SavedTail::topic)
                 .thenComparingInt(SavedTail::partition)
@@ -160,22 +168,17 @@ public final class SideTopicSaver {
       return completedFuture(null);
     }
     var copy = newCopy(local, tail);
-    String key =
-        Stream.of(
-                id.link,
-                partition.id().topicId(),
-                partition.id().partition(),
-                offset,
-                local.epochAt(offset))
-            .map(String::valueOf)
-            .collect(Collectors.joining(" "));
+    var key =
+        new Key(
+            partition.id().topicId(), partition.id().partition(), offset, local.epochAt(offset));
     return copy.scan()
         .thenCompose(summary -> {
           if (summary.records() == 0 && summary.unreadableOffsets() == 0 && !summary.uncertain()) {
             return completedFuture(null);
           }
           return copy.write()
-              .thenCompose(writer -> report(key, summary).thenApply(_ -> new Saved(id, writer)))
+              .thenCompose(
+                  writer -> report(id.link, key, summary).thenApply(_ -> new Saved(id, writer)))
               .thenAccept(saved -> awaitingCut.put(partition.id(), saved))
               .thenRun(() ->
                   LOG.warn(
@@ -189,13 +192,17 @@ public final class SideTopicSaver {
   }
 
   /// Keeps the entry of a former leader that has saved at least as much.
-  private CompletableFuture<Void> report(String key, SavedTail tail) {
-    if (LinkStore.get(host.image(), TABLE, key) instanceof String json) {
-      SavedTail stored = ApiJson.read(SavedTail.class, json);
-      if (stored.toOffset() >= tail.toOffset() && stored.records() >= tail.records()) {
-        return completedFuture(null);
-      }
+  private CompletableFuture<Void> report(String link, Key key, SavedTail tail) {
+    if (table(link).get(host.image(), key) instanceof SavedTail stored
+        && stored.toOffset() >= tail.toOffset()
+        && stored.records() >= tail.records()) {
+      return completedFuture(null);
     }
-    return host.update(LinkUpdate.of(Put.of(host.image(), TABLE, key, ApiJson.write(tail))));
+    return host.update(LinkUpdate.of(table(link).put(host.image(), key, tail)));
+  }
+
+  private static MetadataTable<Key, SavedTail> table(String link) {
+    return MetadataTable.of(TableRegistry.TAILS, Key.CODEC, JsonCodecs.of(SavedTail.class))
+        .within(link);
   }
 }

@@ -1,12 +1,12 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.admin.link.StoredLinks;
 import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.runtime.Entropy;
 import io.millrace.tiering.catalog.Catalog;
 import java.util.ArrayList;
@@ -166,7 +166,7 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
     addNames(
         lacks,
         "cluster links, whose mirrors return as ordinary topics",
-        LinkStore.table(image, LinkStore.LINKS_TABLE).keySet().stream());
+        StoredLinks.LINKS.keys(image).stream());
     addNames(
         lacks,
         "the dynamic settings of single brokers",

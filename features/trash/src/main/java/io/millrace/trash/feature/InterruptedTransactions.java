@@ -2,12 +2,15 @@ package io.millrace.trash.feature;
 
 import io.millrace.coordination.transaction.RestorableTopics;
 import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkStore;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.trash.TrashRules.Deletion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,11 +24,24 @@ import org.jspecify.annotations.Nullable;
 /// them, unless the commit was decided. Those commits are rows of the metadata, from which a
 /// restore writes the missing markers. Thread-safe.
 final class InterruptedTransactions implements RestorableTopics {
-  private static final String TABLE = "commits-in-deleted-topics";
+  private static final MetadataTable<Commit, Boolean> TABLE =
+      MetadataTable.of(
+          TableRegistry.COMMITS_IN_DELETED_TOPICS,
+          Codec.fields(
+              it -> List.of(it.topicId, it.deletionOffset, it.producerId),
+              fields ->
+                  new Commit(
+                      Uuid.fromString(fields[0]),
+                      Long.parseLong(fields[1]),
+                      Long.parseLong(fields[2]))),
+          Codec.BOOLEAN);
   private static final long RETRY_NANOS = 50_000_000;
 
-  /// @param deletions the newest first
-  private record Parsed(@Nullable Object version, List<TopicDeletion> deletions) {}
+  /// @param deletionOffset a topic that has returned with its id can be deleted again
+  private record Commit(Uuid topicId, long deletionOffset, long producerId) {}
+
+  /// @param deletions by topic id, the newest first
+  private record Parsed(@Nullable Object version, List<Map.Entry<Uuid, TopicDeletion>> deletions) {}
 
   private final Supplier<MetadataImage> latest;
   private final Function<TopicDeletion, Deletion> effect;
@@ -44,30 +60,32 @@ final class InterruptedTransactions implements RestorableTopics {
   public List<Uuid> deletedSince(
       Set<TopicPartition> partitions, long metadataOffset, long startMs) {
     List<Uuid> ids = new ArrayList<>();
-    for (TopicDeletion deletion : deletions()) {
+    for (var row : deletions()) {
+      TopicDeletion deletion = row.getValue();
       if (metadataOffset >= 0 ? deletion.offset() <= metadataOffset : deletion.timeMs() < startMs) {
         break;
       }
       if (effect.apply(deletion) == Deletion.KEPT
           && partitions.stream().anyMatch(it -> it.topic().equals(deletion.topic()))) {
-        ids.add(deletion.topicId());
+        ids.add(row.getKey());
       }
     }
     return ids;
   }
 
   @SuppressWarnings("ReferenceEquality") // Comparing the content would cost as much as parsing it.
-  private List<TopicDeletion> deletions() {
+  private List<Map.Entry<Uuid, TopicDeletion>> deletions() {
     MetadataImage image = latest.get();
-    Object version = LinkStore.version(image, TopicDeletion.TABLE);
+    Object version = TableRegistry.DELETED_TOPICS.version(image);
     Parsed current = parsed;
     if (current.version != version) {
       current =
           new Parsed(
               version,
-              LinkStore.table(image, TopicDeletion.TABLE).entrySet().stream()
-                  .map(row -> TopicDeletion.parse(row.getKey(), row.getValue()))
-                  .sorted(Comparator.comparingLong(TopicDeletion::offset).reversed())
+              TopicDeletion.TABLE.rows(image).entrySet().stream()
+                  .sorted(
+                      Map.Entry.comparingByValue(
+                          Comparator.comparingLong(TopicDeletion::offset).reversed()))
                   .toList());
       parsed = current;
     }
@@ -86,45 +104,38 @@ final class InterruptedTransactions implements RestorableTopics {
     MetadataImage image = latest.get();
     List<Put> puts = new ArrayList<>();
     for (Uuid id : topicIds) {
-      if (TopicDeletion.find(image, id) instanceof TopicDeletion deletion
-          && !committed(image, id).contains(producerId)) {
-        puts.add(new Put(TABLE, prefix(deletion) + producerId, null, "true"));
+      if (TopicDeletion.TABLE.get(image, id) instanceof TopicDeletion deletion) {
+        var commit = new Commit(id, deletion.offset(), producerId);
+        if (!TABLE.contains(image, commit)) {
+          puts.add(TABLE.put(commit, true));
+        }
       }
     }
     if (puts.isEmpty()) {
       result.complete(null);
       return;
     }
-    LinkStore.table(image, TABLE).keySet().stream()
-        .filter(key -> isObsolete(image, key))
-        .forEach(key -> puts.add(Put.of(image, TABLE, key, null)));
+    puts.addAll(TABLE.removeIf(image, commit -> isObsolete(image, commit)));
     var _ =
         rows.write(puts)
             .whenComplete((_, _) ->
                 rows.loop().schedule(RETRY_NANOS, () -> record(producerId, topicIds, result)));
   }
 
-  /// A topic that has returned with its id can be deleted again.
-  private static String prefix(TopicDeletion deletion) {
-    return deletion.topicId() + " " + deletion.offset() + " ";
-  }
-
-  private boolean isObsolete(MetadataImage image, String key) {
-    Uuid id = Uuid.fromString(key.substring(0, key.indexOf(' ')));
-    return !(TopicDeletion.find(image, id) instanceof TopicDeletion deletion)
+  private boolean isObsolete(MetadataImage image, Commit commit) {
+    return !(TopicDeletion.TABLE.get(image, commit.topicId) instanceof TopicDeletion deletion)
         || effect.apply(deletion) != Deletion.KEPT
-        || !key.startsWith(prefix(deletion));
+        || deletion.offset() != commit.deletionOffset;
   }
 
   /// The producers whose open transactions in the deleted topic are recorded as committed.
   static List<Long> committed(MetadataImage image, Uuid topicId) {
-    if (!(TopicDeletion.find(image, topicId) instanceof TopicDeletion deletion)) {
+    if (!(TopicDeletion.TABLE.get(image, topicId) instanceof TopicDeletion deletion)) {
       return List.of();
     }
-    String prefix = prefix(deletion);
-    return LinkStore.table(image, TABLE).keySet().stream()
-        .filter(key -> key.startsWith(prefix))
-        .map(key -> Long.valueOf(key.substring(prefix.length())))
+    return TABLE.keys(image).stream()
+        .filter(it -> it.topicId.equals(topicId) && it.deletionOffset == deletion.offset())
+        .map(Commit::producerId)
         .toList();
   }
 }

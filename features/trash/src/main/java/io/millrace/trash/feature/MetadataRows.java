@@ -3,6 +3,7 @@ package io.millrace.trash.feature;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.table.Put;
 import io.millrace.runtime.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,15 +17,15 @@ record MetadataRows(ControllerChannel controller, EventLoop loop) {
   private static final int PUTS_PER_UPDATE = 1_000;
 
   /// A controller without these tables ignores the rows, and the result is a success.
-  CompletableFuture<Void> write(List<LinkUpdate.Put> puts) {
+  CompletableFuture<Void> write(List<Put> puts) {
     return TrashCalls.all(
         puts.stream().gather(Gatherers.windowFixed(PUTS_PER_UPDATE)).map(this::send));
   }
 
-  private CompletableFuture<Void> send(List<LinkUpdate.Put> batch) {
+  private CompletableFuture<Void> send(List<Put> batch) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     controller.send(
-        LinkUpdate.of(batch.toArray(LinkUpdate.Put[]::new)).toRequest(),
+        LinkUpdate.of(batch).toRequest(),
         ApiKeys.INCREMENTAL_ALTER_CONFIGS.latestVersion(),
         loop,
         reply -> {

@@ -9,7 +9,7 @@ import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.TopicDeletion.Copies;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Put;
 import io.millrace.runtime.Clock;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
@@ -151,11 +151,10 @@ record PurgeHandler(
                 ? Copies.PURGED
                 : Copies.ERASED;
         TopicDeletion deletion =
-            TopicDeletion.find(image, id) instanceof TopicDeletion recorded
+            TopicDeletion.TABLE.get(image, id) instanceof TopicDeletion recorded
                 ? recorded.with(copies)
-                : new TopicDeletion(
-                    id, found.entry().name(), image.offset(), clock.wallMs(), copies);
-        puts.add(Put.of(image, TopicDeletion.TABLE, found.topicId(), deletion.text()));
+                : new TopicDeletion(found.entry().name(), image.offset(), clock.wallMs(), copies);
+        puts.add(TopicDeletion.TABLE.put(image, id, deletion));
       }
     }
     topicIds(purged, Part.HEAD)

@@ -2,7 +2,7 @@ package io.millrace.trash.feature;
 
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.spi.BrokerContext;
 import io.millrace.trash.MovedReplicas;
 import io.millrace.trash.TopicPolicy;
@@ -102,7 +102,7 @@ final class TopicHistory implements TrashRules {
                 isKept(state)));
       }
     }
-    if (LinkStore.isChanged(delta, MissedErasures.TABLE)) {
+    if (TableRegistry.MISSED_ERASURES.isChanged(delta)) {
       missed.forEach((id, erasure) -> {
         if (cleanup(id).equals(erasure.cleanup())) {
           purge(id, false);
@@ -291,7 +291,7 @@ final class TopicHistory implements TrashRules {
   public Deletion deletion(Uuid topicId) {
     MetadataImage latest = latest();
     return latest.topics().getTopic(topicId) == null
-            && TopicDeletion.find(latest, topicId) instanceof TopicDeletion recorded
+            && TopicDeletion.TABLE.get(latest, topicId) instanceof TopicDeletion recorded
         ? effectOf(recorded)
         : Deletion.UNRECORDED;
   }

@@ -5,7 +5,6 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.controller.OutdatedSettings;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,7 +86,7 @@ record TopicRestore(
         found.part() == Part.WHOLE
             && found.topic().isTiered()
             && target.equals(found.entry().name())
-            && LinkStore.get(image, LinkedTopic.TABLE, target) == null;
+            && !LinkedTopic.TABLE.contains(image, target);
     List<Long> producers = found.part() == Part.WHOLE ? committedProducers(survey) : List.of();
     // In an incomplete copy, the open transaction of a producer may be an earlier one.
     Map<Integer, List<Long>> commits =

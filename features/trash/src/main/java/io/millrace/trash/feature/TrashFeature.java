@@ -2,8 +2,7 @@ package io.millrace.trash.feature;
 
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.message.Interceptor;
 import io.millrace.runtime.PeriodicTask;
@@ -192,8 +191,8 @@ public final class TrashFeature implements Feature {
     }
 
     private void applyErasures(MetadataDelta delta) {
-      if (LinkStore.isChanged(delta, TopicDeletion.TABLE)
-          || LinkStore.isChanged(delta, MissedErasures.TABLE)) {
+      if (TableRegistry.DELETED_TOPICS.isChanged(delta)
+          || TableRegistry.MISSED_ERASURES.isChanged(delta)) {
         trash.onErasure();
       }
       if (delta.topicsDelta() != null) {

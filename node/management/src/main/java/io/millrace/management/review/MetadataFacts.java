@@ -1,11 +1,11 @@
 package io.millrace.management.review;
 
-import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.balance.Layout.Placement;
 import io.millrace.admin.change.Facts;
 import io.millrace.admin.change.Resources;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.StoredLinks;
 import io.millrace.config.ModuleKeys;
 import io.millrace.config.NodeConfig;
 import io.millrace.config.builtin.Features;
@@ -13,7 +13,6 @@ import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.config.Rack;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.peer.Leaders;
 import java.util.HashMap;
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The facts in one metadata image. Caches its lookups; not thread-safe.
 public final class MetadataFacts implements Facts {
-  /// The part of a stored link that the rules read.
-  public record StoredLink(LinkSpec spec) {}
 
   private static final ConfigDef FEATURE_SETTINGS = Features.settings();
 
@@ -177,11 +174,8 @@ public final class MetadataFacts implements Facts {
     if (!(LinkedTopic.of(image, topic) instanceof LinkedTopic linked)) {
       return sourceRole(topic);
     }
-    if (LinkStore.get(image, LinkStore.LINKS_TABLE, linked.link()) instanceof String json) {
-      return new LinkRole(
-          linked.link(),
-          linked.isMirror(),
-          ApiJson.read(StoredLink.class, json).spec().settingsExclude());
+    if (StoredLinks.LINKS.get(image, linked.link()) instanceof StoredLinks.Definition link) {
+      return new LinkRole(linked.link(), linked.isMirror(), link.spec().settingsExclude());
     }
     return linked.isMirror() ? new LinkRole(linked.link(), true, List.of()) : null;
   }
@@ -190,9 +184,7 @@ public final class MetadataFacts implements Facts {
   private @Nullable LinkRole sourceRole(String topic) {
     if (mirrors == null) {
       mirrors =
-          LinkStore.table(image, LinkStore.MIRRORS_TABLE).values().stream()
-              .map(json -> ApiJson.read(StoredLink.class, json).spec())
-              .toList();
+          StoredLinks.MIRRORS.values(image).stream().map(StoredLinks.Definition::spec).toList();
     }
     return mirrors.stream()
         .filter(spec -> spec.selectsTopic(topic))
@@ -205,8 +197,7 @@ public final class MetadataFacts implements Facts {
   public long divergedRecords(String sideTopic) {
     if (divergedRecords == null) {
       divergedRecords =
-          LinkStore.table(image, LinkStore.TAILS_TABLE).values().stream()
-              .map(json -> ApiJson.read(LinkReport.SavedTail.class, json))
+          StoredLinks.TAILS.values(image).stream()
               .collect(
                   Collectors.toMap(
                       LinkReport.SavedTail::sideTopic, LinkReport.SavedTail::records, Long::sum));

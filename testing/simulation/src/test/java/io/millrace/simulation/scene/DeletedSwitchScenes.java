@@ -11,9 +11,10 @@ import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkSpec;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;
@@ -138,11 +139,11 @@ public final class DeletedSwitchScenes {
 
   /// As after a failover by a release without a ledger.
   private static void removeSwitchOffsets(LinkPair pair) {
-    LinkStore.table(pair.west.cluster.image(), "switches")
-        .forEach((key, value) ->
+    MetadataTable.of(TableRegistry.SWITCHES, Codec.STRING, Codec.STRING)
+        .replaceAll(pair.west.cluster.image(), Map.of())
+        .forEach(removal ->
             new SiteAdmin(pair.clusters, pair.west)
-                .sendToController(
-                    LinkUpdate.of(new Put("switches", key, value, null)).toRequest()));
+                .sendToController(LinkUpdate.of(removal).toRequest()));
   }
 
   /// The report is complete only once the gap is acknowledged.

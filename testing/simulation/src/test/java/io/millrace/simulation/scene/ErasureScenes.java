@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.change.Change;
 import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.change.ChangeRequest;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.tier.TieredWork;
 import java.util.List;
 import java.util.Map;
@@ -179,7 +179,7 @@ public final class ErasureScenes {
       var c = withSecrets(QUICK);
       purgeWithoutBroker(c, sawTrim, () -> c.admin.deleteRecords(ORDERS, 10).maybeThrow());
       expectErased(c, 15);
-      assertThat(LinkStore.isEmpty(c.site.cluster.image(), "missed-erasures")).isTrue();
+      assertThat(TableRegistry.MISSED_ERASURES.isEmpty(c.site.cluster.image())).isTrue();
 
       c.write(10);
       c.admin.deleteRecords(ORDERS, 20).maybeThrow();

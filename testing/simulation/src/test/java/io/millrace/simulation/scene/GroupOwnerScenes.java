@@ -11,7 +11,6 @@ import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.metadata.config.DeadLetterSettings;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import java.util.Map;
@@ -207,12 +206,7 @@ public final class GroupOwnerScenes {
     String author = "SASL_SSL CLIENTS 127.0.0.1 User shop";
     it.east.set(ConfigResource.Type.GROUP, "jobs", DeadLetterSettings.TOPIC, "dlq.jobs");
     it.east.sendToController(
-        LinkUpdate.of(
-                new Put(
-                    DeadLetterSettings.AUTHORS_TABLE,
-                    DeadLetterSettings.authorKey("jobs", DeadLetterSettings.TOPIC),
-                    null,
-                    author))
+        LinkUpdate.of(DeadLetterSettings.authorTable(DeadLetterSettings.TOPIC).put("jobs", author))
             .toRequest());
     it.pair.await(() -> authors(it.pair.west).contains(author));
     assertThat(it.pair.west.read(LinkOperations.REVERSE, LINK).toString())

@@ -14,8 +14,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.Requests;
-import io.millrace.metadata.link.LinkStore;
-import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.admin.AdminRequests;
@@ -302,7 +301,7 @@ public final class LinkSecurityScenes {
     pair.west.apply(LinkOperations.DELETE, LINK);
     pair.east.apply(LinkOperations.DELETE, LINK);
     pair.east.send(AdminRequests.delete("orders"));
-    pair.await(() -> LinkStore.isEmpty(pair.east.cluster.image(), LinkedTopic.TABLE));
+    pair.await(() -> TableRegistry.TOPICS.isEmpty(pair.east.cluster.image()));
     assertThat(fetchAsUser(pair, "orders.diverged")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
   }
 

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.CapacityStatus;
 import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
@@ -151,8 +154,8 @@ public final class MissedDeletionScenes {
   public static void aDeletionThatTheMetadataDoesNotRecordStaysAndIsReported() {
     var c = deleteWithoutItsOnlyBroker(Map.of("trash.retention.ms", "5000"), 2);
     var image = c.site.cluster.image();
-    String id = LinkStore.table(image, TopicDeletion.TABLE).firstKey();
-    var forget = LinkUpdate.of(LinkUpdate.Put.of(image, TopicDeletion.TABLE, id, null)).toRequest();
+    var id = TopicDeletion.TABLE.keys(image).getFirst();
+    var forget = LinkUpdate.of(TopicDeletion.TABLE.put(image, id, null)).toRequest();
     List.of("east1", "east2").forEach(host -> c.admin.sendToController(host, forget));
     c.startStoppedNodes();
     c.run(15);
@@ -230,9 +233,9 @@ public final class MissedDeletionScenes {
     c.run(3);
     c.write(10);
     var image = c.site.cluster.image();
-    for (String key : LinkStore.table(image, "unclean-elections").keySet()) {
-      var forget =
-          LinkUpdate.of(LinkUpdate.Put.of(image, "unclean-elections", key, null)).toRequest();
+    var elections = MetadataTable.of(TableRegistry.UNCLEAN_ELECTIONS, Codec.STRING, Codec.STRING);
+    for (Put removal : elections.replaceAll(image, Map.of())) {
+      var forget = LinkUpdate.of(removal).toRequest();
       List.of("east1", "east2").forEach(host -> c.admin.sendToController(host, forget));
     }
     c.startStoppedNodes();

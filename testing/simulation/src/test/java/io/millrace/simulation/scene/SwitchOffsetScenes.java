@@ -1,6 +1,5 @@
 package io.millrace.simulation.scene;
 
-import static io.millrace.linking.state.Promotions.TABLE;
 import static io.millrace.simulation.scene.LinkPair.LINK;
 import static io.millrace.simulation.scene.LinkPair.ORDERS;
 import static io.millrace.simulation.scene.LinkPair.SPEC;
@@ -12,10 +11,11 @@ import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus.LinkedPartitionStatus;
 import io.millrace.linking.state.Promotions;
-import io.millrace.metadata.link.LinkStore;
 import io.millrace.metadata.link.LinkUpdate;
-import io.millrace.metadata.link.LinkUpdate.Put;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.Codec;
+import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +116,7 @@ public final class SwitchOffsetScenes {
 
     assertThat(switchOffsets(pair)).containsExactly(1L, 0L);
     west.deleteTopic("orders");
-    pair.await(() -> LinkStore.isEmpty(pair.west.cluster.image(), TABLE));
+    pair.await(() -> TableRegistry.PROMOTIONS.isEmpty(pair.west.cluster.image()));
   }
 
   public static void theFirstLeaderCorrectsARecordedSwitchOffset() {
@@ -197,9 +197,10 @@ public final class SwitchOffsetScenes {
   /// As after a promotion by an earlier release.
   private static void removeRecordedOffsets(LinkPair pair) {
     var west = new SiteAdmin(pair.clusters, pair.west);
-    LinkStore.table(pair.west.cluster.image(), TABLE)
-        .forEach((key, value) -> {
-          var removal = LinkUpdate.of(new Put(TABLE, key, value, null)).toRequest();
+    MetadataTable.of(TableRegistry.PROMOTIONS, Codec.STRING, Codec.STRING)
+        .replaceAll(pair.west.cluster.image(), Map.of())
+        .forEach(put -> {
+          var removal = LinkUpdate.of(put).toRequest();
           // Only the active controller accepts it.
           pair.west.cluster.nodes().forEach(node -> west.sendToController(node.name(), removal));
         });

@@ -1,10 +1,10 @@
 package io.millrace.server.api.security;
 
-import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkReport.SavedTail;
-import io.millrace.metadata.link.LinkStore;
+import io.millrace.admin.link.StoredLinks;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.table.TableRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.image.MetadataDelta;
@@ -16,18 +16,16 @@ public final class SideTopicOrigins {
   private SideTopicOrigins() {}
 
   public static boolean areChanged(MetadataDelta delta) {
-    return LinkStore.isChanged(delta, LinkedTopic.TABLE)
-        || LinkStore.isChanged(delta, LinkStore.TAILS_TABLE);
+    return TableRegistry.TOPICS.isChanged(delta) || TableRegistry.TAILS.isChanged(delta);
   }
 
   /// A topic is linked before its first record is saved, and a report entry outlives that topic.
   public static Map<String, String> of(MetadataImage image) {
     Map<String, String> origins = new HashMap<>();
-    for (String topic : LinkStore.table(image, LinkedTopic.TABLE).keySet()) {
+    for (String topic : LinkedTopic.TABLE.keys(image)) {
       origins.put(LinkReport.sideTopicOf(topic), topic);
     }
-    for (String json : LinkStore.table(image, LinkStore.TAILS_TABLE).values()) {
-      SavedTail tail = ApiJson.read(SavedTail.class, json);
+    for (SavedTail tail : StoredLinks.TAILS.values(image)) {
       origins.put(tail.sideTopic(), tail.topic());
     }
     return origins;
