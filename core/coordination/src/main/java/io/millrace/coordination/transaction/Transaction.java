@@ -141,14 +141,9 @@ final class Transaction {
     return value.transactionStartTimestampMs();
   }
 
-  /// When an open transaction times out.
-  long deadlineMs() {
-    return startMs() + timeoutMs();
-  }
-
   /// A start far in the future comes from a wrong clock, and would block readers until then.
   boolean isTimedOut(long nowMs) {
-    return deadlineMs() < nowMs || startMs() - nowMs > MAX_START_AHEAD_MS;
+    return startMs() + timeoutMs() < nowMs || startMs() - nowMs > MAX_START_AHEAD_MS;
   }
 
   /// Whether an EndTxn with this identity repeats the one that ended the transaction.

@@ -32,7 +32,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorWriteOperation;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
@@ -362,18 +361,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                     ProducerIdentity::error)
                 // A success needs it too: the end of a later transaction looks like a retry.
                 : shard.confirm(
-                    transactionalId,
-                    countTimeout(shard.end(transactionalId, producerId, epoch, commit))),
+                    transactionalId, shard.end(transactionalId, producerId, epoch, commit)),
         (error, _) -> ProducerIdentity.refused(error));
-  }
-
-  /// An EndTxn that is fenced ends its transaction only if that has timed out.
-  private CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> countTimeout(
-      CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> result) {
-    if (result.response().answer().error() == Errors.PRODUCER_FENCED) {
-      counters.onTimeouts(result.response().endings().size());
-    }
-    return result;
   }
 
   private void abortTimedOut() {

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -37,10 +36,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final ShardSurroundings surroundings;
   private final ShardCharges charges;
   private final TimelineHashMap<String, Transaction> transactions;
-
-  /// The start times of the transactions that had timed out at the load, by transactional id. The
-  /// clock may be corrected after the load, so its time says nothing about later transactions.
-  private final Map<String, Long> timedOutAtLoad = new LinkedHashMap<>();
 
   TransactionShard(
       TopicPartition shard,
@@ -73,12 +68,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   @Override
   public void onLoaded(CoordinatorMetadataImage image) {
-    long nowMs = surroundings.nowMs();
-    transactions.forEach((id, transaction) -> {
-      if (transaction.state() == TransactionState.ONGOING && transaction.deadlineMs() < nowMs) {
-        timedOutAtLoad.put(id, transaction.startMs());
-      }
-    });
     charges.onLoaded();
     surroundings.onLoaded(shard);
   }
@@ -193,7 +182,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       if (goesOn && epoch != known.epoch()) {
         return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
       }
-      return abortAndRefuse(transactionalId, known, Errors.CONCURRENT_TRANSACTIONS);
+      Transaction fenced = fence(known);
+      return fenced == null
+          ? answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
+          : end(transactionalId, fenced, ProducerIdentity.refused(Errors.CONCURRENT_TRANSACTIONS));
     }
     return goesOn && epoch != known.epoch() && epoch != known.lastEpoch()
         ? answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED))
@@ -220,14 +212,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     // Else it has its new epoch already, and the answer was lost.
     Transaction begun = known.begun(id, next, last, timeoutMs, surroundings.nowMs());
     return write(transactionalId, begun, ProducerIdentity.of(begun));
-  }
-
-  private CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> abortAndRefuse(
-      String transactionalId, Transaction open, Errors error) {
-    Transaction fenced = fence(open);
-    return fenced == null
-        ? answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
-        : end(transactionalId, fenced, ProducerIdentity.refused(error));
   }
 
   /// Aborts an open transaction with an epoch that no producer has, so that its producer can write
@@ -326,10 +310,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   // ---- the end ----
 
   /// EndTxn of a client whose epoch stays.
-  ///
-  /// The request does not identify its transaction. After a restore of all disks it may belong to a
-  /// later one, and the open one may have been aborted. So a transaction that had timed out when
-  /// the shard was loaded cannot commit, even before [#abortTimedOut] runs.
   CoordinatorResult<Decision<ProducerIdentity>, CoordinatorRecord> end(
       String transactionalId, long producerId, short epoch, boolean commit) {
     Transaction known = find(transactionalId);
@@ -340,9 +320,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
     }
     if (known.state() == TransactionState.ONGOING) {
-      if (commit && Objects.equals(timedOutAtLoad.get(transactionalId), known.startMs())) {
-        return abortAndRefuse(transactionalId, known, Errors.PRODUCER_FENCED);
-      }
       boolean refused = commit && hasLostTopic(known);
       Transaction ending =
           known.ending(

@@ -212,40 +212,14 @@ class TransactionShardTest implements ShardSurroundings {
   }
 
   @Test
-  void abortsAnOlderClientsTransactionThatTimedOutBeforeTheLoad() {
+  void commitsAnOlderClientsTransactionAfterAnOutageLongerThanItsTimeout() {
     ProducerIdentity producer = begins();
     adds(producer, ORDERS);
     nowMs += 60_001;
     reload();
-    adds(producer, PAYMENTS);
-
-    assertThat(commitsWithoutBump(producer)).isEqualTo(Errors.PRODUCER_FENCED);
-    assertThat(known().state()).isEqualTo(TransactionState.COMPLETE_ABORT);
-  }
-
-  @Test
-  void commitsAnOlderClientsTransactionThatWasLoadedInTime() {
-    ProducerIdentity producer = begins();
-    adds(producer, ORDERS);
-    nowMs += 60_000;
-    reload();
-    nowMs += 1_000;
 
     assertThat(commitsWithoutBump(producer)).isEqualTo(Errors.NONE);
     assertThat(known().state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
-  }
-
-  @Test
-  void commitsNewTransactionsIfTheClockWasAheadAtTheLoad() {
-    adds(begins(), ORDERS);
-    nowMs += 7_200_000;
-    reload();
-    complete(apply(shard.abortTimedOut()));
-    nowMs -= 7_199_000;
-    ProducerIdentity producer = begins();
-    adds(producer, ORDERS);
-
-    assertThat(commitsWithoutBump(producer)).isEqualTo(Errors.NONE);
   }
 
   @Test

@@ -1,9 +1,6 @@
 package io.millrace.simulation.model;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.millrace.simulation.audit.InvariantBroken;
-import io.millrace.simulation.client.transaction.TransactionalProducer;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import java.util.List;
@@ -26,16 +23,12 @@ final class TransactionsStayWhole {
   }
 
   /// A restore of all disks reopens the transactions of its snapshot. In the older protocol, a
-  /// later commit of the same producer looks like that of the reopened transaction, until that
-  /// times out.
+  /// later commit of the same producer looks like that of the reopened transaction. As in Kafka,
+  /// even one that has timed out can commit before the coordinator's first check.
   private static boolean mayJoinLaterCommit(FinalState end, Write aborted) {
     if (aborted.producer.kind() != ClientKind.OLD_TRANSACTIONAL) {
       return false;
     }
-    long deadlineNanos =
-        aborted.storedNanos
-            + MILLISECONDS.toNanos(TransactionalProducer.TRANSACTION_TIMEOUT_MS)
-            + end.faults.clockErrorNanos();
     // The abort was acknowledged before the producer's next transaction began.
     return end.clients.writes.stream()
         .filter(next ->
@@ -48,8 +41,7 @@ final class TransactionsStayWhole {
                 .diskRestores(aborted.cluster)
                 .anyMatch(restore ->
                     aborted.beganNanos < restore.backupNanos()
-                        && restore.backupNanos() < next.beganNanos
-                        && restore.restoreNanos() < deadlineNanos));
+                        && restore.backupNanos() < next.beganNanos));
   }
 
   static void check(FinalState end) {

@@ -50,6 +50,16 @@ final class ExcuseMutants {
             """,
             DROPS_LATEST_VALUE),
         of(
+            "a restore, an older client's aborted transactions commit",
+            "TransactionsStayWhole",
+            "seconds=7 faults=restore-cluster",
+            "",
+            """
+            client old-transactional events
+            step 0 at 0.5 east restore-cluster node=1 other=2 for=0.1 detail=0
+            """,
+            in("coordination.transaction.MarkerSender$Work", "marker").takes("isCommitted", true)),
+        of(
                 "a restore elsewhere, a failover splits transactions",
                 "TransactionsStayWhole",
                 "seconds=5 topology=lease faults=restore-cluster",

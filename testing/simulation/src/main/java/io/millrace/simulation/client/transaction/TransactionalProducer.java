@@ -42,7 +42,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 /// called back any more but `onFenced`.
 public final class TransactionalProducer {
 
-  public static final int TRANSACTION_TIMEOUT_MS = 6_000;
+  private static final int TRANSACTION_TIMEOUT_MS = 6_000;
 
   private final ClusterClient cluster;
   private final ClientSoftware software;
