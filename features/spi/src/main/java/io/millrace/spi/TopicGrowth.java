@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -29,9 +28,9 @@ import org.slf4j.LoggerFactory;
 /// without a committed offset, and so skips the records from before it has discovered it.
 ///
 /// **Invariant:** before an added partition exists, each group that commits its topic has a
-/// committed offset 0 for it, unless the group's coordinator does not respond. Committing
-/// afterwards races with consumers, and a crash loses that step. It is therefore only the fallback
-/// for such a coordinator, whose groups may not read the topic at all. Thread-safe.
+/// committed offset 0 for it, unless its coordinator cannot store that in time. Committing
+/// afterwards races with consumers, and a crash loses that step. It is therefore only the fallback,
+/// which is no worse than Kafka. Thread-safe.
 public final class TopicGrowth {
   public static final String ENABLE = "group.initialize.added.partitions.enable";
 
@@ -86,11 +85,10 @@ public final class TopicGrowth {
     return refusal.isEmpty();
   }
 
-  /// Completes when the partitions may be added. Fails, and names the groups, if groups that read
-  /// the topics cannot store their offsets in time.
+  /// Completes when the partitions may be added, and never fails.
   ///
   /// @param asCopies for a link: an ordinary commit at a mirror would end the copying of its group
-  public CompletableFuture<Void> prepare(List<Target> targets, boolean asCopies, int timeoutMs) {
+  public CompletableFuture<Void> prepare(List<Target> targets, boolean asCopies) {
     var run = new Run(asCopies);
     MetadataImage image = quorum.image();
     for (Target target : targets) {
@@ -101,41 +99,25 @@ public final class TopicGrowth {
       run.add(new Growth(target.topic, from, target.partitions));
     }
     run.pending.addAll(Leaders.coordinators(image).keySet());
-    int firstWaitMs = Math.min(timeoutMs, COORDINATOR_WAIT_MS);
-    return Deadlines.run(loop, firstWaitMs, run::start)
-        .exceptionallyComposeAsync(
-            _ ->
-                run.waitingGroups.isEmpty()
-                    ? onTimeout(run)
-                    : Deadlines.run(loop, timeoutMs - firstWaitMs, () -> run.done)
-                        .exceptionallyCompose(_ -> onTimeout(run)),
+    return Deadlines.run(loop, COORDINATOR_WAIT_MS, run::start)
+        .handleAsync(
+            (_, _) -> {
+              if (!run.pending.isEmpty()) {
+                defer(run);
+              }
+              return null;
+            },
             loop);
-  }
-
-  private CompletableFuture<Void> onTimeout(Run run) {
-    if (!run.waitingGroups.isEmpty()) {
-      run.done.cancel(false);
-      return CompletableFuture.failedFuture(
-          new CoordinatorNotAvailableException(
-              "No partitions were added, because these groups could skip their first records: %s. Their offsets cannot be stored in partitions %s of %s."
-                  .formatted(
-                      String.join(", ", run.waitingGroups.values()),
-                      run.waitingGroups.keySet(),
-                      Topic.GROUP_METADATA_TOPIC_NAME)));
-    }
-    if (!run.pending.isEmpty()) {
-      defer(run);
-    }
-    return CompletableFuture.completedFuture(null);
   }
 
   /// Runs that wait for the same shards are merged, so an outage accumulates no retries.
   private void defer(Run run) {
     LOG.warn(
-        "Adding partitions to {} without the coordinators for partitions {} of {}, which do not respond. Their groups get offset 0 when they return, but may skip records of the added partitions.",
+        "Adding partitions to {} although partitions {} of {} are unavailable. Their groups get offset 0 when they return, but may skip records of the added partitions. Groups known to be affected: {}",
         run.growths.keySet(),
         run.pending,
-        Topic.GROUP_METADATA_TOPIC_NAME);
+        Topic.GROUP_METADATA_TOPIC_NAME,
+        run.waitingGroups.values());
     var merged = new Run(run.asCopies);
     merged.pending.addAll(run.pending);
     deferred.add(run);

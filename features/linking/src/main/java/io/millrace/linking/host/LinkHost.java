@@ -45,8 +45,6 @@ import org.jspecify.annotations.Nullable;
 /// The environment of all links on one broker. Call it on its loop, where its futures also
 /// complete.
 public final class LinkHost {
-  private static final int GROWTH_TIMEOUT_MS = 3_000;
-
   private final LocalBroker broker;
   private final LinkSettings settings;
   private final EventLoop loop;
@@ -316,10 +314,7 @@ public final class LinkHost {
   public CompletableFuture<Void> prepareGrowth(List<TopicGrowth.Target> targets) {
     return targets.isEmpty() || !broker.growth().checkEnabled()
         ? completedFuture(null)
-        : broker
-            .growth()
-            .prepare(targets, true, GROWTH_TIMEOUT_MS)
-            .whenCompleteAsync((_, _) -> {}, loop);
+        : broker.growth().prepare(targets, true).whenCompleteAsync((_, _) -> {}, loop);
   }
 
   /// For work that blocks.

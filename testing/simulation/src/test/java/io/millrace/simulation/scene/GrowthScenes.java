@@ -147,7 +147,7 @@ public final class GrowthScenes {
     assertThat(offsets(c.site, "billing")).containsExactly(7L, 8L, 0L, 0L);
   }
 
-  public static void onlyAGroupThatReadsTheTopicPreventsItsGrowthAndIsNamed() {
+  public static void aGroupThatCannotStoreOffsetsPreventsNoGrowthAndGetsThemLater() {
     var c = withReader(3, Map.of("offsets.topic.num.partitions", "1"));
     c.site.createTopic("unread", 1, Map.of());
     c.admin
@@ -161,14 +161,12 @@ public final class GrowthScenes {
     long startMs = c.clusters.world.clock().wallMs();
     assertThat(grow(c, "unread", 2).errorCode()).isZero();
     assertThat(c.clusters.world.clock().wallMs() - startMs).isLessThan(1_000);
-    CreatePartitionsTopicResult refusal = grow(c, "orders", 3);
+    assertThat(grow(c, "orders", 4).errorCode()).isZero();
+    assertThat(c.clusters.world.clock().wallMs() - startMs).isLessThan(3_000);
+    c.run(20);
+    c.startStoppedNodes();
 
-    assertThat(refusal.errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
-    assertThat(refusal.errorMessage()).contains("billing", "--accept skips-records");
-    assertThat(c.site.cluster.image().topics().getTopic("orders").partitions()).hasSize(2);
-
-    c.site.apply(ChangePlan.OPERATION, change("&accept=skips-records"));
-    assertThat(c.site.cluster.image().topics().getTopic("orders").partitions()).hasSize(4);
+    assertThat(offsets(c.site, "billing")).containsExactly(7L, 8L, 0L, 0L);
   }
 
   public static void aMirrorHasTheOffsetsBeforeThePartitionsAndKeepsCopyingGroups() {
