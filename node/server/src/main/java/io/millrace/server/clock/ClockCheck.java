@@ -58,6 +58,7 @@ public final class ClockCheck implements ImageListener {
   private boolean votersAbstain;
   private long nextRoundMs = Long.MIN_VALUE;
   private boolean warned;
+  private boolean unconfirmed;
   private boolean closed;
 
   public ClockCheck(
@@ -116,9 +117,7 @@ public final class ClockCheck implements ImageListener {
   public ClockStatus status() {
     long jumpMs = clock.jumpMs();
     boolean starting =
-        clock.uptimeMs() < VerifiedClock.CONFIRMATION_MS + INTERVAL_MS
-            && skews.isEmpty()
-            && jumpMs == 0;
+        clock.uptimeMs() < VerifiedClock.VETO_MS + INTERVAL_MS && skews.isEmpty() && jumpMs == 0;
     return new ClockStatus(clock.expiryMs() == Clock.UNVERIFIED && !starting, jumpMs, skews);
   }
 
@@ -143,7 +142,7 @@ public final class ClockCheck implements ImageListener {
     }
   }
 
-  private void logChange() {
+  private void logChange(ClockVote vote) {
     ClockStatus status = status();
     if (status.expiryPaused() && !warned) {
       LOG.warn("Expiry by age and compaction are paused: {}", status.reason(nodeId));
@@ -151,6 +150,11 @@ public final class ClockCheck implements ImageListener {
       LOG.info("The clock is verified again: expiry by age and compaction resume");
     }
     warned = status.expiryPaused();
+    boolean fallsBack = !vote.confirms() && clock.expiryMs() != Clock.UNVERIFIED;
+    if (fallsBack && !unconfirmed) {
+      LOG.warn("Too few voters confirm the clock. Expiry by age continues unless the clock jumps");
+    }
+    unconfirmed = fallsBack;
   }
 
   /// A broker with only bootstrap servers knows no voter of a static quorum but the leader. An
@@ -246,7 +250,7 @@ public final class ClockCheck implements ImageListener {
       ClockVote vote = vote(ClockVote.counted(voters, origins.keySet(), unsupported));
       publish(vote);
       skews = vote.skews();
-      logChange();
+      logChange(vote);
     }
 
     private ClockVote vote(Set<Integer> counted) {

@@ -11,23 +11,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. Every read compares the wall clock with the monotonic one, so a jump is noticed before any
 ///    decision can use it.
-/// 2. Expiry needs a recent confirmation.
+/// 2. Expiry needs a confirmation, which lasts until the clock jumps or is contradicted.
 /// 3. A jump of the majority is accepted only after a waiting period.
 /// 4. A clock that another node has contradicted is not trusted when that node goes away.
 ///
 /// Readable from any thread; [#onVote] is confined to one loop.
 public final class VerifiedClock implements Clock {
 
-  static final long CONFIRMATION_MS = 60_000;
+  static final long VETO_MS = 60_000;
 
   /// The waiting period if there is no second clock.
   static final long UNWITNESSED_WAIT_MS = 3_600_000;
 
   /// @param current the origin of the latest majority
   /// @param accepted differs from `current` during a waiting period
-  /// @param confirmedUntilMs monotonic
   /// @param alone whether no other clock could be read
-  private record State(long current, long accepted, long confirmedUntilMs, boolean alone) {}
+  private record State(long current, long accepted, boolean confirmed, boolean alone) {}
 
   private record Jump(long origin, long sinceMs) {}
 
@@ -80,7 +79,7 @@ public final class VerifiedClock implements Clock {
     long wallMs = machine.wallMs();
     long monotonicMs = monotonicMs();
     return now != null
-            && monotonicMs < now.confirmedUntilMs
+            && now.confirmed
             && !(now.alone && monotonicMs < vetoedUntilMs)
             && agree(wallMs, monotonicMs + now.accepted)
         ? wallMs
@@ -126,7 +125,7 @@ public final class VerifiedClock implements Clock {
 
   /// Pauses expiry for a minute, unless this node can read other clocks itself. Any thread.
   void veto() {
-    vetoedUntilMs = monotonicMs() + CONFIRMATION_MS;
+    vetoedUntilMs = monotonicMs() + VETO_MS;
   }
 
   void onVote(ClockVote vote) {
@@ -147,22 +146,17 @@ public final class VerifiedClock implements Clock {
         vote.majority().isEmpty() && before == null ? vote.tieBreak() : vote.majority();
     if (majority.isEmpty()) {
       pending = null;
-      state =
-          before == null
-              ? null
-              : new State(before.accepted, before.accepted, Long.MIN_VALUE, false);
+      state = before == null ? null : new State(before.accepted, before.accepted, false, false);
       return;
     }
     long origin = majority.getAsLong();
     long accepted =
         before == null || accepts(origin, before.accepted, vote) ? origin : before.accepted;
     witnessed |= !vote.isAlone() && vote.majority().isPresent();
-    state =
-        new State(
-            origin,
-            accepted,
-            vote.confirms() ? monotonicMs() + CONFIRMATION_MS : Long.MIN_VALUE,
-            vote.isAlone());
+    // Voters that are merely unreachable must not stop retention: the disk would fill up.
+    boolean stillConfirmed =
+        before != null && before.confirmed && jumpMs() == 0 && vote.skews().isEmpty();
+    state = new State(origin, accepted, vote.confirms() || stillConfirmed, vote.isAlone());
   }
 
   /// The only voter starts before its brokers, and waits for their clocks.

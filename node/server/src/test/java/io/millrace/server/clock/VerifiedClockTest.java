@@ -46,13 +46,36 @@ class VerifiedClockTest {
   }
 
   @Test
-  void expiryNeedsARecentConfirmationByMostVoters() {
+  void aConfirmationByMostVotersOutlastsTheirAbsenceButNoJump() {
     vote(THREE, true);
     assertPausedAtTheRightTime();
     vote(THREE, true, 0);
     assertExpires();
-    pass(VerifiedClock.CONFIRMATION_MS);
+    pass(YEAR_MS);
+    vote(THREE, true);
+    assertExpires();
+    node.jumpClock(YEAR_MS);
+    vote(THREE, true);
     assertPausedAtTheRightTime();
+  }
+
+  @Test
+  void aMinorityKeepsAConfirmationOnlyWhileItAgreesAndHasNotJumped() {
+    Set<Integer> five = Set.of(1, 2, 3, 4, 5);
+    vote(five, true, 0);
+    assertPausedAtTheRightTime();
+    vote(five, true, 0, 0);
+    vote(five, true, 0);
+    assertExpires();
+    vote(five, true, 0, YEAR_MS);
+    assertPausedAtTheRightTime();
+
+    vote(five, true, 0, 0);
+    node.jumpClock(YEAR_MS);
+    vote(five, true, YEAR_MS);
+    pass(WAIT_MS);
+    vote(five, true, YEAR_MS);
+    assertThat(clock.expiryMs()).isEqualTo(Clock.UNVERIFIED);
   }
 
   @ParameterizedTest
@@ -171,7 +194,7 @@ class VerifiedClockTest {
     assertExpires();
     vote(Set.of(1), false);
     assertPausedAtTheRightTime();
-    pass(VerifiedClock.CONFIRMATION_MS);
+    pass(VerifiedClock.VETO_MS);
     vote(Set.of(1), false);
     assertExpires();
   }

@@ -124,6 +124,14 @@ public final class ClockScenes {
     write(cluster);
   }
 
+  public static void retentionContinuesWhileMostVotersAreDown() {
+    var cluster = filled(3, Map.of("log.retention.ms", "120000"));
+    SimulatedNode leader = cluster.leader(DATA);
+    cluster.others(leader).forEach(SimulatedNode::kill);
+    cluster.pass(340);
+    assertThat(replica(leader, DATA).logStartOffset()).isPositive();
+  }
+
   public static void aCommitAfterALongSuspendIsNotOld() {
     var cluster = filled(1, FREQUENT_EXPIRY);
     SimulatedNode node = cluster.nodes().getFirst();
