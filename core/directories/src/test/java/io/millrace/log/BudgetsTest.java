@@ -188,6 +188,9 @@ class BudgetsTest {
     assertThat(produce(1, 1)).isInstanceOf(AppendOutcome.Duplicate.class);
     assertThat(produce(2, 0)).isInstanceOf(AppendOutcome.Duplicate.class);
     assertThat(produce(100, 0)).isInstanceOf(AppendOutcome.Appended.class);
+    assertThat(produce(3, 0))
+        .as("a retry after the expiry is stored again")
+        .isInstanceOf(AppendOutcome.Appended.class);
 
     on.run(() -> on.directories().delete(T0, new DeletionReason.Reassigned()));
     assertThat(on.directories().producerBudget().usedBytes()).isZero();

@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
+import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
@@ -17,6 +18,7 @@ import io.millrace.simulation.scene.MemberRecordScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
+import io.millrace.simulation.scene.PausedLeaderScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
@@ -99,7 +101,15 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> failureDetection() {
     return SharedLoader.scenes(
-        LeaderLeaseScenes.class, SilentPeerScenes.class, BusyLoopScenes.class);
+        LeaderLeaseScenes.class,
+        PausedLeaderScenes.class,
+        SilentPeerScenes.class,
+        BusyLoopScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> crashedReplicas() {
+    return SharedLoader.scenes(CrashedReplicaScenes.class);
   }
 
   @TestFactory

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
@@ -135,6 +136,29 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
   }
 
+  public static void clientsThatReachTheBrokerLateWaitFromTheEndOfTheDelay() {
+    var scene = withDefaultDelay("", Map.of());
+    var network = scene.stage.world.network();
+    network.cut(SimulatedCluster.CLIENTS, scene.node.name());
+    scene.start();
+    scene.run(55);
+    int partition =
+        IntStream.range(0, PARTITIONS)
+            .filter(it -> scene.partition(it).replicas[0] == scene.node.id())
+            .findFirst()
+            .orElseThrow();
+    VirtualNode clients = scene.stage.world.node(SimulatedCluster.CLIENTS);
+    var producer =
+        new SteadyClient(clients, scene.cluster.bootstrap(), SteadyCluster.TOPIC, partition, 1_000);
+    producer.start();
+    scene.run(15);
+    network.heal();
+    scene.run(3);
+
+    long gap = producer.longestGap();
+    Stage.check(gap > 8 * SECOND && gap < 12 * SECOND, "no write for " + gap + " ns");
+  }
+
   public static void thePeriodicElectionWaitsForTheDelayToo() {
     var scene = withDefaultDelay("", Map.of("leader.imbalance.check.interval.seconds", "5"));
     scene.start();
@@ -208,6 +232,14 @@ public final class RejoinScenes {
 
   private int leads() {
     return cluster.leads(node);
+  }
+
+  private PartitionRegistration partition(int index) {
+    return Objects.requireNonNull(cluster.image())
+        .topics()
+        .getTopic(SteadyCluster.TOPIC)
+        .partitions()
+        .get(index);
   }
 
   private Collection<PartitionRegistration> partitions() {

@@ -142,7 +142,8 @@ public final class SteadyClient {
           .sendUnanswered(ApiKeys.PRODUCE, request(waiting.element()))) {
         waiting.remove();
       } else {
-        // Any request opens a connection.
+        // Any request opens a connection. A closed one is the only sign of another leader.
+        refresh();
         cluster
             .broker(leader)
             .send(ApiKeys.METADATA, Requests.metadata(partition.topic()), _ -> {});

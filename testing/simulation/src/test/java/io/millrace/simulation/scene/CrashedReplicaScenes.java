@@ -1,0 +1,47 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.ReplicaPair.replica;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.simulation.link.LinkedClusters;
+import java.util.List;
+import java.util.Map;
+
+/// The last leader returns alone, with a complete log. After a power failure it registers as
+/// uncleanly stopped, as in Kafka after any crash, so Kafka's controller alone decides. After a
+/// kill it is elected and compares logs, which must not take longer.
+public final class CrashedReplicaScenes {
+
+  private CrashedReplicaScenes() {}
+
+  public static void itWaitsForAnotherEligibleReplicaAsInKafka() {
+    for (String how : List.of("power", "kill")) {
+      ReplicaPair pair = endBoth(2, how);
+      pair.run(30);
+      assertThat(replica(pair.first).isLeader()).as(how).isFalse();
+
+      pair.start(pair.second);
+      pair.run(1);
+      assertThat(List.of(pair.first, pair.second)).as(how).anyMatch(it -> replica(it).isLeader());
+      pair.expect(pair.written);
+    }
+  }
+
+  public static void itLeadsAtOnceIfNoOtherReplicaIsEligible() {
+    for (String how : List.of("power", "kill")) {
+      ReplicaPair pair = endBoth(1, how);
+      pair.run(1);
+      assertThat(replica(pair.first).isLeader()).as(how).isTrue();
+    }
+  }
+
+  private static ReplicaPair endBoth(int minInSync, String how) {
+    var pair = new ReplicaPair(minInSync, new LinkedClusters(2, 1, Map.of(), "east"));
+    pair.write(10);
+    pair.run(11);
+    pair.end(pair.second, how);
+    pair.end(pair.first, how);
+    pair.start(pair.first);
+    return pair;
+  }
+}
