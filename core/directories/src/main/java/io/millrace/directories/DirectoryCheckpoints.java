@@ -60,13 +60,6 @@ final class DirectoryCheckpoints {
     return files.offset(HIGH_WATERMARKS, partition, 0);
   }
 
-  /// The records below it are committed and flushed; -1 if one of the two files was lost.
-  long committedOffset(TopicPartition partition) {
-    return files.exists(HIGH_WATERMARKS)
-        ? Math.min(highWatermark(partition), recoveryPoint(partition))
-        : -1;
-  }
-
   long compacted(TopicPartition partition) {
     return files.offset(COMPACTED, partition, 0);
   }

@@ -362,9 +362,11 @@ final class DirectoryLoad {
         && isListed(directory, folder, stored)) {
       owner.trash().addMissed(directory, stray, partition, storedState(directory, folder, stored));
     } else if (!owner.unlisted().contains(stray)) {
-      long committed = owner.checkpoints(directory).committedOffset(partition);
-      if (reason.equals(UNASSIGNED) && !verdict.isRestored() && committed >= 0) {
-        owner.trash().onUnassigned(stray, new TopicIdPartition(stored, partition), committed);
+      if (reason.equals(UNASSIGNED) && !verdict.isRestored()) {
+        long highWatermark = owner.checkpoints(directory).highWatermark(partition);
+        owner
+            .trash()
+            .onUnassigned(stray, partition, storedState(directory, folder, stored), highWatermark);
       }
       owner.trash().addStray(directory, stray, partition);
     }

@@ -63,8 +63,9 @@ public interface DirectoryTrash {
   /// Announces a new `-stray` folder of an existing topic that is no longer assigned to its
   /// directory, before [#addStray].
   ///
-  /// @param committedOffset the folder's records below it are committed and flushed
-  default void onUnassigned(Path folder, TopicIdPartition partition, long committedOffset) {}
+  /// @param highWatermark as last checkpointed, so later records may be committed too
+  default void onUnassigned(
+      Path folder, TopicPartition partition, LogOpenState state, long highWatermark) {}
 
   /// Adds any other `-stray` folder, which may be deleted together with its topic.
   default void addStray(LogDirectory directory, Path folder, TopicPartition partition) {}

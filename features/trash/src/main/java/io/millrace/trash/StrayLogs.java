@@ -1,9 +1,10 @@
 package io.millrace.trash;
 
-import io.millrace.log.epoch.EpochFile;
-import io.millrace.log.format.LogFiles;
+import io.millrace.log.LogOpenState;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.producer.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,10 +30,11 @@ import org.slf4j.LoggerFactory;
 final class StrayLogs {
   private static final Logger LOG = LoggerFactory.getLogger("io.millrace.log.trash.StrayLogs");
 
-  /// Contains a [MovedReplicas.Mark], as three numbers.
+  /// Contains a [MovedReplicas.Mark], as four numbers.
   private static final String MOVED_FILE = "moved-replica";
 
-  private static final Pattern MARK = Pattern.compile("(\\d{1,9}) (-?\\d{1,9}) (-?\\d{1,18})");
+  private static final Pattern MARK =
+      Pattern.compile("(\\d{1,9}) (-?\\d{1,9}) (-?\\d{1,18}) (\\d{1,18})");
 
   /// @param moved null unless the replica was reassigned
   private record Stray(
@@ -60,32 +62,24 @@ final class StrayLogs {
   }
 
   /// A folder that cannot be marked stays. Blocks.
-  void markIfMoved(Path folder, TopicIdPartition partition, long checkpointedOffset) {
+  void markIfMoved(Path folder, TopicPartition partition, LogOpenState state, long highWatermark) {
     try {
-      // A broker that was killed before its first checkpoint may still have committed records.
-      long committedOffset = checkpointedOffset == 0 && hasRecords(folder) ? 1 : checkpointedOffset;
-      int epoch =
-          committedOffset <= 0
-              ? -1
-              : EpochFile.read(trash.disk, folder).epochForOffset(committedOffset - 1);
       if (trash.rules().moved() instanceof MovedReplicas moved
-          && moved.mark(partition, epoch, committedOffset) instanceof MovedReplicas.Mark mark) {
+          && moved.restoresIfMoved(new TopicIdPartition(state.topicId(), partition))
+              instanceof Integer restores) {
+        // After a crash, only a recovery finds the last records and their epoch.
+        PartitionLog log =
+            trash.open(folder, SnapshotFiles.showsRemoteRecords(trash.disk, folder, 0), state);
+        long end = log.logEndOffset() > log.logStartOffset() ? log.logEndOffset() : 0;
+        int epoch = log.epochs().epochForOffset(end - 1);
+        log.abandon();
         trash.disk.replace(
             folder.resolve(MOVED_FILE),
-            Utils.utf8(mark.restores() + " " + mark.epoch() + " " + mark.committedOffset()));
+            Utils.utf8(restores + " " + epoch + " " + highWatermark + " " + end));
       }
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());
     }
-  }
-
-  private boolean hasRecords(Path folder) throws IOException {
-    for (String name : trash.disk.list(folder)) {
-      if (name.endsWith(LogFiles.LOG) && trash.disk.size(folder.resolve(name)) > 0) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private MovedReplicas.@Nullable Mark readMark(Path folder) throws IOException {
@@ -96,7 +90,8 @@ final class StrayLogs {
         ? new MovedReplicas.Mark(
             Integer.parseInt(numbers.group(1)),
             Integer.parseInt(numbers.group(2)),
-            Long.parseLong(numbers.group(3)))
+            Long.parseLong(numbers.group(3)),
+            Long.parseLong(numbers.group(4)))
         : null;
   }
 

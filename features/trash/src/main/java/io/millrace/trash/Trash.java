@@ -272,8 +272,9 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
-  public void onUnassigned(Path folder, TopicIdPartition partition, long committedOffset) {
-    strays.markIfMoved(folder, partition, committedOffset);
+  public void onUnassigned(
+      Path folder, TopicPartition partition, LogOpenState state, long highWatermark) {
+    strays.markIfMoved(folder, partition, state, highWatermark);
   }
 
   @Override

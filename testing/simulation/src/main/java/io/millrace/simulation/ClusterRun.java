@@ -215,7 +215,7 @@ final class ClusterRun {
   }
 
   private long uncleanElections(TopicPartition id) {
-    return explanations.apply(id).uncleanElections(id);
+    return explanations.apply(id).uncleanElections(id) + cluster.faultLog().uncleanElections(id);
   }
 
   private void onLeader(SimulatedNode node, Partition led) {

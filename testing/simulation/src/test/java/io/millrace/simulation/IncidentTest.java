@@ -68,6 +68,11 @@ class IncidentTest {
   }
 
   @Test
+  void aReturningBrokerKeepsRecordsThatItsLeaderHasLost() {
+    check(1, FaultKind.LAST_COPY, "nodes=5 seconds=4 workloads=none");
+  }
+
+  @Test
   void lostTieredReplicasAreReplacedBesideAnOperatorsReassignments() {
     check(4, FaultKind.LOST_BROKER, "nodes=5 workloads=tiered");
   }

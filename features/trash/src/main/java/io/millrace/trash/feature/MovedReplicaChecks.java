@@ -6,6 +6,7 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.trash.MovedReplicas;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -25,13 +26,13 @@ final class MovedReplicaChecks implements MovedReplicas {
   }
 
   @Override
-  public @Nullable Mark mark(TopicIdPartition id, int epoch, long committedOffset) {
+  public @Nullable Integer restoresIfMoved(TopicIdPartition id) {
     MetadataImage image = broker.quorum().image();
     return image.topics().getPartition(id.topicId(), id.partition())
                 instanceof PartitionRegistration partition
             && !Replicas.contains(partition.replicas, broker.nodeId())
             && !MetadataRestores.isUnconfirmed(image)
-        ? new Mark(MetadataRestores.count(image), epoch, committedOffset)
+        ? MetadataRestores.count(image)
         : null;
   }
 
@@ -47,10 +48,30 @@ final class MovedReplicaChecks implements MovedReplicas {
   }
 
   @Override
-  public synchronized CompletableFuture<Boolean> leaderHasRecords(TopicIdPartition id, Mark mark) {
+  public CompletableFuture<Boolean> leaderHasRecords(TopicIdPartition id, Mark mark) {
     if (mark.epoch() < 0) {
-      return CompletableFuture.completedFuture(mark.committedOffset() <= 0);
+      return CompletableFuture.completedFuture(mark.endOffset() == 0);
     }
+    return endOfEpoch(id, mark.epoch())
+        .thenCombine(
+            endOfEpoch(id, mark.epoch() + 1),
+            (last, next) ->
+                (last.leaderEpoch() == mark.epoch() && last.endOffset() >= mark.endOffset())
+                    || isRestUncommitted(mark, last, next));
+  }
+
+  /// A crashed leader leaves records that were never committed. Its successor from the ISR gets the
+  /// very next epoch, whereas a partition has an epoch without a leader before any other replica is
+  /// elected. The checkpoint covers `unclean.leader.election.enable`, which skips that epoch.
+  ///
+  /// A log that begins in a later epoch echoes the requested one, with its first offset.
+  private static boolean isRestUncommitted(Mark mark, EpochEndOffset last, EpochEndOffset next) {
+    return next.leaderEpoch() == mark.epoch() + 1
+        && last.endOffset() >= Math.clamp(mark.highWatermark(), 1, Math.max(1, mark.endOffset()));
+  }
+
+  private synchronized CompletableFuture<EpochEndOffset> endOfEpoch(
+      TopicIdPartition id, int epoch) {
     if (client == null) {
       client =
           new BrokerClient(
@@ -62,11 +83,11 @@ final class MovedReplicaChecks implements MovedReplicas {
     }
     pending++;
     return client
-        .endOfEpoch(id.topicPartition(), mark.epoch())
+        .endOfEpoch(id.topicPartition(), epoch)
         .whenComplete((_, _) -> onResponse())
         .thenApply(end -> {
           Errors.forCode(end.errorCode()).maybeThrow();
-          return end.endOffset() >= mark.committedOffset();
+          return end;
         });
   }
 

@@ -114,8 +114,8 @@ public final class SimulatedCluster {
 
   private SimulatedNode add(Map<String, String> properties, FormatOptions format) {
     properties.putAll(more);
-    if (more.containsKey("tier.store") && !scenario.repairs()) {
-      // The fixed seeds and scenes were chosen with replicas that copy the whole local log.
+    if (more.containsKey("tier.store") && world.seed() % 6 == 5) {
+      // Kafka's default: a new replica copies the leader's whole local log.
       properties.putIfAbsent("follower.fetch.last.tiered.offset.enable", "false");
     }
     SimulatedNode node =

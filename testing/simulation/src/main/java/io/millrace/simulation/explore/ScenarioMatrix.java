@@ -20,6 +20,19 @@ public final class ScenarioMatrix {
   private static final int SEEDS_PER_BACKGROUND_RUN = 100;
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
   private static final int SEEDS_PER_STORM_RUN = 3;
+  private static final int SEEDS_PER_REPAIR_RUN = 8;
+
+  /// These stop brokers, disks and the active controller, some for longer than a repair's
+  /// countdown.
+  private static final List<FaultKind> BESIDE_REPAIRS =
+      List.of(
+          FaultKind.RESTART,
+          FaultKind.POWER,
+          FaultKind.PAUSE,
+          FaultKind.CUT,
+          FaultKind.UPGRADE,
+          FaultKind.DEAD_DIRECTORY,
+          FaultKind.LAST_COPY);
 
   /// By the number of clusters.
   private static final List<Integer> REPLICATED_OF_EIGHT = List.of(7, 2, 1);
@@ -92,7 +105,17 @@ public final class ScenarioMatrix {
     } else if (faultsVary && workloadsVary && faults == 3 && scenario.nodes() > 1) {
       scenario = scenario.withFaults(incidents(random));
     }
+    if (nodesVary && faultsVary && workloadsVary && random.nextInt(SEEDS_PER_REPAIR_RUN) == 0) {
+      scenario = withRepairs(scenario, random);
+    }
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
+  }
+
+  /// Eight nodes have racks.
+  private static Scenario withRepairs(Scenario scenario, SplittableRandom random) {
+    Set<FaultKind> kinds = EnumSet.of(FaultKind.LOST_BROKER, FaultKind.KILL);
+    BESIDE_REPAIRS.stream().filter(_ -> random.nextBoolean()).forEach(kinds::add);
+    return scenario.withNodes(random.nextInt(4) == 0 ? 8 : 5).withRegions(1).withFaults(kinds);
   }
 
   /// Only single clusters get storms, since those runs are the cheapest, and never in place of a

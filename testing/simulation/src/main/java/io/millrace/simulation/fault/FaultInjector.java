@@ -251,6 +251,7 @@ public final class FaultInjector {
       case WRONG_CLOCK -> begin(new WrongClock(context, fault));
       case LOST_REPLICAS, RESTORE_FILES -> begin(new SurvivingReplica(context, fault));
       case LOST_BROKER -> begin(new LostBroker(context, fault));
+      case LAST_COPY -> begin(new LastCopy(context, fault));
       case SECOND_FAILURE -> begin(new SecondFailure(context, fault));
       case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT -> begin(new IdleGroup(context, fault));
       case FULL_TRANSACTION_LOG -> begin(new FullTransactionLog(context, fault));
@@ -395,7 +396,7 @@ public final class FaultInjector {
       case MISSING_FILE, SHORT_FILE, CLONE, EMPTY_VOTERS, EMPTY_CLUSTER -> incidentRefusal();
       case WRONG_CLOCK, STALL, HANGING_DISK, PERMANENT_CRASH, PERMANENT_CUT -> incidentRefusal();
       case PERMANENT_FULL_DISK, PERMANENT_SLOW_DISK, PERMANENT_HANGING_DISK -> incidentRefusal();
-      case LOST_BROKER -> incidentRefusal();
+      case LOST_BROKER, LAST_COPY -> incidentRefusal();
       case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT, FULL_TRANSACTION_LOG -> incidentRefusal();
       case LOST_REPLICAS, RESTORE_FILES, LOST_QUORUM, SECOND_FAILURE ->
           cluster.nodes().size() > cluster.size() ? "brokers were added" : incidentRefusal();

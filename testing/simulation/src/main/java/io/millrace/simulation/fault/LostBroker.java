@@ -9,6 +9,7 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.LeaderRecoveryState;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -31,7 +33,7 @@ import org.apache.kafka.metadata.Replicas;
 /// 1. No repair starts while a rack is down.
 /// 2. Every partition regains its replicas within [#DEADLINE_NANOS] after the other faults end.
 /// 3. The returning broker keeps a moved replica while its partition lacks an in-sync replica.
-/// 4. It then deletes it within the same time.
+/// 4. It then deletes it within the same time, unless it may be a last copy.
 final class LostBroker extends Incident {
   private static final long DEADLINE_NANOS = 60 * SECOND;
   private static final long COUNTDOWN_NANOS = SimulatedCluster.REPAIR_AFTER_MS * 1_000_000L;
@@ -67,7 +69,9 @@ final class LostBroker extends Incident {
       returnDuringSecondFailure(pick(others()));
     }
     steps.run(target::release);
-    within("the deletion of moved replicas", () -> target.isReady() && movedFolders().isEmpty());
+    within(
+        "the deletion of moved replicas",
+        () -> target.isReady() && movedFolders().stream().allMatch(this::mayBeLastCopy));
     steps.run(this::end);
     steps.proceed();
   }
@@ -215,9 +219,31 @@ final class LostBroker extends Incident {
     return target.machine().disk().filesBelow(ROOT).stream()
         .filter(file -> file.endsWith("moved-replica"))
         .map(file -> String.valueOf(Requests.present(file.getParent()).getFileName()))
-        .filter(folder -> folder.endsWith("-stray"))
+        .filter(folder -> folder.endsWith("-stray") && !folder.startsWith(LastCopy.PREFIX))
         .map(folder -> folder.substring(0, folder.lastIndexOf('.')))
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Whether no replica has the moved one's last batch, and their epochs do not show that a direct
+  /// successor has replaced it.
+  private boolean mayBeLastCopy(String partition) {
+    List<RecordBatch> replicated =
+        others().stream()
+            .flatMap(it -> StoredLogs.batches(it, partition::equals).stream())
+            .toList();
+    return StoredLogs.batches(target, folder -> folder.startsWith(partition + ".")).stream()
+        .max(Comparator.comparingLong(RecordBatch::lastOffset))
+        .filter(last -> {
+          int epoch = last.partitionLeaderEpoch();
+          boolean hasEarlier =
+              replicated.stream().anyMatch(it -> it.partitionLeaderEpoch() <= epoch);
+          return replicated.stream()
+              .noneMatch(it ->
+                  it.partitionLeaderEpoch() == epoch
+                      ? it.lastOffset() >= last.lastOffset()
+                      : it.partitionLeaderEpoch() == epoch + 1 && hasEarlier);
+        })
+        .isPresent();
   }
 
   private static InvariantBroken broken(String message) {

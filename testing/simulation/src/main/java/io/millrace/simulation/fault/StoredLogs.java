@@ -47,6 +47,10 @@ public final class StoredLogs {
     return segments(node, folders).stream().flatMap(Segment::values).collect(Collectors.toSet());
   }
 
+  static List<RecordBatch> batches(SimulatedNode node, Predicate<String> folders) {
+    return segments(node, folders).stream().flatMap(it -> it.batches.stream()).toList();
+  }
+
   /// By folder, the highest log end offset of any replica. Omits internal topics.
   static Map<String, Long> endOffsets(SimulatedCluster cluster) {
     Map<String, Long> ends = new TreeMap<>();

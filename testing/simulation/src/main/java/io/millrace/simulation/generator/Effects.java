@@ -25,7 +25,7 @@ public record Effects(Set<String> names) {
               Command.ALL.stream().map(Command::name).toList(),
               // Generated programs have at most three nodes.
               Words.all(FaultKind.class).stream()
-                  .filter(it -> !it.equals(Words.of(FaultKind.LOST_BROKER)))
+                  .filter(it -> !Words.one(FaultKind.class, it).enablesRepairs())
                   .toList(),
               Words.all(WanFault.class))
           .flatMap(List::stream)

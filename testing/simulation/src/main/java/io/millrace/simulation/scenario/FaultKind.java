@@ -132,7 +132,9 @@ public enum FaultKind {
   SECOND_FAILURE,
   /// A broker, or a whole rack, stays down for longer than `balancer.repair.after.ms`. It enables
   /// repairs for the whole run, and needs five nodes.
-  LOST_BROKER;
+  LOST_BROKER,
+  /// As [#LOST_BROKER], but the only other replica of a partition loses its unsynced records.
+  LAST_COPY;
 
   /// The length of a [#SUSPEND] in programs with shared topics. After a day, producer state and the
   /// trash would rightly expire.
@@ -165,6 +167,10 @@ public enum FaultKind {
   /// stream.
   public boolean isIncident() {
     return compareTo(RESTORE_DIRECTORY) >= 0;
+  }
+
+  public boolean enablesRepairs() {
+    return this == LOST_BROKER || this == LAST_COPY;
   }
 
   /// Whether it only delays messages and operations: every process keeps running, with all its

@@ -48,6 +48,16 @@ public final class FaultLog {
   private final List<Injection> injections = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
   private final List<ReplicaRestore> replicaRestores = new ArrayList<>();
+  private final List<TopicPartition> uncleanElections = new ArrayList<>();
+
+  /// A fault has left the partition only a leader that may lack committed records.
+  public void onUncleanElection(TopicPartition partition) {
+    uncleanElections.add(partition);
+  }
+
+  public long uncleanElections(TopicPartition partition) {
+    return uncleanElections.stream().filter(partition::equals).count();
+  }
 
   public void onInjected(Fault fault, long nanos) {
     boolean isOpen = fault.kind().isIncident() || fault.kind().isLong();

@@ -138,7 +138,7 @@ public record Scenario(
     }
     if (nodes < MAX_VOTERS || spansRegions()) {
       // A lost replica may have no legal target.
-      possible.remove(FaultKind.LOST_BROKER);
+      possible.removeIf(FaultKind::enablesRepairs);
     }
     if (nodes > voters()) {
       // These faults assume that their node is a voter.
@@ -162,7 +162,7 @@ public record Scenario(
 
   /// Whether the balancer replaces lost replicas.
   public boolean repairs() {
-    return possibleFaults().contains(FaultKind.LOST_BROKER);
+    return possibleFaults().stream().anyMatch(FaultKind::enablesRepairs);
   }
 
   /// From eight nodes on, a cluster with repairs has four racks: one of them is less than a third,

@@ -31,7 +31,26 @@ class ScenarioMatrixTest {
     }
     assertThat(met)
         .containsExactly(
-            "1 FSYNC", "1 PAGE_CACHE", "3 FSYNC", "3 PAGE_CACHE", "5 FSYNC", "5 PAGE_CACHE");
+            "1 FSYNC",
+            "1 PAGE_CACHE",
+            "3 FSYNC",
+            "3 PAGE_CACHE",
+            "5 FSYNC",
+            "5 PAGE_CACHE",
+            "8 FSYNC",
+            "8 PAGE_CACHE");
+  }
+
+  @Test
+  void anUnrestrictedExplorationRepairsBesideUpgradesAndWithTiering() {
+    assertThat(
+            LongStream.range(0, SEEDS)
+                .mapToObj(new ScenarioMatrix("")::of)
+                .filter(Scenario::repairs))
+        .hasSizeGreaterThan(SEEDS / 50)
+        .anyMatch(it -> it.faults().contains(FaultKind.UPGRADE))
+        .anyMatch(it -> !it.rackOf(1).isEmpty())
+        .anyMatch(Scenario::isTiered);
   }
 
   @Test
@@ -103,6 +122,6 @@ class ScenarioMatrixTest {
           .steps()
           .forEach(step -> missing.remove(step.action()));
     }
-    assertThat(missing).as("needs five nodes").containsExactly("lost-broker");
+    assertThat(missing).as("needs five nodes").containsExactly("last-copy", "lost-broker");
   }
 }

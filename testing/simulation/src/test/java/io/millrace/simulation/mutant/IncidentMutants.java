@@ -9,6 +9,7 @@ import java.util.Set;
 final class IncidentMutants {
   private static final String WITH = "seconds=10 workloads=idempotent,reader faults=";
   private static final String ALONE = "seconds=10 workloads=none faults=";
+  private static final String LAST_COPY = "nodes=5 seconds=4 workloads=none faults=last-copy";
   private static final String RESTORE = "nodes=3 seconds=10 workloads=none faults=restore-metadata";
 
   private IncidentMutants() {}
@@ -25,6 +26,16 @@ final class IncidentMutants {
                 "nodes=5 " + WITH + "lost-broker",
                 in("trash.feature.MovedReplicaChecks", "isReplicated").returns(true))
             .caught(1, Set.of("LostBroker")),
+        Mutant.of(
+                "takes the end of any moved replica for uncommitted",
+                LAST_COPY,
+                in("trash.feature.MovedReplicaChecks", "isRestUncommitted").returns(true))
+            .caught(1, Set.of("LastCopy")),
+        Mutant.of(
+                "deletes a moved replica without asking its leader",
+                LAST_COPY,
+                in("trash.StrayLogs", "markIfMoved").takes("logEndOffset", 0L))
+            .caught(1, Set.of("LastCopy")),
         Mutant.of(
                 "trusts a restored replica",
                 WITH + "restore-node",

@@ -13,14 +13,19 @@ import io.millrace.metadata.table.Codec;
 import io.millrace.metadata.table.MetadataTable;
 import io.millrace.metadata.table.Put;
 import io.millrace.metadata.table.TableRegistry;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// The copies of brokers that were down during a deletion or a reassignment, and their space.
 public final class MissedDeletionScenes {
@@ -185,6 +190,32 @@ public final class MissedDeletionScenes {
     c.startStoppedNodes();
     c.run(5);
     assertThat(strays(c, 3)).isEmpty();
+  }
+
+  public static void aMovedReplicaIsDeletedDespiteTheUncommittedEndOfItsLog() {
+    var c = new TrashCluster(5, Map.of(), Map.of());
+    c.place(ORDERS, 3);
+    c.place(ORDERS, 3, 1, 2);
+    c.write(5);
+    SimulatedNode leader = c.site.leader(ORDERS);
+    var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+    var request = Requests.produce(c.site.topicId("orders"), 0, records).setAcks((short) 1);
+    c.site.cluster.nodes().stream()
+        .filter(it -> it != leader)
+        .forEach(it -> c.clusters.world.network().cut(leader.name(), it.name()));
+    Requests.error(c.site.send(leader, request)).maybeThrow();
+    c.run(12);
+    leader.kill();
+    c.clusters.world.network().heal();
+    c.reconnect();
+    c.write(5);
+    c.place(ORDERS, 4, 5);
+    assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(10);
+
+    leader.start();
+    c.run(8);
+    assertThat(leader.machine().disk().filesBelow(ROOT))
+        .noneMatch(file -> file.toString().contains("-stray"));
   }
 
   /// The election is not recorded, so only the comparison with the leader protects the folder.
