@@ -38,6 +38,7 @@ class StaleReplicaTest {
         "anUncleanElectionOfAnEmptyReplicaKeepsTheRecords",
         "anOperatorEndsTheWaitAndTheFollowerSavesItsRecords",
         "aReplicaThatRestoredMetadataMakesEligibleCopiesBeforeItLeads",
+        "aNewReplicaDoesNotEndTheWait",
         "aReplicaThatWasInSyncAgainLeadsAtOnce"
       })
   void aRestoreScenePasses(String scene) {

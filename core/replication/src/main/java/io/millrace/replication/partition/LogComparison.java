@@ -193,7 +193,10 @@ public final class LogComparison {
             && reported.keySet().stream().noneMatch(replica.state()::isEligible);
     long waited = replica.host().nanos() - sinceNanos;
     if (doubtful) {
-      return !reported.isEmpty() && waited >= (stale ? STALE_GRACE_NANOS : GRACE_NANOS);
+      // A replica that a repair has added knows nothing about the absent ones' records.
+      int[] adding = replica.state().adding();
+      return !reported.keySet().stream().allMatch(broker -> Replicas.contains(adding, broker))
+          && waited >= (stale ? STALE_GRACE_NANOS : GRACE_NANOS);
     }
     return waited >= GRACE_NANOS || absent.stream().noneMatch(this::isRunning);
   }

@@ -110,6 +110,19 @@ public final class RestoreScenes {
     check(pair.conflicts(pair.second).isEmpty(), "a removed folder is reported");
   }
 
+  /// The reassignment is the one that a repair starts for the absent broker.
+  public static void aNewReplicaDoesNotEndTheWait() {
+    ReplicaPair pair = new ReplicaPair(2);
+    restore(pair, snapshot(pair, "stopped"), "/data/orders-0", "stop");
+    SimulatedNode third = pair.site.cluster.addBroker();
+    pair.start(third);
+    assign(pair, pair.first, third);
+    pair.run(320);
+    check(!replica(pair.first).isLeader(), "the restored replica leads without the records");
+    pair.start(pair.second);
+    pair.expect(pair.written);
+  }
+
   public static void aReplicaThatWasInSyncAgainLeadsAtOnce() {
     ReplicaPair pair = new ReplicaPair(2);
     pair.write(100);
