@@ -24,28 +24,35 @@ public enum Capability {
   QUEUE_SETTINGS("0.3", "This share group setting"),
   REGIONS("0.3", "A region setting"),
   LINKS("0.3", "A cluster link"),
-  LINK_MESH("0.6", "A mesh of links", false),
+  LINK_MESH("0.6", "A mesh of links", Nodes.BROKERS),
   CONSENT("0.4", "change.consent.required"),
-  TIER_STORE("0.3", "Tiering to tier.store", false),
+  TIER_STORE("0.3", "Tiering to tier.store", Nodes.BROKERS),
   INITIAL_OFFSETS("0.6", "Starting groups at offset 0 of added partitions"),
-  COMPACTED_MEMBERS("0.6", "Compacting the member records of groups", false),
-  REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY);
+  COMPACTED_MEMBERS("0.6", "Compacting the member records of groups", Nodes.BROKERS),
+  REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY),
+  DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS);
+
+  private enum Nodes {
+    ALL,
+    BROKERS,
+    CONTROLLERS
+  }
 
   private static final String PREFIX = "millrace.";
 
   private final String firstRelease;
   private final String description;
-  private final boolean needsControllers;
+  private final Nodes needed;
   private final String feature = PREFIX + name().toLowerCase(Locale.ROOT);
 
   Capability(String firstRelease, String description) {
-    this(firstRelease, description, true);
+    this(firstRelease, description, Nodes.ALL);
   }
 
-  Capability(String firstRelease, String description, boolean needsControllers) {
+  Capability(String firstRelease, String description, Nodes needed) {
     this.firstRelease = firstRelease;
     this.description = description;
-    this.needsControllers = needsControllers;
+    this.needed = needed;
   }
 
   /// The supported features for this node's registrations, sorted by name.
@@ -80,18 +87,18 @@ public enum Capability {
     if (version == null) {
       return Optional.of(description + " is unavailable until this node has loaded the metadata.");
     }
-    if (needsControllers && !version.isControllerRegistrationSupported()) {
+    if (needed != Nodes.BROKERS && !version.isControllerRegistrationSupported()) {
       return Optional.of(
           description + " requires metadata.version 3.7 or later. Run millrace feature upgrade.");
     }
     Set<Integer> lacking = new TreeSet<>();
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
-      if (!broker.supportedFeatures().containsKey(feature)) {
+      if (needed != Nodes.CONTROLLERS && !broker.supportedFeatures().containsKey(feature)) {
         lacking.add(broker.id());
       }
     }
     for (ControllerRegistration controller : image.cluster().controllers().values()) {
-      if (needsControllers && !isIn(controller) && isVoter.test(controller.id())) {
+      if (needed != Nodes.BROKERS && !isIn(controller) && isVoter.test(controller.id())) {
         lacking.add(controller.id());
       }
     }

@@ -163,6 +163,10 @@ final class ConfigurationRules implements ConfigurationValidator {
     if (hasTierStore && isTiered(proposed) && !isTiered(existing)) {
       require(Capability.TIER_STORE);
     }
+    if (proposed.get("balancer.mode") instanceof String mode
+        && !mode.equals(existing.get("balancer.mode"))) {
+      require(Capability.DYNAMIC_BALANCER);
+    }
   }
 
   private static Set<NewReplica> throttledReplicas(Map<String, String> configs) {

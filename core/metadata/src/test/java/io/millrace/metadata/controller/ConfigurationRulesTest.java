@@ -66,6 +66,19 @@ class ConfigurationRulesTest {
   }
 
   @Test
+  void aPauseThatAnOlderControllerWouldIgnoreIsRefused() {
+    var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    Map<String, String> paused = Map.of("balancer.mode", "off");
+    rules.validate(brokers, paused, Map.of());
+
+    mixedCluster = true;
+    assertThatThrownBy(() -> rules.validate(brokers, paused, Map.of()))
+        .hasMessage("DYNAMIC_BALANCER");
+    rules.validate(brokers, paused, paused);
+    rules.validate(brokers, Map.of(), paused);
+  }
+
+  @Test
   void validatesRegionSettings() {
     rules.validate(
         TOPIC, Map.of("min.insync.racks", "2", "preferred.leader.region", "eu"), Map.of());
