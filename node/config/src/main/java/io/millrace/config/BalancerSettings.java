@@ -89,6 +89,12 @@ public record BalancerSettings(
     }
   }
 
+  /// How many repairs a broker supplies at a time. A lost broker's few peers supply all of them, to
+  /// a whole rack, and sending costs far less than appending.
+  public int repairsPerLeader() {
+    return 3 * movesPerBroker;
+  }
+
   /// The preferred leader region of each topic that has one, by topic name.
   public Map<String, String> leaderRegions(MetadataImage image) {
     Map<String, String> defaults = Map.of(RegionSettings.PREFERRED_LEADER_REGION, leaderRegion);

@@ -96,7 +96,7 @@ public final class SettingCatalog {
         BalancerSettings.MOVES,
         Type.INT,
         defaults.movesPerBroker(),
-        "The number of replicas that a broker receives at a time, and the number that it sends.");
+        "The number of replicas that a broker receives at a time, and the number that it sends. For repairs it sends three times as many.");
     add(
         all,
         BalancerSettings.BYTES,

@@ -10,6 +10,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
+import io.millrace.virtual.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,99 @@ class RepairTest {
   }
 
   @Test
+  void aRepairWaitsUntilABrokerIsAddedToTheRackOfTheLostOne() {
+    clusters = new LinkedClusters(1, 5, Map.of(MODE, "repair", AFTER, "1000"), "east");
+    cluster = clusters.site("east").cluster;
+    List<String> racks = List.of("a", "a", "b", "b", "c");
+    cluster.nodes().forEach(it -> it.configure(Map.of("broker.rack", racks.get(it.id() - 1))));
+    startWithTopic();
+    SimulatedNode dead = node(5);
+    dead.kill();
+    run(6);
+    assertThat(cluster.holds(dead)).isEqualTo(PARTITIONS);
+    assertThat(problem("repair_blocked").remedy())
+        .isEqualTo("add or uncordon a broker in the rack of the lost one");
+
+    SimulatedNode added = cluster.addBroker();
+    added.configure(Map.of("broker.rack", "c"));
+    added.start();
+    awaitRepair(dead);
+    assertThat(cluster.holds(added)).isEqualTo(PARTITIONS);
+  }
+
+  @Test
+  void aRepairWaitsUntilABrokerWithFreeSpaceIsAdded() {
+    start(Map.of(MODE, "repair", AFTER, "1000", "balancer.disk.full.percent", "1"));
+    for (SimulatedNode node : cluster.nodes()) {
+      VirtualDisk disk = node.machine().disk();
+      long usedBytes =
+          disk.filesBelow(Path.of("/")).stream().mapToLong(file -> disk.peek(file).length).sum();
+      disk.faults().capacity(50 * usedBytes);
+    }
+    SimulatedNode dead = node(5);
+    int held = cluster.holds(dead);
+    dead.kill();
+    run(6);
+    assertThat(cluster.holds(dead)).isEqualTo(held);
+    assertThat(problem("repair_blocked").remedy()).startsWith("add a broker");
+
+    SimulatedNode added = cluster.addBroker();
+    added.start();
+    awaitRepair(dead);
+    assertThat(cluster.holds(added)).isEqualTo(held);
+  }
+
+  @Test
+  void aRepairWaitsUntilAnOperatorsReassignmentIsCancelled() {
+    start(Map.of(MODE, "repair", AFTER, "3000"));
+    SimulatedNode dead = node(5);
+    site.send(AdminRequests.reassign("orders", 0, List.of(1, 2, 5)));
+    run(2);
+    dead.kill();
+    run(1);
+    site.send(node(1), AdminRequests.reassign("orders", 0, List.of(5)));
+    run(10);
+    assertThat(cluster.holds(dead)).isOne();
+    assertThat(problem("repair_blocked").remedy()).endsWith("millrace partition cancel");
+
+    var cancel = AdminRequests.reassign("orders", 0, List.of());
+    cancel.topics().getFirst().partitions().getFirst().setReplicas(null);
+    site.send(node(1), cancel);
+    awaitRepair(dead);
+  }
+
+  /// `millrace size` and `MonthModelTest` assume rounds of copies, without a gap between them.
+  @Test
+  @Tag("slow")
+  void aRebuildTakesAsLongAsItsRoundsOfCopies() {
+    int copySeconds = 4;
+    int recordBytes = 25_000;
+    int recordsPerSecond = 4;
+    start(
+        Map.of(
+            MODE, "repair", AFTER, "0", "balancer.moves", "1", "replica.fetch.max.bytes", "30000"));
+    SimulatedNode dead = node(5);
+    site.send(AdminRequests.grow("orders", 2 * PARTITIONS));
+    run(2);
+    List<List<Integer>> assignment = assignment();
+    for (int i = 0; i < assignment.size() * copySeconds * recordsPerSecond; i++) {
+      if (assignment.get(i % assignment.size()).contains(dead.id())) {
+        site.produce(orders(i % assignment.size()), "x".repeat(recordBytes)).maybeThrow();
+      }
+    }
+    int rounds = Math.ceilDiv(cluster.holds(dead), 4);
+    clusters.world.network().everyLink(it -> it.bandwidth(recordBytes * recordsPerSecond));
+    long startNanos = clusters.world.nanos();
+    dead.kill();
+    awaitRepair(dead);
+
+    double seconds = (clusters.world.nanos() - startNanos) / 1e9;
+    System.out.printf("%d rounds of %d s took %.1f s%n", rounds, copySeconds, seconds);
+    // The last replicas may have the same two targets, which adds a round.
+    assertThat(seconds).isBetween(1.0 * rounds * copySeconds, (rounds + 1) * (copySeconds + 1.5));
+  }
+
+  @Test
   void aRollingRestartMovesNothing() {
     start(Map.of(MODE, "repair", AFTER, "10000"));
     List<List<Integer>> before = assignment();
@@ -138,7 +232,6 @@ class RepairTest {
 
   @Test
   void aNewTieredReplicaCopiesOnlyWhatTheStoreLacks() {
-    // The simulated cluster overrides the default of the last setting.
     start(
         Map.of(
             MODE,
@@ -148,9 +241,7 @@ class RepairTest {
             "tier.store",
             "file:/east",
             "rlmm.config.remote.log.metadata.topic.num.partitions",
-            "2",
-            "follower.fetch.last.tiered.offset.enable",
-            "true"));
+            "2"));
     var tiered = new TopicPartition("tiered", 0);
     site.createTopic("tiered", 1, Map.of("remote.storage.enable", "true", "segment.ms", "1000"));
     List<String> values = IntStream.range(0, 10).mapToObj(it -> "v" + it).toList();
@@ -186,6 +277,10 @@ class RepairTest {
 
   private void start(Map<String, String> properties) {
     clusters = new LinkedClusters(1, 5, properties, "east");
+    startWithTopic();
+  }
+
+  private void startWithTopic() {
     var bucket = new Bucket(_ -> {});
     clusters.objectStores(_ -> bucket);
     clusters.start();

@@ -27,6 +27,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Estimate nodes, disks, network and partitions, with and without tiering.")
 public final class SizeCommand implements Callable<Integer> {
+  private static final long HOUR_MS = 3_600_000;
+
   private static final String ROW = "  %-14s %14s %13s %6s %15s";
 
   private final Console console;
@@ -117,7 +119,10 @@ public final class SizeCommand implements Callable<Integer> {
         ByteCount.text((long) sizing.crossZoneBytesPerSecond()),
         ByteCount.text((long) sizing.crossZoneBytesPerSecondWithoutClientRack()));
     if (workload.replicas > 1) {
-      line("  rebuilding a node: %s", Durations.rounded((long) (sizing.rebuildSeconds() * 1_000)));
+      long ms = (long) (sizing.rebuildSeconds() * 1_000);
+      // From two hours on it is shown in whole hours, which must not understate it.
+      long shownMs = ms < 2 * HOUR_MS ? ms : Math.ceilDiv(ms, HOUR_MS) * HOUR_MS;
+      line("  rebuilding a node: %s", Durations.rounded(shownMs));
     }
     if (!sizing.survivesZoneLoss()) {
       line("  a lost zone can stop writes: %s", "use at least 3 zones and 3 replicas");

@@ -3,7 +3,6 @@ package io.millrace.cli.size;
 import io.millrace.admin.sizing.CpuTerm;
 import io.millrace.admin.text.Counts;
 import io.millrace.config.BalancerSettings;
-import io.millrace.metadata.placement.ReplicaPeers;
 import io.millrace.toolkit.CommandFailure;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,6 +19,9 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
 
   /// The object store lacks the active segment, which on average is half full.
   private static final double TIERED_TAIL_BYTES = (1 << 30) / 2.0;
+
+  /// The busiest of a lost node's eight peers leads a fifth of its partitions.
+  private static final int SOURCES = 5;
 
   /// @throws CommandFailure if no cluster of a plausible size suffices
   static Sizing of(Workload workload, Hardware hardware, boolean tiered) {
@@ -166,11 +168,14 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
   double rebuildSeconds() {
     double replicas = (double) partitions * workload.replicas / nodes;
     double bytes = demand(Resource.DISK_SPACE) / nodes;
-    double sources = Math.clamp(nodes - 1, 1, ReplicaPeers.MAX);
+    double sources = Math.clamp(nodes - 1, 1, SOURCES);
     double targets =
         Math.max(1, (hardware.zones > 1 ? nodes / hardware.zones - 1 : nodes - workload.replicas));
-    int moves = BalancerSettings.of(Map.of()).movesPerBroker();
-    double copies = Math.min(replicas, moves * Math.min(sources, targets));
+    BalancerSettings balancer = BalancerSettings.of(Map.of());
+    double slots =
+        Math.min(sources * balancer.repairsPerLeader(), targets * balancer.movesPerBroker());
+    // The last round of copies takes as long as a full one.
+    double copies = replicas / Math.ceil(replicas / slots);
     // A copy reads one disk and writes one, and pauses for as long as its appends take.
     double perCopy =
         Math.min(
@@ -178,7 +183,7 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
             1e9 / (2 * CpuTerm.GB_WRITTEN.cpuSeconds()));
     double network =
         Math.min(sources * spare(Resource.NETWORK_OUT), targets * spare(Resource.NETWORK_IN));
-    double disks = targets * spare(Resource.DISK_WRITES);
+    double disks = Math.min(sources, targets) * spare(Resource.DISK_WRITES);
     return (tiered ? Math.min(bytes, replicas * TIERED_TAIL_BYTES) : bytes)
         / Math.min(copies * perCopy, Math.min(network, disks));
   }

@@ -49,7 +49,7 @@ record BalancePlan(
     Map<TopicPartition, Partition> partitions = new HashMap<>();
     cluster.partitions().forEach(it -> partitions.put(it.id(), it));
     boolean moving = cluster.partitions().stream().anyMatch(Partition::isMoving);
-    var slots = new CopySlots(cluster, _ -> true);
+    var slots = new CopySlots(cluster, cluster.settings().movesPerBroker(), _ -> true);
     var next = new BalancePlan(new ArrayList<>(), new ArrayList<>(), pending, plan.notes());
     for (Plan.Change change : pending) {
       // Swaps come in pairs, and the next plan would undo a lone half.

@@ -15,13 +15,15 @@ final class CopySlots {
   private record Load(int copies, long bytes) {}
 
   private final ClusterState cluster;
+  private final int maxOutgoing;
   private final Map<Key, Load> loads = new HashMap<>();
 
   /// A copy to a broker that is down uses no slot.
   ///
   /// @param counts selects the running reassignments that use these slots
-  CopySlots(ClusterState cluster, Predicate<Partition> counts) {
+  CopySlots(ClusterState cluster, int maxOutgoing, Predicate<Partition> counts) {
     this.cluster = cluster;
+    this.maxOutgoing = maxOutgoing;
     for (Partition partition : cluster.partitions()) {
       for (int target : partition.state().addingReplicas) {
         if (cluster.isAvailable(target) && counts.test(partition)) {
@@ -71,7 +73,7 @@ final class CopySlots {
 
   private boolean isFree(Key key, Partition partition) {
     return !(loads.get(key) instanceof Load load)
-        || (load.copies < cluster.settings().movesPerBroker()
+        || (load.copies < (key.outgoing ? maxOutgoing : cluster.settings().movesPerBroker())
             && load.bytes + cluster.usage().bytes(partition.id())
                 <= cluster.settings().bytesPerBroker());
   }

@@ -55,7 +55,11 @@ final class RepairPlan {
     this.cluster = cluster;
     this.lost = lost;
     // Repairs do not wait for balancing or for an operator's throttled moves.
-    this.slots = new CopySlots(cluster, it -> !failed(it, it.state().removingReplicas).isEmpty());
+    this.slots =
+        new CopySlots(
+            cluster,
+            cluster.settings().repairsPerLeader(),
+            it -> !failed(it, it.state().removingReplicas).isEmpty());
   }
 
   /// For a cluster without failures, which saves a pass over its partitions.

@@ -58,7 +58,10 @@ class MonthModelTest {
     System.out.printf("with repairs: %s%nwithout: %s%n", with, without);
 
     assertThat(with.unwritableMinutes).isZero();
-    assertThat(with.longestDegradedMinutes).isLessThanOrEqualTo(8 * 60);
+    assertThat(with.longestRebuildMinutes)
+        .as("the countdown, and four rounds as in `size`")
+        .isEqualTo(15 + 3 * 60);
+    assertThat(with.longestDegradedMinutes).as("the zone's outage").isEqualTo(6 * 60);
     assertThat(without.unwritableMinutes).isPositive();
     assertThat(without.longestDegradedMinutes).isGreaterThan(MONTH / 2);
   }
@@ -83,6 +86,7 @@ class MonthModelTest {
     private int minute;
     long unwritableMinutes;
     int longestDegradedMinutes;
+    int longestRebuildMinutes;
 
     Month(boolean repairs) {
       settings = BalancerSettings.of(Map.of(BalancerSettings.MODE, repairs ? "repair" : "off"));
@@ -130,6 +134,8 @@ class MonthModelTest {
           step = 5;
         }
         account(step);
+        longestRebuildMinutes =
+            minute < ZONE_OUTAGE ? longestDegradedMinutes : longestRebuildMinutes;
         minute += step;
       }
       return this;

@@ -76,8 +76,9 @@ class RepairPlanTest {
   }
 
   @Test
-  void eachLeaderSendsTwoAndTheSmallestIsrGoesFirst() {
-    var cluster = TestCluster.of(10);
+  void eachLeaderSendsThreeTimesTheLimitAndTheSmallestIsrGoesFirst() {
+    var cluster = TestCluster.of(14);
+    cluster.settings.put("balancer.moves", "1");
     for (int i = 0; i < 12; i++) {
       cluster.partition(i % 3 + 1, 4, 10);
     }
@@ -87,8 +88,8 @@ class RepairPlanTest {
     assertThat(plan.start.getFirst().partition()).isEqualTo(orders(12));
     assertThat(plan.start)
         .extracting(it -> it.to().getFirst())
-        .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3);
-    assertThat(List.of(plan.copying, plan.queued)).containsExactly(6, 7);
+        .containsExactlyInAnyOrder(1, 1, 1, 2, 2, 2, 3, 3, 3);
+    assertThat(List.of(plan.copying, plan.queued)).containsExactly(9, 4);
     assertThat(plan.remainingBytes).isEqualTo(130);
   }
 

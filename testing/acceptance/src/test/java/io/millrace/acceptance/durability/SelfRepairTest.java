@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,7 +54,15 @@ class SelfRepairTest {
         CLUSTER.kill(3);
         runRemedy("repair_scheduled", "balancer.mode=off");
         CLUSTER.millrace("config", "set", "broker", "default", "balancer.repair.after.ms=1000");
+        // Its only target is the dead broker, so it cannot end.
+        var stuck = Optional.of(new NewPartitionReassignment(List.of(3)));
+        Clients.get(
+            clients
+                .admin()
+                .alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), stuck))
+                .all());
         runRemedy("repair_blocked", "balancer.mode=repair");
+        runRemedy("repair_blocked", "partition cancel");
         awaitProblem("broker_away", "broker remove 3");
         CLUSTER.millrace("config", "set", "broker", "default", "balancer.repair.after.ms=900000");
 
