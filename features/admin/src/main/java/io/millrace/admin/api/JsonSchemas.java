@@ -1,5 +1,6 @@
 package io.millrace.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -20,9 +21,14 @@ final class JsonSchemas {
     return of(ApiJson.MAPPER.constructType(request), RequestParser::isRequired);
   }
 
-  /// A response always has all its fields, though some may be null.
+  /// A response has all its fields, though some may be null, except those marked as omitted.
   static ObjectNode ofResponse(TypeReference<?> response) {
-    return of(ApiJson.MAPPER.constructType(response), _ -> true);
+    return of(ApiJson.MAPPER.constructType(response), it -> !mayBeOmitted(it));
+  }
+
+  private static boolean mayBeOmitted(RecordComponent component) {
+    return component.getAccessor().getAnnotation(JsonInclude.class) instanceof JsonInclude include
+        && include.value() != JsonInclude.Include.ALWAYS;
   }
 
   private static ObjectNode of(JavaType type, Predicate<RecordComponent> required) {

@@ -36,7 +36,7 @@ public record LinkSpec(
     @Nullable String witness,
     @Nullable Integer leaseMs,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> regions,
-    List<String> accept)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> accept)
     implements Consent {
 
   /// Earlier releases neither send nor accept regions and consent.
