@@ -245,12 +245,16 @@ final class MirrorRepair {
     if (!local.mayBeCompacted()) {
       return Long.MAX_VALUE;
     }
-    if (endAfterCut(divergence) == divergence && !undoneAborts(divergence, outcomes).isEmpty()) {
+    if (endAfterCut(divergence) == divergence && mayUndoAbort(divergence, outcomes)) {
       return log.startOffset();
     }
     return aborted.isEmpty()
         ? Long.MAX_VALUE
         : Math.max(log.startOffset(), Collections.min(aborted.values()));
+  }
+
+  private boolean mayUndoAbort(long divergence, SourceOutcomes outcomes) {
+    return !undoneAborts(divergence, outcomes).isEmpty();
   }
 
   /// Consumers have skipped the records of a transaction that only a failover here aborted.

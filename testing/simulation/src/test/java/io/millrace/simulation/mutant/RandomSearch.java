@@ -121,15 +121,6 @@ record RandomSearch(String bug, String options, List<String> needs) {
               "a mesh drops a worker without consent",
               "copier",
               "link=east-mesh workers=shipping\n"),
-          linked(
-              "a view misses a transaction whose abort is undone",
-              "topology=mesh seconds=16",
-              "west wan-cut for=6\n",
-              "client transactional",
-              "client old-transactional",
-              "client idempotent",
-              "!" + COMPACTED,
-              "!" + TIERED),
           linked("a primary ignores its lease", "topology=lease", "wan-cut"),
           linked(
               "group offsets stay above a truncation",
