@@ -17,6 +17,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-log</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-peer</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-raft</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>
@@ -26,6 +27,7 @@
     <!-- The records of __transaction_state. -->
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-peer</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-virtual</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

@@ -20,8 +20,8 @@
 /// the loop `metadata`, on which images are built and listeners called. The broker's lifecycle
 /// lives on a connection loop, because its heartbeats must not wait for a disk.
 ///
-/// Calls only `runtime` and `log`. Control-plane style: immutable records, sealed outcomes, one
-/// loop for each piece of state.
+/// Calls only `runtime`, `log` and `peer`. Control-plane style: immutable records, sealed outcomes,
+/// one loop for each piece of state.
 @NullMarked
 package io.millrace.metadata;
 

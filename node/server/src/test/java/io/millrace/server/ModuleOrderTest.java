@@ -70,7 +70,7 @@ class ModuleOrderTest {
         }
       }
     }
-    assertThat(foreign).containsOnly("commands/connect: cli/cdc/plugin", "core/metadata: peer");
+    assertThat(foreign).containsOnly("commands/connect: cli/cdc/plugin");
   }
 
   /// `cli` builds the packages: tools go to `lib/tools`, and libraries to `lib`.

@@ -3,7 +3,6 @@ package io.millrace.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.image.TestImages;
 import io.millrace.runtime.EventLoop;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -24,6 +24,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
 import org.apache.kafka.common.metadata.TopicRecord;
@@ -33,7 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -254,10 +257,21 @@ class BrokerClientTest {
   }
 
   private void lead(Uuid topic, int partition, int leader) {
-    replay(TestImages.partition(topic, partition, leader));
+    replay(
+        new PartitionRecord()
+            .setTopicId(topic)
+            .setPartitionId(partition)
+            .setReplicas(List.of(leader))
+            .setIsr(List.of(leader))
+            .setDirectories(List.of(DirectoryId.UNASSIGNED))
+            .setLeader(leader)
+            .setLeaderEpoch(0)
+            .setPartitionEpoch(0));
   }
 
   private void replay(ApiMessage record) {
-    image = TestImages.apply(image, record);
+    MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+    delta.replay(record);
+    image = delta.apply(new MetadataProvenance(image.offset() + 1, 1, 1, true));
   }
 }
