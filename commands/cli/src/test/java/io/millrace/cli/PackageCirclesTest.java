@@ -8,8 +8,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// interface that the other implements.
 class PackageCirclesTest {
 
+  private static final String CONNECTION = "io.millrace.network.request.connection";
   private static final String TESTS =
       PackageCirclesTest.class.getProtectionDomain().getCodeSource().getLocation().getPath();
 
@@ -31,6 +35,46 @@ class PackageCirclesTest {
   @Test
   void packagesKnowEachOtherInOneDirectionOnly() {
     slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  /// The only cycle is the one between a connection and its loop's set of connections.
+  @Test
+  void thePartsOfAConnectionDependOnEachOtherInOneDirectionOnly() {
+    slices()
+        .assignedFrom(topLevelClassesOf(CONNECTION))
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(CONNECTION + ".WireConnection", CONNECTION + ".LoopConnections")
+        .check(CLASSES);
+  }
+
+  @Test
+  void memoryQuotasAndSchedulingOnlyReturnDecisions() {
+    String deciders = "ConnectionMemory|Throttle|ConnectionTurns";
+    String actors = "ClientConnection|RequestChannel|WireConnection|ReadPauses|ResponseQueue";
+    noClasses()
+        .that()
+        .haveNameMatching(CONNECTION + "\\.(" + deciders + ")")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.(" + deciders + "|" + actors + ")")
+        .check(CLASSES);
+  }
+
+  private static SliceAssignment topLevelClassesOf(String packageName) {
+    return new SliceAssignment() {
+      @Override
+      public SliceIdentifier getIdentifierOf(JavaClass type) {
+        return type.getPackageName().equals(packageName)
+            ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+            : SliceIdentifier.ignore();
+      }
+
+      @Override
+      public String getDescription() {
+        return "the classes of " + packageName;
+      }
+    };
   }
 
   /// The launcher builds the commands without it.

@@ -83,8 +83,8 @@ class FrameReplicationTest {
     start(Map.of("connections.max.idle.ms", "65000"));
     clusters.world.runFor(10 * SECOND);
     List<WireConnection> open = new ArrayList<>();
-    for (var context : site.leader(PARTITION).assembly().requestPath().contexts()) {
-      context.loop().execute(() -> context.connections().scan(open::add, () -> {}));
+    for (var loop : site.leader(PARTITION).assembly().requestPath().connections()) {
+      loop.context().loop().execute(() -> loop.scan(open::add, () -> {}));
     }
 
     clusters.world.runFor(100 * SECOND);

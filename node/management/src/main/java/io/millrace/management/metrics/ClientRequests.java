@@ -18,7 +18,7 @@ public final class ClientRequests {
 
   /// @param then runs on the loop that responds last
   public static void gather(RequestPath path, Consumer<Requests> then) {
-    LoopFigures.gather(path.contexts(), loops -> then.accept(of(loops.traffic())));
+    LoopFigures.gather(path.connections(), loops -> then.accept(of(loops.traffic())));
   }
 
   private static Requests of(LoopTraffic traffic) {

@@ -1,5 +1,6 @@
 package io.millrace.management.metrics;
 
+import io.millrace.network.request.connection.LoopConnections;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.Pause;
 import io.millrace.network.request.connection.ResponseQueue;
@@ -30,16 +31,16 @@ final class LoopFigures {
   /// Asks every loop for a copy, by message.
   ///
   /// @param then gets the sum, on the loop that answers last
-  static void gather(List<LoopContext> loops, Consumer<LoopFigures> then) {
+  static void gather(List<LoopConnections> loops, Consumer<LoopFigures> then) {
     LoopFigures sum = new LoopFigures(loops.size());
-    for (LoopContext loop : loops) {
+    for (LoopConnections loop : loops) {
       Runnable finish =
           () -> {
-            if (sum.add(loop)) {
+            if (sum.add(loop.context())) {
               then.accept(sum);
             }
           };
-      loop.mailbox().post(() -> loop.connections().scan(sum::count, finish));
+      loop.context().mailbox().post(() -> loop.scan(sum::count, finish));
     }
   }
 
@@ -58,7 +59,7 @@ final class LoopFigures {
   /// @return whether it was the last one
   private synchronized boolean add(LoopContext loop) {
     traffic.add(loop.traffic());
-    connections.add(loop.connections().counts());
+    connections.add(loop.counts());
     heldBytes += loop.heldBytes();
     return --missing == 0;
   }

@@ -45,7 +45,7 @@ public final class NodeMetrics {
         world.controlLoop(),
         () ->
             LoopFigures.gather(
-                path.contexts(),
+                path.connections(),
                 loops -> {
                   latest = loops;
                   result.complete(out -> writeAll(out, loops));

@@ -43,7 +43,7 @@ final class LateMutants {
         Mutant.of(
                 "a parked fetch does not wake up",
                 QUIET,
-                in("server.api.data.DelayedFetch", "tryComplete").isEmpty())
+                in("server.api.data.DelayedFetch", "onPartitionsChanged").isEmpty())
             .caught(1, LATE),
         Mutant.of(
                 "a change does not wake its subscriber",

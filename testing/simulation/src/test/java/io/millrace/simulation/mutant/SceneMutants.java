@@ -72,7 +72,7 @@ final class SceneMutants {
         of(
             "connections of silent clients stay open",
             "DiskScenes.replicasConvergeWhenClientsFallSilent",
-            in("network.request.connection.Activity", "closeIfIdle").isEmpty()),
+            in("network.request.connection.WireConnection", "closeIfIdle").isEmpty()),
         of(
             "a time index leads behind the record",
             "LogScenes.recordsAreFoundByTheirTime",

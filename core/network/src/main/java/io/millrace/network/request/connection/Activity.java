@@ -1,6 +1,7 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.runtime.Clock;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,13 +10,11 @@ final class Activity {
 
   private static final Logger LOG = LoggerFactory.getLogger(Activity.class);
 
-  private final WireConnection connection;
   private final Clock clock;
   private long lastNanos;
   private long unreadBytes;
 
-  Activity(WireConnection connection, Clock clock) {
-    this.connection = connection;
+  Activity(Clock clock) {
     this.clock = clock;
     this.lastNanos = clock.nanos();
   }
@@ -27,12 +26,8 @@ final class Activity {
 
   /// A client that reads its responses is active, though it sends nothing, and so is one that the
   /// node has wait for memory, its turn or its quota.
-  void noteReading() {
-    long unread = connection.transport().queuedBytes();
-    if (unread != unreadBytes
-        || connection.memory().isWaitingForOthers()
-        || connection.pauses().reasons().contains(Pause.SCHEDULED)
-        || connection.throttle().isMuted()) {
+  void sample(long unread, boolean waitsForNode) {
+    if (unread != unreadBytes || waitsForNode) {
       unreadBytes = unread;
       note(clock.nanos());
     }
@@ -42,19 +37,14 @@ final class Activity {
     return lastNanos;
   }
 
-  /// Closes the connection after `connections.max.idle.ms` in which the client has sent nothing and
-  /// read nothing, whatever it waits for, as Kafka does.
-  void closeIfIdle() {
-    noteReading();
+  /// Whether the client has sent and read nothing for `connections.max.idle.ms`. As in Kafka, the
+  /// connection is then closed, whatever it waits for.
+  boolean isExpired(long maxIdleMs, String connectionId, Set<Pause> pauses) {
     long idleMs = (clock.nanos() - lastNanos) / 1_000_000;
-    long mostMs = connection.listener().maxIdleMs();
-    if (connection.admission().isAdmitted() && mostMs > 0 && idleMs > mostMs) {
-      LOG.debug(
-          "closing {}: idle for {} ms, not read for {}",
-          connection.id(),
-          idleMs,
-          connection.pauses().reasons());
-      connection.close();
+    boolean expired = maxIdleMs > 0 && idleMs > maxIdleMs;
+    if (expired) {
+      LOG.debug("closing {}: idle for {} ms, not read for {}", connectionId, idleMs, pauses);
     }
+    return expired;
   }
 }

@@ -7,6 +7,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ReceiveBuffer;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,16 +28,22 @@ final class Admission implements ConnectionGate.Arrival {
   private static final int MAX_LOGGED_WAITING = 10;
   private static final int MAX_INSPECTED_BYTES = 1_024;
 
-  private final WireConnection connection;
-  private final RequestPath path;
+  private final RequestChannel connection;
+  private final NodeContext node;
+  private final InetAddress peer;
+  private final Consumer<ConnectionGate.Verdict> onVerdict;
   private final ConnectionGate gate;
   private boolean admitted;
   private long sinceNanos;
 
-  Admission(WireConnection connection, RequestPath path) {
+  /// @param onVerdict runs on the loop when the connection is admitted or refused
+  Admission(
+      RequestChannel connection, InetAddress peer, Consumer<ConnectionGate.Verdict> onVerdict) {
     this.connection = connection;
-    this.path = path;
-    this.gate = path.gate(connection.listener().role());
+    this.node = connection.context().node();
+    this.peer = peer;
+    this.onVerdict = onVerdict;
+    this.gate = node.gate(connection.listener().role());
   }
 
   boolean isAdmitted() {
@@ -59,7 +66,7 @@ final class Admission implements ConnectionGate.Arrival {
 
   @Override
   public InetAddress peer() {
-    return connection.peer();
+    return peer;
   }
 
   @Override
@@ -75,7 +82,7 @@ final class Admission implements ConnectionGate.Arrival {
   /// What becomes of the connection.
   private void obey(ConnectionGate.Verdict verdict) {
     switch (verdict) {
-      case ConnectionGate.Verdict.Admitted _ -> admit();
+      case ConnectionGate.Verdict.Admitted _ -> admit(verdict);
       case ConnectionGate.Verdict.Waiting _ -> {
         if (gate.isPlaceWanted(listener()) && gate.waiting() <= MAX_LOGGED_WAITING) {
           connection
@@ -86,7 +93,7 @@ final class Admission implements ConnectionGate.Arrival {
                   peer(),
                   listener().value());
         }
-        path.makeRoom(connection.listener().role());
+        node.loops().makeRoom(connection.listener().role());
       }
       case ConnectionGate.Verdict.Refused refused -> refuse(refused);
     }
@@ -94,16 +101,17 @@ final class Admission implements ConnectionGate.Arrival {
 
   /// Inspects the first request of a waiting connection without consuming it. Nodes and operators
   /// get a reserved place, and must still authenticate. Other connections are not read further.
-  void inspect(ReceiveBuffer in) {
+  ///
+  /// @return false while more of the request must be read
+  boolean inspect(ReceiveBuffer in) {
     if (in.readableBytes() < Integer.BYTES) {
-      return;
+      return false;
     }
     int size = Integer.BYTES + in.bytes().getInt(in.readIndex());
     boolean small = size > CLIENT_ID_POSITION && size <= MAX_INSPECTED_BYTES;
     if (small && in.readableBytes() < size) {
-      return;
+      return false;
     }
-    connection.pauses().begin(Pause.NOT_ADMITTED);
     if (small
         && privilegedClientId(
                 in.bytes().slice(in.readIndex() + Integer.BYTES, size - Integer.BYTES))
@@ -111,6 +119,7 @@ final class Admission implements ConnectionGate.Arrival {
         && gate.tryReserve(this, Application.of("", clientId))) {
       hear(new ConnectionGate.Verdict.Admitted());
     }
+    return true;
   }
 
   /// Null unless the request claims to come from a node or an operator.
@@ -130,28 +139,23 @@ final class Admission implements ConnectionGate.Arrival {
     }
   }
 
-  private void admit() {
+  private void admit(ConnectionGate.Verdict verdict) {
     if (connection.isClosed()) {
       gate.left(this, true);
       return;
     }
     admitted = true;
-    sinceNanos = path.clock().nanos();
-    connection.activity().note(sinceNanos);
-    path.counters().onOpened();
-    connection.context().connections().onIdentity(connection);
-    if (!path.isServing(connection.listener().role())) {
-      connection.pauses().begin(Pause.NOT_SERVING);
-    }
-    connection.pauses().end(Pause.NOT_ADMITTED);
+    sinceNanos = node.clock().nanos();
+    node.counters().onOpened();
+    onVerdict.accept(verdict);
     if (gate.isOverfull()) {
-      path.shed(connection.listener().role());
+      node.loops().shed(connection.listener().role());
     }
   }
 
   private void refuse(ConnectionGate.Verdict.Refused refused) {
-    connection.pauses().begin(Pause.NOT_ADMITTED);
-    path.counters().onRefused();
+    onVerdict.accept(refused);
+    node.counters().onRefused();
     connection
         .context()
         .warn(LOG, "connection from {} refused: {} is reached", peer(), refused.reason());

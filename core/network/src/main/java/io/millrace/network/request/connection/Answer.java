@@ -2,10 +2,29 @@ package io.millrace.network.request.connection;
 
 import io.millrace.runtime.Connection;
 
-/// One request's place in the order of its connection's answers. Belongs to the connection's loop.
+/// One request's place in the order of its connection's responses. Belongs to the connection's
+/// loop.
+///
+/// ```
+///  WAITING  --woken, and first in its queue: tryComplete-->  WAITING, YIELDED or COMPLETE
+///  YIELDED  --a later turn: tryComplete-->                   WAITING, YIELDED or COMPLETE
+///  COMPLETE --no memory, and it can be built again-->        WAITING
+///  COMPLETE --memory and quota are taken-->                  ENCODING, one slice a turn
+/// ```
 public abstract class Answer {
+  private enum State {
+    WAITING,
+    YIELDED,
+    COMPLETE,
+    ENCODING
+  }
 
-  private boolean ready;
+  private State state = State.WAITING;
+
+  /// Whether an event has occurred since the last wait ended. One during a yield ends the next
+  /// wait.
+  private boolean woken;
+
   private short api;
   private long begunNanos;
   private long startedNanos;
@@ -13,6 +32,7 @@ public abstract class Answer {
 
   /// Notes whose answer it is, for the figures.
   final void begin(short forApi, long receivedNanos, long dispatchedNanos) {
+    reset();
     api = forApi;
     begunNanos = receivedNanos;
     startedNanos = dispatchedNanos;
@@ -56,18 +76,46 @@ public abstract class Answer {
     return begunNanos;
   }
 
-  /// Whether it can be sent.
+  /// Whether it waits only for earlier responses, memory or its turn.
   final boolean isReady() {
-    return ready;
+    return state == State.WAITING ? woken : state != State.YIELDED;
   }
 
-  /// For subclasses that are used again.
-  protected final void reset() {
-    ready = false;
+  final void reset() {
+    state = State.WAITING;
+    woken = false;
   }
 
-  final void markReady() {
-    ready = true;
+  final void wake() {
+    woken = true;
+  }
+
+  /// Calls [#tryComplete] if it is due.
+  final Progress advance() {
+    while (state == State.YIELDED || (state == State.WAITING && woken)) {
+      woken &= state == State.YIELDED;
+      Progress progress = tryComplete();
+      if (progress instanceof Progress.Yield) {
+        state = State.YIELDED;
+        return progress;
+      }
+      state = progress instanceof Progress.Done ? State.COMPLETE : State.WAITING;
+    }
+    return state == State.WAITING ? Progress.WAIT : Progress.DONE;
+  }
+
+  final boolean isEncoding() {
+    return state == State.ENCODING;
+  }
+
+  final void beginEncoding() {
+    state = State.ENCODING;
+  }
+
+  /// Continues the work on the response, after [RequestChannel#wake] or a yield. Most responses are
+  /// woken only when they are complete.
+  protected Progress tryComplete() {
+    return Progress.DONE;
   }
 
   /// How long the frame will be, where it may be more than [Connection#HIGH_MARK]; asked when it
@@ -119,7 +167,8 @@ public abstract class Answer {
   protected abstract boolean encode(Connection out, int throttleMs);
 
   /// The connection is gone or will not send this: gives back what the answer holds (file slices,
-  /// places in waiting lists). Called at most once, unless [#encode] has finished.
+  /// places in waiting lists). Not called once [#encode] has finished, except for a late
+  /// [RequestChannel#wake].
   protected abstract void discard();
 
   /// The client has sent another request, which cannot start before this one is answered: an answer

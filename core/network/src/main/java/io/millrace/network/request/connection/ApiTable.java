@@ -76,6 +76,11 @@ public final class ApiTable {
     return apiId >= 0 && apiId < rows.length ? rows[apiId] : null;
   }
 
+  /// Whether requests of an API are copied to the heap and decoded to objects.
+  boolean decodes(short apiId) {
+    return row(apiId) instanceof Row row && row.wire() == null;
+  }
+
   /// Who answers an API; null where it is not served, or decoded by hand.
   public @Nullable ApiHandler<ApiMessage> handler(ApiKeys api) {
     Row row = row(api.id);

@@ -1,29 +1,23 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.FailedSignIn;
-import io.millrace.runtime.Clock;
 import io.millrace.runtime.Connection;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.security.SaslSession;
 import io.millrace.security.SaslSession.Verdict;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// SASL tokens that come and go without requests around them, each behind its length: what version
 /// 0 of SaslHandshake leads to. Belongs to the connection's loop.
 final class BareTokens {
 
-  private final WireConnection connection;
-  private final Clock clock;
-
-  BareTokens(WireConnection connection, Clock clock) {
-    this.connection = connection;
-    this.clock = clock;
-  }
+  private BareTokens() {}
 
   /// Takes the token at the front of the buffer, which has its length.
   ///
   /// @return the bytes that it needs in all where it has not arrived whole, else 0
-  int cut(SaslSession session, ReceiveBuffer in) {
+  static int cut(RequestChannel connection, ReceiveBuffer in) {
+    SaslSession session = Invariant.present(connection.sasl(), "SASL session");
     int start = in.readIndex();
     int size = in.bytes().getInt(start);
     if (size < 0 || size > session.listener().maxTokenBytes()) {
@@ -36,25 +30,24 @@ final class BareTokens {
     byte[] token = new byte[size];
     in.bytes().get(start + 4, token);
     in.readIndex(start + 4 + size);
-    answer(session, token);
+    answer(connection, session, token);
     return 0;
   }
 
   /// A client that is refused gets no answer, only a closed connection, and that late, so that
   /// guessing takes long.
-  private void answer(SaslSession session, byte[] token) {
+  private static void answer(RequestChannel connection, SaslSession session, byte[] token) {
     Token answer = new Token();
-    connection.responses().onRequest(ApiKeys.SASL_HANDSHAKE.id);
-    connection.responses().add(answer);
+    connection.enqueue(answer);
     session.take(
         token,
-        clock,
+        connection.context().node().clock(),
         connection.loop(),
         verdict -> {
           switch (verdict) {
             case Verdict.Answered answered -> {
               answer.bytes = answered.token();
-              connection.responses().ready(answer);
+              connection.wake(answer);
             }
             case Verdict.Refused refused -> {
               FailedSignIn.log(connection, refused.why());

@@ -4,6 +4,7 @@ import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Application;
+import io.millrace.runtime.Connection;
 import io.millrace.runtime.scheduling.WorkClass;
 import io.millrace.security.ClientIdentity;
 import org.apache.kafka.common.network.ClientInformation;
@@ -18,8 +19,10 @@ final class ClientAccount {
   /// The software name that nodes give each other.
   static final String NODE_SOFTWARE = "millrace";
 
-  private final WireConnection connection;
-  private final RequestPath path;
+  private final LoopContext context;
+  private final ListenerRole role;
+  private final Connection transport;
+  private final Authenticator authenticator;
   private Application application;
   private ApplicationUsage usage;
   private boolean identified;
@@ -31,11 +34,14 @@ final class ClientAccount {
   private @Nullable KafkaPrincipal principal;
   private @Nullable ClientInformation software;
 
-  ClientAccount(WireConnection connection, RequestPath path) {
-    this.path = path;
-    this.connection = connection;
-    application = Application.unidentified(connection.peer());
-    usage = connection.context().applications().connect(application, connection.peer());
+  ClientAccount(
+      LoopContext context, ListenerRole role, Connection transport, Authenticator authenticator) {
+    this.context = context;
+    this.role = role;
+    this.transport = transport;
+    this.authenticator = authenticator;
+    application = Application.unidentified(authenticator.peer());
+    usage = context.applications().connect(application, authenticator.peer());
   }
 
   Application application() {
@@ -63,7 +69,8 @@ final class ClientAccount {
 
   /// Compares by identity, because a connection reuses these objects while they are unchanged.
   @SuppressWarnings("ReferenceEquality")
-  void identify(ClientIdentity identity, @Nullable String newClientId) {
+  void identify(@Nullable String newClientId) {
+    ClientIdentity identity = authenticator.identity();
     if (newClientId == clientId
         && identity.principal() == principal
         && identity.software() == software
@@ -74,10 +81,10 @@ final class ClientAccount {
     principal = identity.principal();
     software = identity.software();
     close();
-    application = Application.of(principal.toString(), clientId, connection.peer());
-    usage = connection.context().applications().connect(application, connection.peer());
+    application = Application.of(principal.toString(), clientId, authenticator.peer());
+    usage = context.applications().connect(application, authenticator.peer());
     usage.onSoftware(software);
-    identified = connection.isAuthenticated();
+    identified = authenticator.isAuthenticated();
     node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode());
     publish();
   }
@@ -92,29 +99,29 @@ final class ClientAccount {
 
   /// The quorum must form before the authorizer can start.
   private boolean mayBeNode() {
-    return connection.listener().role() == ListenerRole.CONTROLLER
-        || path.mayActAsNode(connection.identity().caller(ApiKeys.FETCH, clientId, null));
+    return role == ListenerRole.CONTROLLER
+        || context
+            .node()
+            .mayActAsNode(authenticator.identity().caller(ApiKeys.FETCH, clientId, null));
   }
 
   private void publish() {
     usage.onIdentity(clientId, node);
-    connection
-        .transport()
-        .scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);
+    transport.scheduleBacklogAs(node ? WorkClass.CLUSTER : WorkClass.BACKLOG, application);
     changed = true;
   }
 
-  /// Applies the connection budget, which may close the connection. It follows a request, because
-  /// only a handled ApiVersions shows a node, and a write with `acks=0` must not be lost.
-  void onRequestHandled() {
-    if (changed && !connection.isClosed()) {
-      identify(connection.identity(), clientId);
-      changed = false;
-      connection.context().connections().onIdentity(connection);
+  /// Whether the request that was just handled has changed the connection's owner.
+  boolean pollChanged() {
+    if (!changed) {
+      return false;
     }
+    identify(clientId);
+    changed = false;
+    return true;
   }
 
   void close() {
-    connection.context().applications().disconnect(usage);
+    context.applications().disconnect(usage);
   }
 }

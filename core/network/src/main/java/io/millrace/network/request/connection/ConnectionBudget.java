@@ -4,6 +4,7 @@ import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.World;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.runtime.budget.Charge;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -47,17 +48,33 @@ final class ConnectionBudget {
   private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
   private static final int SAMPLE_SIZE = 16;
 
+  /// A connection, as far as the budget needs it.
+  interface Member {
+    ClientAccount account();
+
+    Activity activity();
+
+    InetAddress peer();
+
+    /// Whether no request or response is in progress.
+    boolean isIdle();
+
+    void close();
+  }
+
   private final Budget budget;
-  private final Map<WireConnection, Charge> charges = new HashMap<>();
-  private final Map<String, SequencedSet<WireConnection>> byOwner = new HashMap<>();
+  private final LoopContext context;
+  private final Map<Member, Charge> charges = new HashMap<>();
+  private final Map<String, SequencedSet<Member>> byOwner = new HashMap<>();
   private long nextLogNanos;
 
   /// A charge of the owner that was the largest when it last grew.
   private @Nullable Charge largest;
 
-  ConnectionBudget(Budget budget, long nowNanos) {
+  ConnectionBudget(Budget budget, LoopContext context) {
+    this.context = context;
     this.budget = budget;
-    this.nextLogNanos = nowNanos;
+    this.nextLogNanos = context.nanos();
   }
 
   /// The connections for which a node has file descriptors and heap.
@@ -77,7 +94,7 @@ final class ConnectionBudget {
   }
 
   /// Moves a connection to its present owner. That may close it, or another one of that owner.
-  void charge(WireConnection connection) {
+  void charge(Member connection) {
     ClientAccount account = connection.account();
     Charge charge =
         account.isIdentified() ? budget.open(account.application()) : budget.open(UNIDENTIFIED);
@@ -93,7 +110,7 @@ final class ConnectionBudget {
             || (charge.ownerAmount() < OPERATOR_CONNECTIONS && account.isOperator());
     charge.add(1);
     charges.put(connection, charge);
-    SequencedSet<WireConnection> owned =
+    SequencedSet<Member> owned =
         byOwner.computeIfAbsent(charge.owner(), _ -> new LinkedHashSet<>(2));
     owned.add(connection);
     if (largest == null
@@ -105,17 +122,17 @@ final class ConnectionBudget {
       return;
     }
     if (account.isIdentified()) {
-      close(findIdle(owned, connection) instanceof WireConnection idle ? idle : connection, charge);
+      close(findIdle(owned, connection) instanceof Member idle ? idle : connection, charge);
     } else if (owned.size() > UNIDENTIFIED_CONNECTIONS) {
       close(owned.getFirst(), charge);
     }
   }
 
   /// Closes an idle connection of a much larger owner.
-  private boolean tryReclaim(Charge from, Charge to, WireConnection added) {
+  private boolean tryReclaim(Charge from, Charge to, Member added) {
     if (from.ownerAmount() > 2 * to.ownerAmount()
-        && byOwner.get(from.owner()) instanceof SequencedSet<WireConnection> owned
-        && findIdle(owned, added) instanceof WireConnection idle) {
+        && byOwner.get(from.owner()) instanceof SequencedSet<Member> owned
+        && findIdle(owned, added) instanceof Member idle) {
       close(idle, from);
       return true;
     }
@@ -123,12 +140,11 @@ final class ConnectionBudget {
   }
 
   /// The longest idle connection of a rotating sample.
-  private static @Nullable WireConnection findIdle(
-      SequencedSet<WireConnection> owned, WireConnection added) {
-    WireConnection idlest = null;
+  private static @Nullable Member findIdle(SequencedSet<Member> owned, Member added) {
+    Member idlest = null;
     long activeBeforeNanos = added.activity().lastNanos() - IDLE_NANOS;
     for (int left = Math.min(SAMPLE_SIZE, owned.size()); left > 0; left--) {
-      WireConnection next = owned.getFirst();
+      Member next = owned.getFirst();
       owned.addLast(next);
       if (next.activity().lastNanos() < activeBeforeNanos
           && next.isIdle()
@@ -140,10 +156,10 @@ final class ConnectionBudget {
     return idlest;
   }
 
-  private void close(WireConnection connection, Charge ofOwner) {
+  private void close(Member connection, Charge ofOwner) {
     budget.recordRefusal();
-    connection.context().counters().onRefused();
-    long nowNanos = connection.context().nanos();
+    context.counters().onRefused();
+    long nowNanos = context.nanos();
     if (nowNanos - nextLogNanos >= 0) {
       nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
       LOG.warn(
@@ -157,7 +173,7 @@ final class ConnectionBudget {
     connection.close();
   }
 
-  void release(WireConnection connection) {
+  void release(Member connection) {
     if (charges.remove(connection) instanceof Charge charge) {
       charge.close();
       byOwner.computeIfPresent(

@@ -1,16 +1,18 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.memory.MemoryShare;
 import io.millrace.network.request.memory.MemoryShare.Claim;
 import io.millrace.network.request.memory.MemoryShares;
 import io.millrace.network.request.memory.Pace;
 import io.millrace.network.request.traffic.ApplicationUsage;
 import io.millrace.runtime.Connection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What one connection has of the node's [MemoryShares], and what it waits for. Belongs to its
 /// loop. Small requests and answers ask nobody: the loop only adds up what its connections hold
-/// ([MemoryWatch]).
+/// ([LoopMemory]).
 final class ConnectionMemory {
 
   /// Requests of which no more has arrived ask for nothing.
@@ -25,9 +27,13 @@ final class ConnectionMemory {
   /// A request that is merely announced claims nothing.
   private static final int BEGUN_BYTES = 4 * 1024;
 
-  private final WireConnection connection;
-  private final RequestPath path;
-  private final MemoryWatch watch;
+  private final LoopContext context;
+  private final ListenerRole role;
+  private final Connection transport;
+  private final ClientAccount account;
+  private final LoopMemory loopMemory;
+  private final Runnable onGranted;
+  private final Runnable endDeferral;
 
   /// Changes when the client signs in, while the connection has nothing of either.
   private MemoryShare requests;
@@ -57,38 +63,57 @@ final class ConnectionMemory {
 
   private @Nullable ApplicationUsage countedFor;
 
-  /// Whether [MemoryWatch] keeps the next request in the kernel.
+  /// Whether [LoopMemory] keeps the next request in the kernel.
   private boolean deferred;
 
-  ConnectionMemory(WireConnection connection, RequestPath path) {
-    this.connection = connection;
-    this.path = path;
-    watch = connection.context().memory();
-    requests = path.requestMemory(connection.listener().role());
-    heap = path.heapMemory(connection.listener().role());
-    ofRequests = new Claim(this::onGranted);
-    ofHeap = new Claim(this::onGranted);
+  private boolean closed;
+
+  /// @param onGranted runs when a claim that had to wait is granted
+  /// @param onUndeferred runs when a deferral ends, see [#recount]
+  ConnectionMemory(
+      LoopContext context,
+      ListenerRole role,
+      Connection transport,
+      ClientAccount account,
+      Runnable onGranted,
+      Runnable onUndeferred) {
+    this.context = context;
+    this.role = role;
+    this.transport = transport;
+    this.account = account;
+    this.onGranted = onGranted;
+    endDeferral =
+        () -> {
+          deferred = false;
+          onUndeferred.run();
+        };
+    loopMemory = context.memory();
+    requests = context.node().requestMemory(role);
+    heap = context.node().heapMemory(role);
+    Consumer<Claim> granted = claim -> context.mailbox().post(() -> take(claim));
+    ofRequests = new Claim(granted);
+    ofHeap = new Claim(granted);
   }
 
   /// How large the buffer of an unfinished request may become: what it is long, or a quarter of
   /// that, or a quarter of a quarter, as far as it is more than what has arrived. 0 where the
   /// connection has to wait for it.
-  int room(int frameBytes, int have) {
+  int room(int frameBytes, int have, boolean authenticated) {
     missing = frameBytes - have;
-    if (!needsClaim(frameBytes, have)) {
+    if (!needsClaim(frameBytes, have, authenticated)) {
       return Math.min(frameBytes, FIRST_BYTES);
     }
     if (ofRequests.held() == 0 && !ofRequests.waits()) {
       requests =
-          connection.isAuthenticated()
-              ? path.requestMemory(connection.listener().role())
-              : path.unauthenticatedMemory();
+          authenticated
+              ? context.node().requestMemory(role)
+              : context.node().unauthenticatedMemory();
     }
     int room = frameBytes;
     while (room / 4 > have && room / 4 >= FIRST_BYTES) {
       room /= 4;
     }
-    ofRequests.setOwner(connection.account().application());
+    ofRequests.setOwner(account.application());
     boolean taken = requests.take(ofRequests, room, frameBytes);
     holdsRequest |= taken;
     return taken ? room : 0;
@@ -96,14 +121,14 @@ final class ConnectionMemory {
 
   /// While the loop's share is short, requests claim their memory earlier. So many slow uploads
   /// wait, and do not grow until they must be closed.
-  private boolean needsClaim(int frameBytes, int have) {
+  private boolean needsClaim(int frameBytes, int have, boolean authenticated) {
     if (holdsRequest || (frameBytes > FIRST_BYTES && have > FREE_BYTES)) {
       return true;
     }
     return have > BEGUN_BYTES
-        && (frameBytes > SMALL_BYTES ? watch.isShort() : watch.isExhausted())
-        && connection.isAuthenticated()
-        && !connection.account().isNode();
+        && (frameBytes > SMALL_BYTES ? loopMemory.isShort() : loopMemory.isExhausted())
+        && authenticated
+        && !account.isNode();
   }
 
   /// Whether a whole request may be copied to the heap and decoded there; if not, the connection
@@ -133,31 +158,21 @@ final class ConnectionMemory {
     }
     long all = ofHeap.held() + bytes;
     heapWanted = bytes;
-    ofHeap.setOwner(connection.account().application());
+    ofHeap.setOwner(account.application());
     return heap.take(ofHeap, all, all);
   }
 
-  /// What the connection has waited for is there. Any thread.
-  private void onGranted(Claim claim) {
-    connection
-        .context()
-        .mailbox()
-        .post(() -> {
-          if (!connection.isClosed()) {
-            take(claim);
-            connection.responses().onMemory();
-            connection.pauses().review();
-          }
-        });
-  }
-
   private void take(Claim claim) {
+    if (closed) {
+      return;
+    }
     claim.goOn();
     if (claim == ofRequests) {
       holdsRequest = true;
     } else {
       heapGranted = heapWanted;
     }
+    onGranted.run();
   }
 
   /// Whether the connection had better read nothing, since it could not take it in.
@@ -182,7 +197,7 @@ final class ConnectionMemory {
   }
 
   /// Nothing is being handled, and of the answers little is left.
-  void answersTaken() {
+  private void answersTaken() {
     if (!ofHeap.waits() && ofHeap.held() > 0) {
       turns++;
       heapGranted = 0;
@@ -191,37 +206,46 @@ final class ConnectionMemory {
   }
 
   void close() {
-    watch.cancelDeferral(connection);
+    closed = true;
+    loopMemory.cancelDeferral(endDeferral);
     requests.release(ofRequests);
     heap.release(ofHeap);
+    report(0);
   }
 
   /// Tells the loop how much memory the connection holds.
-  void recount() {
-    Connection transport = connection.transport();
+  ///
+  /// @param answered whether all responses are encoded
+  /// @return whether the connection is deferred: its next request must stay in the kernel
+  boolean recount(boolean answered) {
+    if (closed) {
+      return false;
+    }
     if (ofHeap.held() > 0
-        && connection.responses().isEmpty()
+        && answered
         && transport.queuedBytes() <= transport.maxDirectBytes() / 2) {
       answersTaken();
     }
     // Large requests have a share of their own.
-    long held = holdsRequest || connection.isClosed() ? 0 : transport.heldBytes();
-    if (held != counted) {
-      watch.add(countedFor, -counted);
-      ClientAccount account = connection.account();
-      countedFor = account.isIdentified() ? account.usage() : null;
-      counted = held;
-      watch.add(countedFor, held);
-    }
-    if (watch.isExhausted() && held == 0 && !holdsRequest && watch.tryDefer(connection)) {
-      deferred = true;
-      connection.pauses().begin(Pause.MEMORY);
-    }
+    report(holdsRequest ? 0 : transport.heldBytes());
+    boolean defers =
+        loopMemory.isExhausted()
+            && counted == 0
+            && !holdsRequest
+            && account.isIdentified()
+            && !account.isNode()
+            && loopMemory.tryDefer(account.usage(), endDeferral);
+    deferred |= defers;
+    return defers;
   }
 
-  void endDeferral() {
-    deferred = false;
-    connection.pauses().review();
+  private void report(long held) {
+    if (held != counted) {
+      loopMemory.add(countedFor, -counted);
+      countedFor = account.isIdentified() ? account.usage() : null;
+      counted = held;
+      loopMemory.add(countedFor, held);
+    }
   }
 
   /// What the loop's sum has of this connection.
@@ -232,9 +256,8 @@ final class ConnectionMemory {
   /// Whether others wait for memory because of a client that does not go on.
   ///
   /// @param sinceNanos when they began to wait
-  boolean isStalled(long nowNanos, long sinceNanos) {
-    long queuedBytes = connection.transport().queuedBytes();
-    boolean reading = connection.pauses().isEmpty();
+  boolean isStalled(long nowNanos, long sinceNanos, boolean reading) {
+    long queuedBytes = transport.queuedBytes();
     long holds = 0;
     if (!ofRequests.waits() && !ofHeap.waits()) {
       holds += requests.isShort() ? ofRequests.held() : 0;

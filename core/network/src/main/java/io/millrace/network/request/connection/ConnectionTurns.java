@@ -17,13 +17,12 @@ final class ConnectionTurns {
   private static final int MAX_QUEUED_PRODUCE_BYTES = 32 * 1024;
   private static final long MAX_DEBT_NANOS = 500_000;
 
-  private final WireConnection connection;
+  private final LoopContext context;
+  private final Connection transport;
   private final ClientAccount account;
   private final LoopScheduler scheduler;
   private final Clock clock;
-  private final Runnable flush;
-  private final LoopScheduler.Task turn = new LoopScheduler.Task(this::onTurn);
-
+  private final LoopScheduler.Task turn;
   private WorkClass workClass = WorkClass.METADATA;
   private boolean inTurn;
   private boolean onCredit;
@@ -43,20 +42,23 @@ final class ConnectionTurns {
   /// Buffered at the end of the last receive step.
   private int leftBytes;
 
-  ConnectionTurns(WireConnection connection, Clock clock) {
-    this.connection = connection;
-    this.account = connection.account();
-    this.scheduler = connection.loop().scheduler();
-    this.clock = clock;
-    this.flush = scheduled(connection::flush);
+  /// @param onTurn follows [#awaitTurn]
+  ConnectionTurns(
+      LoopContext context, Connection transport, ClientAccount account, Runnable onTurn) {
+    this.context = context;
+    this.transport = transport;
+    this.account = account;
+    this.scheduler = context.loop().scheduler();
+    this.clock = context.node().clock();
+    this.turn = new LoopScheduler.Task(() -> runTurn(onTurn));
   }
 
-  void beginReceive(int bufferedBytes) {
+  /// @return false if the step is a turn for requests that were received earlier
+  boolean beginReceive(int bufferedBytes) {
     sinceNanos = clock.nanos();
     // The time of a queued request counts from its arrival.
     if (!inTurn) {
       receivedNanos = sinceNanos;
-      connection.activity().note(sinceNanos);
       laterBytes = 0;
     } else if (bufferedBytes > leftBytes) {
       int arrived = bufferedBytes - leftBytes;
@@ -64,6 +66,7 @@ final class ConnectionTurns {
       laterNanos = sinceNanos - (long) (earlierShare * (double) (sinceNanos - laterNanos));
       laterBytes += arrived;
     }
+    return !inTurn;
   }
 
   /// When the buffered requests were read.
@@ -76,23 +79,18 @@ final class ConnectionTurns {
     return sinceNanos;
   }
 
-  /// Whether the next request may run now. If not, the connection waits for its turn.
+  /// Whether the next request may run now. If not, the connection must [#awaitTurn].
   ///
   /// @param bufferedBytes of this request and those behind it
-  boolean tryStart(ApiKeys api, int bufferedBytes) {
+  /// @param memoryShort whether the loop should keep no further records in receive buffers
+  boolean tryStart(ApiKeys api, int bufferedBytes, boolean memoryShort) {
     workClass = account.isNode() ? WorkClass.CLUSTER : ApiDescriptor.of(api).workClass();
     onCredit = !scheduler.mayRun(workClass);
-    if (onCredit && !mayRunOnCredit(api, bufferedBytes)) {
-      awaitTurn();
-      return false;
-    }
-    return true;
+    return !onCredit || (api == ApiKeys.PRODUCE && (memoryShort || hasCredit(bufferedBytes)));
   }
 
-  private boolean mayRunOnCredit(ApiKeys api, int bufferedBytes) {
-    return api == ApiKeys.PRODUCE
-        && (connection.context().memory().isShort()
-            || (bufferedBytes > MAX_QUEUED_PRODUCE_BYTES && debtNanos < MAX_DEBT_NANOS && !inTurn));
+  private boolean hasCredit(int bufferedBytes) {
+    return bufferedBytes > MAX_QUEUED_PRODUCE_BYTES && debtNanos < MAX_DEBT_NANOS && !inTurn;
   }
 
   void onHandlerReturned() {
@@ -108,9 +106,8 @@ final class ConnectionTurns {
 
   /// Sending is most of the cost of a large response, so it is part of the recorded time.
   private void flushIfLarge() {
-    if (workClass != WorkClass.CLUSTER
-        && connection.transport().queuedBytes() > Connection.COPIED_BYTES) {
-      connection.transport().flush();
+    if (workClass != WorkClass.CLUSTER && transport.queuedBytes() > Connection.COPIED_BYTES) {
+      transport.flush();
     }
   }
 
@@ -119,34 +116,31 @@ final class ConnectionTurns {
     account.usage().onLoopTime(nanos);
   }
 
-  void endReceive(int bufferedBytes) {
+  /// @return whether the connection must [#awaitTurn], to pay for requests that ran on credit
+  boolean endReceive(int bufferedBytes) {
     leftBytes = bufferedBytes;
     if (leftBytes <= laterBytes) {
       receivedNanos = leftBytes > 0 ? laterNanos : sinceNanos;
       laterBytes = 0;
     }
-    if (debtNanos > 0) {
-      awaitTurn();
-    }
+    return debtNanos > 0;
   }
 
   void awaitTurn() {
-    if (!connection.isClosed()) {
-      connection.pauses().begin(Pause.SCHEDULED);
-      scheduler.submit(turn, workClass, account.application());
-    }
+    scheduler.submit(turn, workClass, account.application());
   }
 
-  private void onTurn() {
+  private void runTurn(Runnable onTurn) {
     long paidNanos = debtNanos;
     debtNanos = 0;
     inTurn = true;
-    connection.pauses().onTurn();
+    onTurn.run();
     inTurn = false;
     scheduler.record(paidNanos);
   }
 
-  /// See [WireConnection#scheduled].
+  /// Wraps a step, so that it waits for its turn if the loop is busy. Calls during that wait are
+  /// merged, and the step may run after the connection has closed.
   Runnable scheduled(Runnable step) {
     Runnable timed =
         () -> {
@@ -155,7 +149,7 @@ final class ConnectionTurns {
           flushIfLarge();
           record(clock.nanos() - startNanos);
         };
-    var task = new LoopScheduler.Task(() -> connection.context().step(timed));
+    var task = new LoopScheduler.Task(() -> context.step(timed));
     return () -> {
       if (scheduler.mayRun(workClass)) {
         timed.run();
@@ -163,11 +157,6 @@ final class ConnectionTurns {
         scheduler.submit(task, workClass, account.application());
       }
     };
-  }
-
-  /// Sends the encoded responses, on a busy loop in a turn.
-  void flush() {
-    flush.run();
   }
 
   void close() {

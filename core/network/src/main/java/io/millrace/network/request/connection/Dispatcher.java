@@ -47,8 +47,11 @@ final class Dispatcher {
   /// Limits the rate at which clients reconnect while their bootstrap name still leads here.
   private static final long REBOOTSTRAP_DELAY_NANOS = 500_000_000;
 
-  private final WireConnection connection;
-  private final RequestPath path;
+  private final RequestChannel connection;
+  private final NodeContext node;
+  private final ClientAccount account;
+  private final Throttle throttle;
+  private final SignInDeadline deadline;
   private final ListenerSettings listener;
   private final Supplier<ApiTable> apis;
   private final WireHeader wireHeader = new WireHeader();
@@ -59,26 +62,23 @@ final class Dispatcher {
   private int headerBytes;
 
   Dispatcher(
-      WireConnection connection,
-      RequestPath path,
-      ListenerSettings listener,
-      Supplier<ApiTable> apis) {
+      RequestChannel connection,
+      Supplier<ApiTable> apis,
+      ClientAccount account,
+      Throttle throttle,
+      SignInDeadline deadline) {
     this.connection = connection;
-    this.path = path;
-    this.listener = listener;
+    this.node = connection.context().node();
+    this.listener = connection.listener();
     this.apis = apis;
+    this.account = account;
+    this.throttle = throttle;
+    this.deadline = deadline;
   }
 
-  /// Whether requests of an API are copied to the heap and decoded to objects.
-  boolean decodes(short apiId) {
-    ApiTable.Row row = apis.get().row(apiId);
-    return row != null && row.wire() == null;
-  }
-
-  boolean servesProduce(short version) {
-    return version >= OversizedProduce.FIRST_VERSION
-        && apis.get().row(ApiKeys.PRODUCE.id) instanceof ApiTable.Row row
-        && row.supports(version);
+  /// Whether the request whose header was read last is decoded to objects, on the heap.
+  boolean decodes() {
+    return current != null && current.wire() == null;
   }
 
   /// Responds to a request whose records were discarded.
@@ -90,7 +90,6 @@ final class Dispatcher {
       throw new MalformedRequestException(String.valueOf(problem));
     }
     connection.context().warn(LOG, "refusing Produce from {}: {}", connection.id(), problem);
-    connection.responses().onRequest(ApiKeys.PRODUCE.id);
     wireHeader.correlationId = request.correlationId();
     enqueueUndecoded(
             Invariant.present(apis.get().row(ApiKeys.PRODUCE.id), "API"), request.version())
@@ -136,57 +135,52 @@ final class Dispatcher {
     // Kafka's message classes read a missing client id as an empty one.
     String clientId = wireHeader.clientId == null && row.wire() == null ? "" : wireHeader.clientId;
     wireHeader.caller = identity.caller(row.api(), clientId, wireHeader.caller);
-    connection.account().identify(identity, wireHeader.clientId);
+    account.identify(wireHeader.clientId);
     return row.api();
   }
 
   /// Calls the handler of the request whose header was read last.
-  void dispatch(ByteBuffer bytes, int start, int size) {
+  Progress dispatch(ByteBuffer bytes, int start, int size, long receivedNanos) {
     ApiTable.Row row = Invariant.present(current, "request");
     short apiId = row.api().id;
-    connection.account().usage().onRequest(size, connection.activity().lastNanos());
-    connection.responses().onRequest(apiId);
-    connection.isolation().onRequest(row.api());
+    account.usage().onRequest(size, receivedNanos);
     SaslSession sasl = connection.sasl();
-    if (sasl != null && !sasl.admits(row.api(), connection.activity().lastNanos())) {
+    if (sasl != null && !sasl.admits(row.api(), receivedNanos)) {
       // Larger requests of an unauthenticated client are not worth decoding.
       if (size > RequestMeter.FREE_BYTES || !sasl.abortExchange()) {
         throw new MalformedRequestException(row.api() + " from an unauthenticated client");
       }
       handleMessage(row, FailedSignIn.unexpectedRequest(sasl), bytes, start, size);
-      return;
+      return Progress.DONE;
     }
     if (sasl != null && !sasl.hasSignedIn()) {
-      connection.deadline().onProgress();
+      deadline.onProgress();
     }
     // A Fetch that is decoded to objects is the quorum's: only voters and observers send it.
     wireHeader.followerFetch = apiId == ApiKeys.FETCH.id && row.wire() == null;
     wireHeader.fromNode =
         wireHeader.followerFetch && listener.role() == Request.ListenerRole.CONTROLLER;
     try {
-      handle(row, bytes, start, size);
+      return handle(row, bytes, start, size);
     } finally {
       short countedAs = wireHeader.followerFetch ? LoopTraffic.FOLLOWER_FETCH : apiId;
       connection.context().traffic().onRequest(countedAs, wireHeader.version, size);
     }
-    maybeMarkNode();
   }
 
   /// Continues a request that its [WireHandler] has suspended. Its bytes may have moved.
-  void resume(ByteBuffer bytes, int start, int size) {
-    connection.throttle().onRequest(wireHeader.caller(), 0);
-    handleWire(Invariant.present(current, "request"), bytes, start, size);
-    maybeMarkNode();
+  Progress resume(ByteBuffer bytes, int start, int size) {
+    throttle.onRequest(wireHeader.caller(), 0);
+    return handleWire(Invariant.present(current, "request"), bytes, start, size);
   }
 
-  private void maybeMarkNode() {
-    if (wireHeader.fromNode) {
-      connection.account().markNode();
-    }
+  /// Whether the current request has shown its client to be another node.
+  boolean isFromNode() {
+    return wireHeader.fromNode;
   }
 
-  private void handle(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
-    RebootstrapRule rule = path.rebootstrapRule();
+  private Progress handle(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
+    RebootstrapRule rule = node.rebootstrapRule();
     if (rule != null
         && listener.role() == Request.ListenerRole.BROKER
         && rule.appliesTo(wireHeader.caller())) {
@@ -194,9 +188,10 @@ final class Dispatcher {
     } else if (row.message() instanceof ApiHandler<ApiMessage> handler) {
       handleMessage(row, handler, bytes, start, size);
     } else {
-      connection.throttle().onRequest(wireHeader.caller(), size);
-      handleWire(row, bytes, start, size);
+      throttle.onRequest(wireHeader.caller(), size);
+      return handleWire(row, bytes, start, size);
     }
+    return Progress.DONE;
   }
 
   /// Only Metadata can carry the error (KIP-1102). Clients that do not act on it bootstrap again
@@ -224,24 +219,25 @@ final class Dispatcher {
   private MessageAnswer enqueueUndecoded(ApiTable.Row row, short version) {
     Caller caller = connection.identity().caller(row.api(), wireHeader.clientId, null);
     MessageAnswer answer = new MessageAnswer(connection, request(caller, version));
-    connection.responses().add(answer);
+    connection.enqueue(answer);
     return answer;
   }
 
-  private void handleWire(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
+  private Progress handleWire(ApiTable.Row row, ByteBuffer bytes, int start, int size) {
     WireReader body =
         connection.context().reader().reset(bytes, start + headerBytes, size - headerBytes);
     try {
-      Invariant.present(row.wire(), "handler").handle(connection, wireHeader, body);
+      return Invariant.present(row.wire(), "handler").handle(connection, wireHeader, body);
     } catch (MalformedRequestException e) {
       throw e;
     } catch (RuntimeException | Error e) {
       // One poisonous request must not take the node, nor walk on to the next one.
       Faults.contain(e);
-      path.counters().onHandlerFault();
+      node.counters().onHandlerFault();
       LOG.error(
           "{} v{} from {} failed: closing", row.api(), wireHeader.version, connection.id(), e);
       connection.close();
+      return Progress.DONE;
     }
   }
 
@@ -250,10 +246,10 @@ final class Dispatcher {
     // A copy of its own: message classes keep views of their bytes, and answers may come later.
     ByteBuffer frame = ByteBuffer.allocate(size).put(0, bytes, start, size).position(headerBytes);
     Request request = request(wireHeader.caller(), wireHeader.version);
-    connection.throttle().onRequest(request.caller(), size);
-    connection.account().usage().onMessage(row.api());
+    throttle.onRequest(request.caller(), size);
+    account.usage().onMessage(row.api());
     MessageAnswer answer = new MessageAnswer(connection, request);
-    connection.responses().add(answer);
+    connection.enqueue(answer);
     Executor workers = size > DECODED_ON_LOOP ? handler.largeRequests(request) : null;
     if (workers == null) {
       decodeAndHandle(row, handler, request, frame, answer);
@@ -277,7 +273,7 @@ final class Dispatcher {
       if (frame.limit() > RequestMeter.FREE_BYTES
           && RequestMeter.ofThread().refusal(row.api(), version, frame, 0, frame.limit())
               instanceof String refusal) {
-        connection.onLoop(() -> refuse(row, version, refusal, answer));
+        connection.context().onLoop(() -> refuse(row, version, refusal, answer));
         return;
       }
       // KIP-511: an ApiVersions request of an unknown version is answered in version 0.
@@ -286,10 +282,12 @@ final class Dispatcher {
               ? handler.decode(row.api(), version, frame)
               : new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0);
     } catch (RuntimeException | Error e) {
-      connection.onLoop(() -> {
-        Faults.contain(e);
-        connection.closeMalformed(row.api() + " cannot be decoded: " + e);
-      });
+      connection
+          .context()
+          .onLoop(() -> {
+            Faults.contain(e);
+            connection.closeMalformed(row.api() + " cannot be decoded: " + e);
+          });
       return;
     }
     answer.handle(handler, body);
@@ -306,7 +304,7 @@ final class Dispatcher {
       connection.closeMalformed(row.api() + " is refused: " + refusal);
       return;
     }
-    path.counters().onMalformed();
+    node.counters().onMalformed();
     connection
         .context()
         .warn(LOG, "refusing {} v{} from {}: {}", row.api(), version, connection.id(), refusal);
@@ -316,6 +314,6 @@ final class Dispatcher {
   private Request request(Caller caller, short version) {
     var header =
         new RequestHeader(caller.api(), version, caller.clientId(), wireHeader.correlationId);
-    return Request.of(caller, header, connection, listener.role(), path.clock().wallMs());
+    return Request.of(caller, header, connection, listener.role(), node.clock().wallMs());
   }
 }

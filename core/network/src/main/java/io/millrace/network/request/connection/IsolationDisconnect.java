@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.message.ApiDescriptor;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -25,20 +24,17 @@ public final class IsolationDisconnect {
     EXEMPT
   }
 
-  private final WireConnection connection;
   private Traffic traffic = Traffic.UNKNOWN;
   private @Nullable BooleanSupplier closeOnReceive;
 
-  IsolationDisconnect(WireConnection connection) {
-    this.connection = connection;
-  }
+  IsolationDisconnect() {}
 
   void onRequest(ApiKeys api) {
     onTraffic(trafficOf(api));
   }
 
   /// For the handlers of Produce and Fetch, whose bodies decide.
-  public void onTraffic(Traffic seen) {
+  void onTraffic(Traffic seen) {
     if (seen.compareTo(traffic) > 0) {
       traffic = seen;
       closeOnReceive = null;
@@ -75,15 +71,15 @@ public final class IsolationDisconnect {
     };
   }
 
-  /// See [RequestPath#disconnectClients].
-  void request(BooleanSupplier stillNeeded, boolean fenced) {
+  /// Has the connection closed at its next request, if that is harmless and still needed then.
+  ///
+  /// @return whether it is harmless
+  boolean tryRequest(BooleanSupplier stillNeeded, boolean fenced) {
     boolean harmless = traffic == Traffic.IDEMPOTENT || (fenced && traffic == Traffic.STATEFUL);
-    if (harmless && connection.listener().role() == ListenerRole.BROKER) {
+    if (harmless) {
       closeOnReceive = stillNeeded;
-      if (hasRequests()) {
-        connection.close();
-      }
     }
+    return harmless;
   }
 
   boolean closesOnReceive() {
@@ -92,13 +88,7 @@ public final class IsolationDisconnect {
 
   /// The isolated broker has responded to a write with an error. A producer without idempotence is
   /// disconnected only if it has the responses to everything that was appended.
-  public void onFailedWrite() {
-    if (traffic == Traffic.IDEMPOTENT || (traffic != Traffic.EXEMPT && !hasRequests())) {
-      connection.close();
-    }
-  }
-
-  private boolean hasRequests() {
-    return !connection.responses().isEmpty() || !connection.pauses().isEmpty();
+  boolean closesOnFailedWrite(boolean hasRequests) {
+    return traffic == Traffic.IDEMPOTENT || (traffic != Traffic.EXEMPT && !hasRequests);
   }
 }

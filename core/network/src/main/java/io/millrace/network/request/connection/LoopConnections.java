@@ -2,8 +2,6 @@ package io.millrace.network.request.connection;
 
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.gate.ConnectionGate;
-import io.millrace.network.request.traffic.ConnectionCounts;
-import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.budget.Budget;
 import java.util.Comparator;
@@ -31,11 +29,10 @@ public final class LoopConnections {
     }
   }
 
+  private final LoopContext context;
   private final EventLoop loop;
-  private final Clock clock;
   private final ConnectionBudget budget;
   private final LinkedHashSet<WireConnection> open = new LinkedHashSet<>();
-  private final ConnectionCounts counts = new ConnectionCounts();
 
   /// In the order of admission.
   private final LinkedHashSet<WireConnection> unauthenticated = new LinkedHashSet<>();
@@ -43,15 +40,19 @@ public final class LoopConnections {
   private boolean sweeping;
   private boolean awaitingGrace;
 
-  LoopConnections(EventLoop loop, Clock clock, Budget budget) {
-    this.budget = new ConnectionBudget(budget, clock.nanos());
-    this.loop = loop;
-    this.clock = clock;
+  LoopConnections(LoopContext context, Budget budget) {
+    this.context = context;
+    this.budget = new ConnectionBudget(budget, context);
+    this.loop = context.loop();
+  }
+
+  public LoopContext context() {
+    return context;
   }
 
   void add(WireConnection connection) {
     open.add(connection);
-    counts.onOpened(connection.listener().name().value());
+    context.counts().onOpened(connection.listener().name().value());
     long maxIdleMs = connection.listener().maxIdleMs();
     if (!sweeping && maxIdleMs > 0) {
       scheduleIdleSweep(Math.max(1, maxIdleMs / 4) * 1_000_000L);
@@ -62,7 +63,7 @@ public final class LoopConnections {
     open.remove(connection);
     budget.release(connection);
     unauthenticated.remove(connection);
-    counts.onClosed(connection.listener().name().value());
+    context.counts().onClosed(connection.listener().name().value());
   }
 
   /// The connection was admitted, or its identity has changed since.
@@ -73,15 +74,6 @@ public final class LoopConnections {
       unauthenticated.add(connection);
     }
     budget.charge(connection);
-  }
-
-  void onFailedAuthentication(WireConnection connection) {
-    counts.onFailedAuthentication(connection.listener().name().value());
-  }
-
-  /// The totals by listener.
-  public ConnectionCounts counts() {
-    return counts;
   }
 
   /// Visits the connections that are open now, unless they close first. The loop polls its sockets
@@ -110,7 +102,7 @@ public final class LoopConnections {
     if (sweeping) {
       loop.schedule(
           intervalNanos,
-          () -> scan(it -> it.activity().closeIfIdle(), () -> scheduleIdleSweep(intervalNanos)));
+          () -> scan(WireConnection::closeIfIdle, () -> scheduleIdleSweep(intervalNanos)));
     }
   }
 
@@ -142,13 +134,13 @@ public final class LoopConnections {
   void makeRoom(ConnectionGate gate) {
     while (!awaitingGrace && !unauthenticated.isEmpty()) {
       WireConnection oldest = unauthenticated.getFirst();
-      long waitNanos = oldest.admission().sinceNanos() + GRACE_NANOS - clock.nanos();
+      long waitNanos = oldest.admission().sinceNanos() + GRACE_NANOS - context.nanos();
       if (oldest.isAuthenticated()) {
         unauthenticated.remove(oldest);
       } else if (!gate.isPlaceWanted(oldest.listener().name())) {
         return;
       } else if (waitNanos <= 0) {
-        oldest.context().counters().onRefused();
+        context.counters().onRefused();
         oldest.close();
       } else {
         awaitingGrace = true;

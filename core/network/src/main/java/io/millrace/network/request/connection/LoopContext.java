@@ -2,6 +2,7 @@ package io.millrace.network.request.connection;
 
 import io.millrace.network.request.traffic.ApplicationTable;
 import io.millrace.network.request.traffic.ClientWarnings;
+import io.millrace.network.request.traffic.ConnectionCounts;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.traffic.RequestCounters;
 import io.millrace.network.request.wire.WireReader;
@@ -22,28 +23,33 @@ public final class LoopContext {
   /// sends go through the scheduler.
   private static final int UNSCHEDULED_FLUSHES = 32;
 
+  /// Sends a connection's encoded responses.
+  interface Flusher {
+    /// @param inTurn whether it waits for its application's turn if the loop is busy
+    void flush(boolean inTurn);
+  }
+
   private final EventLoop loop;
+  private final NodeContext node;
   private final Clock clock;
   private final LoopTraffic traffic = new LoopTraffic();
   private final ClientWarnings warnings = new ClientWarnings();
   private final Mailbox mailbox;
-  private final ArrayList<WireConnection> unflushed = new ArrayList<>();
-  private final LoopConnections connections;
+  private final ArrayList<Flusher> unflushed = new ArrayList<>();
+  private final ConnectionCounts counts = new ConnectionCounts();
   private final ApplicationTable applications = new ApplicationTable();
-  private final Set<MetadataWait> metadataWaits = new LinkedHashSet<>();
-  private final MemoryWatch memory;
-  private final RequestCounters counters;
+  private final Set<Runnable> metadataWaits = new LinkedHashSet<>();
+  private final LoopMemory memory;
   private final WireReader reader = new WireReader();
   private boolean inStep;
   private boolean flushPosted;
   private final Runnable onFlushPosted = () -> flushPosted = false;
 
-  LoopContext(EventLoop loop, Clock clock, RequestPath path) {
+  LoopContext(EventLoop loop, NodeContext node, int loops) {
     this.loop = loop;
-    this.clock = clock;
-    this.counters = path.counters();
-    this.connections = new LoopConnections(loop, clock, path.connectionBudget());
-    this.memory = new MemoryWatch(loop, clock, connections, path);
+    this.node = node;
+    this.clock = node.clock();
+    this.memory = new LoopMemory(loop, node.shares(), loops);
     this.mailbox = new Mailbox(loop, this::flushAll);
   }
 
@@ -61,6 +67,19 @@ public final class LoopContext {
     return mailbox;
   }
 
+  /// Runs a step on the loop: at once if the caller is there.
+  void onLoop(Runnable step) {
+    if (loop.inLoop()) {
+      step.run();
+    } else {
+      mailbox.post(step);
+    }
+  }
+
+  NodeContext node() {
+    return node;
+  }
+
   /// Warns of a client, unless there were many such lines within this second. On the loop.
   void warn(Logger log, String format, @Nullable Object... arguments) {
     warnings.warn(log, clock.nanos(), format, arguments);
@@ -72,12 +91,12 @@ public final class LoopContext {
   }
 
   RequestCounters counters() {
-    return counters;
+    return node.counters();
   }
 
-  /// On the loop only.
-  public LoopConnections connections() {
-    return connections;
+  /// The totals by listener. On the loop only.
+  public ConnectionCounts counts() {
+    return counts;
   }
 
   /// On the loop only.
@@ -85,11 +104,12 @@ public final class LoopContext {
     return applications;
   }
 
-  Set<MetadataWait> metadataWaits() {
+  /// The steps that run after each metadata image.
+  Set<Runnable> metadataWaits() {
     return metadataWaits;
   }
 
-  MemoryWatch memory() {
+  LoopMemory memory() {
     return memory;
   }
 
@@ -123,7 +143,7 @@ public final class LoopContext {
     flushAll();
   }
 
-  void flushLater(WireConnection connection) {
+  void flushLater(Flusher connection) {
     unflushed.add(connection);
     if (!inStep && !flushPosted && !mailbox.isDelivering()) {
       // Somebody else's step on this loop answered: the batch of this message flushes.
@@ -135,12 +155,7 @@ public final class LoopContext {
   private void flushAll() {
     // Flushing may unblock a connection's next requests, whose answers are flushed here too.
     for (int i = 0; i < unflushed.size(); i++) {
-      WireConnection connection = unflushed.get(i);
-      if (i < UNSCHEDULED_FLUSHES) {
-        connection.flush();
-      } else {
-        connection.turns().flush();
-      }
+      unflushed.get(i).flush(i >= UNSCHEDULED_FLUSHES);
     }
     unflushed.clear();
     if (traffic.hasAnswers()) {

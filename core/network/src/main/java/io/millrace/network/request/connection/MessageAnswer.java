@@ -36,7 +36,7 @@ final class MessageAnswer extends Answer implements Responder {
   /// Bytes that a loop encodes in a fraction of a millisecond.
   private static final int ENCODED_ON_LOOP = 16 * 1024;
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final Request request;
   private @Nullable AbstractRequest parsed;
 
@@ -49,6 +49,9 @@ final class MessageAnswer extends Answer implements Responder {
   private boolean answered;
   private boolean postponed;
 
+  /// The heap that [LoopMemory] counts while the response waits for its turn.
+  private int queuedBytes;
+
   // The answer's size, and what Kafka's classes keep from measuring it for writing it.
   private final ResponseHeaderData header;
   private ObjectSerializationCache cache = new ObjectSerializationCache();
@@ -60,7 +63,7 @@ final class MessageAnswer extends Answer implements Responder {
   /// Null unless the request has left its connection's loop.
   private @Nullable QueuedWork offloaded;
 
-  MessageAnswer(WireConnection connection, Request request) {
+  MessageAnswer(RequestChannel connection, Request request) {
     this.header = new ResponseHeaderData().setCorrelationId(request.header().correlationId());
     this.connection = connection;
     this.request = request;
@@ -90,7 +93,7 @@ final class MessageAnswer extends Answer implements Responder {
   @Override
   public void respond(ApiMessage message) {
     if (connection.loop().inLoop()) {
-      accept(message);
+      accept(message, false, 0);
       return;
     }
     // A large response is encoded here: the loop has other connections to serve.
@@ -101,33 +104,18 @@ final class MessageAnswer extends Answer implements Responder {
             && !(message instanceof PreparedResponse)
             && request.api() != ApiKeys.SHARE_FETCH;
     byte[] ahead = takesLong ? encoded(message, measured, bytes) : null;
-    Runnable deliver =
-        () -> {
+    int ownBytes =
+        message instanceof PreparedResponse prepared ? bytes - prepared.sharedBytes() : bytes;
+    connection
+        .context()
+        .onLoop(() -> {
           if (!answered) {
             cache = measured;
             size = bytes;
             encoded = ahead;
           }
-          accept(message);
-        };
-    int ownBytes =
-        message instanceof PreparedResponse prepared ? bytes - prepared.sharedBytes() : bytes;
-    connection.onLoop(bytes > ENCODED_ON_LOOP ? () -> deliverInTurn(deliver, ownBytes) : deliver);
-  }
-
-  /// Copying and sending a large response takes a turn, if there is memory for it to wait.
-  private void deliverInTurn(Runnable deliver, int bytes) {
-    MemoryWatch memory = connection.context().memory();
-    if (!memory.tryQueueResponse(bytes)) {
-      deliver.run();
-      return;
-    }
-    Runnable dequeue =
-        () -> {
-          memory.onResponseDequeued(bytes);
-          deliver.run();
-        };
-    connection.scheduled(dequeue).run();
+          accept(message, bytes > ENCODED_ON_LOOP, ownBytes);
+        });
   }
 
   private byte[] encoded(ApiMessage message, ObjectSerializationCache measured, int bytes) {
@@ -141,22 +129,24 @@ final class MessageAnswer extends Answer implements Responder {
   public void fail(Throwable cause) {
     // On the calling thread, because an error response grows with its request.
     ApiMessage message = errorResponse(ErrorResponses.unwrap(cause));
-    connection.onLoop(() -> {
-      Faults.contain(cause);
-      connection.context().traffic().onFailure(request.api().id);
-      logIfUnexpected(ErrorResponses.unwrap(cause));
-      if (message == null) {
-        connection
-            .context()
-            .warn(
-                LOG,
-                "{} from {} failed and has no error response: closing the connection",
-                request.api(),
-                request.peer(),
-                cause);
-        connection.close();
-      }
-    });
+    connection
+        .context()
+        .onLoop(() -> {
+          Faults.contain(cause);
+          connection.context().traffic().onFailure(request.api().id);
+          logIfUnexpected(ErrorResponses.unwrap(cause));
+          if (message == null) {
+            connection
+                .context()
+                .warn(
+                    LOG,
+                    "{} from {} failed and has no error response: closing the connection",
+                    request.api(),
+                    request.peer(),
+                    cause);
+            connection.close();
+          }
+        });
     if (message != null) {
       respond(message);
     }
@@ -180,7 +170,8 @@ final class MessageAnswer extends Answer implements Responder {
     }
   }
 
-  private void accept(ApiMessage message) {
+  /// Copying and sending a large response takes a turn, if there is memory for it to wait.
+  private void accept(ApiMessage message, boolean large, int ownBytes) {
     if (answered) {
       LOG.error("dropped a duplicate response to {} v{}", request.api(), request.version());
       return;
@@ -191,7 +182,23 @@ final class MessageAnswer extends Answer implements Responder {
     for (SliceRecords records : slices) {
       sliceBytes += records.sizeInBytes();
     }
-    connection.responses().ready(this);
+    if (large && connection.context().memory().tryQueueResponse(ownBytes)) {
+      queuedBytes = ownBytes;
+      connection.wakeInTurn(this);
+    } else {
+      connection.wake(this);
+    }
+  }
+
+  @Override
+  protected Progress tryComplete() {
+    dequeue();
+    return Progress.DONE;
+  }
+
+  private void dequeue() {
+    connection.context().memory().onResponseDequeued(queuedBytes);
+    queuedBytes = 0;
   }
 
   private AbstractRequest parsed() {
@@ -350,6 +357,7 @@ final class MessageAnswer extends Answer implements Responder {
 
   @Override
   protected void discard() {
+    dequeue();
     slices.forEach(SliceRecords::release);
   }
 }

@@ -1,35 +1,41 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.Timer;
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// The reasons for which nothing is read from a connection: it is read while there is none. Belongs
-/// to the connection's loop.
-///
-/// Reasons that follow from the connection's state are looked at again by [#review]. Those that a
-/// handler has named end by [#release]; its request then resumes.
+/// The reasons for which a connection is not read. This is the one place where the decisions of
+/// memory, quotas and scheduling stop and restart the transport. Confined to the connection's loop.
 public final class ReadPauses {
-
-  private final WireConnection connection;
-  private final RequestPath path;
+  private final LoopContext context;
+  private final ListenerRole role;
+  private final Connection transport;
   private final ConnectionMemory memory;
+  private final Throttle throttle;
+  private final ConnectionTurns turns;
   private final ResponseQueue responses;
-  private final MetadataWait metadata;
   private final EnumSet<Pause> reasons = EnumSet.noneOf(Pause.class);
-
-  /// Whether the running handler has suspended its request.
-  private boolean suspended;
+  private @Nullable Timer throttleTimer;
+  private boolean closed;
 
   ReadPauses(
-      WireConnection connection,
-      RequestPath path,
+      LoopContext context,
+      ListenerRole role,
+      Connection transport,
       ConnectionMemory memory,
+      Throttle throttle,
+      ConnectionTurns turns,
       ResponseQueue responses) {
-    this.connection = connection;
-    this.path = path;
+    this.context = context;
+    this.role = role;
+    this.transport = transport;
     this.memory = memory;
+    this.throttle = throttle;
+    this.turns = turns;
     this.responses = responses;
-    this.metadata = new MetadataWait(connection);
   }
 
   boolean isEmpty() {
@@ -41,40 +47,64 @@ public final class ReadPauses {
     return reasons;
   }
 
-  void begin(Pause reason) {
-    if (reasons.isEmpty()) {
-      connection.transport().setReading(false);
-    }
-    reasons.add(reason);
+  /// Whether the client waits for memory that others hold, for its turn or for its quota.
+  boolean waitsForNode() {
+    return memory.isWaitingForOthers() || reasons.contains(Pause.SCHEDULED) || throttle.isMuted();
   }
 
-  /// The reason is over.
+  /// Pauses the connection if a request of this API may not start yet.
+  boolean mayStart(short api) {
+    if (obstacle(api) == null) {
+      return true;
+    }
+    // A delayed fetch may end its wait for the sake of the next request.
+    responses.onSuccessor();
+    Pause obstacle = obstacle(api);
+    if (obstacle != null) {
+      begin(obstacle);
+    }
+    return obstacle == null && !closed;
+  }
+
+  private @Nullable Pause obstacle(short api) {
+    if (responses.isUnread()) {
+      return Pause.UNREAD_RESPONSES;
+    }
+    if (throttle.isMuted()) {
+      return Pause.THROTTLED;
+    }
+    return responses.mayStart(api) ? null : Pause.UNANSWERED_REQUESTS;
+  }
+
+  void begin(Pause reason) {
+    if (!closed) {
+      if (reasons.isEmpty()) {
+        transport.setReading(false);
+      }
+      reasons.add(reason);
+    }
+  }
+
   void end(Pause reason) {
     if (reasons.remove(reason) && mayRead()) {
-      connection.transport().setReading(true);
+      transport.setReading(true);
     }
   }
 
-  void onTurn() {
-    if (reasons.remove(Pause.SCHEDULED) && mayRead()) {
-      connection.transport().resumeNow();
-    }
-  }
-
-  /// Looks whether all reasons are over.
+  /// Resumes reading if all pauses are over.
   void review() {
     if (!reasons.isEmpty() && mayRead()) {
-      connection.transport().setReading(true);
+      transport.setReading(true);
     }
   }
 
-  /// Updates the reasons that follow from the state. Where a request may start behind others, the
-  /// receive buffer is offered again, and its API decides.
+  /// Updates the pauses that no event ends. If some request may start behind the unanswered ones,
+  /// the receive buffer is offered again, and the request's API decides.
   private boolean mayRead() {
-    if (connection.isClosed()) {
+    if (closed) {
       return false;
     }
-    set(Pause.NOT_SERVING, !path.isServing(connection.listener().role()));
+    set(Pause.NOT_SERVING, !context.node().isServing(role));
     set(Pause.MEMORY, memory.isWaiting());
     set(Pause.UNREAD_RESPONSES, responses.isUnread());
     set(Pause.UNANSWERED_REQUESTS, !responses.mayStartAny());
@@ -89,43 +119,50 @@ public final class ReadPauses {
     }
   }
 
-  /// Suspends the current request of a [WireHandler] until the next metadata image or a timeout.
-  ///
-  /// @return false if the request has waited long enough
-  public boolean awaitMetadata(long timeoutNanos) {
-    if (!metadata.tryBegin(timeoutNanos)) {
-      return false;
+  void awaitTurn() {
+    if (!closed) {
+      begin(Pause.SCHEDULED);
+      turns.awaitTurn();
     }
-    hold(Pause.METADATA);
-    return true;
   }
 
-  /// Suspends the current request of a [WireHandler], and those behind it, until [#release]. The
-  /// handler returns without a response.
-  public void hold(Pause reason) {
-    suspended = true;
-    begin(reason);
-  }
-
-  /// Suspends the current request of a [WireHandler] until the connection's next turn.
-  public void yieldTurn() {
-    suspended = true;
-    connection.turns().awaitTurn();
-  }
-
-  /// Resumes a suspended request. On the loop, outside of the handler.
-  public void release(Pause reason) {
-    metadata.end();
-    end(reason);
-  }
-
-  /// @return whether the handler has suspended its request
-  boolean onHandlerReturned() {
-    if (suspended) {
-      suspended = false;
-      return true;
+  void onTurn() {
+    if (reasons.remove(Pause.SCHEDULED) && mayRead()) {
+      transport.resumeNow();
     }
-    metadata.end();
-    return false;
+  }
+
+  void awaitMemory() {
+    begin(Pause.MEMORY);
+    context.node().loops().watchMemory();
+  }
+
+  void recountMemory() {
+    if (memory.recount(responses.isEmpty())) {
+      begin(Pause.MEMORY);
+    }
+  }
+
+  void maybeThrottle() {
+    if (throttle.tryMute() && !closed) {
+      begin(Pause.THROTTLED);
+      throttleTimer = context.loop().schedule(throttle.remainingNanos(), this::onThrottleTimer);
+    }
+  }
+
+  private void onThrottleTimer() {
+    if (throttle.tryUnmute()) {
+      end(Pause.THROTTLED);
+    } else {
+      throttleTimer = context.loop().schedule(throttle.remainingNanos(), this::onThrottleTimer);
+    }
+  }
+
+  void close() {
+    closed = true;
+    if (throttleTimer != null) {
+      throttleTimer.cancel();
+      reasons.remove(Pause.THROTTLED);
+    }
   }
 }

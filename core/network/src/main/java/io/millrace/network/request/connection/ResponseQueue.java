@@ -26,9 +26,16 @@ public final class ResponseQueue {
   /// Requests that wait for their response, above which no further one is taken.
   static final int MAX_PENDING = 512;
 
-  private final WireConnection owner;
-  private final RequestPath path;
+  private final RequestChannel connection;
+  private final LoopContext context;
+  private final Connection out;
+  private final ClientAccount account;
   private final ConnectionMemory memory;
+  private final Throttle throttle;
+  private final ConnectionTurns turns;
+  private final Runnable onThrottled;
+  private final Runnable onFlushed;
+  private final LoopContext.Flusher flusher = this::flush;
   private final ArrayDeque<Answer> pending = new ArrayDeque<>();
 
   /// Those that were added in the running step.
@@ -39,10 +46,11 @@ public final class ResponseQueue {
 
   private boolean flushQueued;
 
-  private @Nullable Runnable encodeInTurn;
+  private @Nullable Runnable flushInTurn;
+  private @Nullable Runnable advanceInTurn;
 
-  /// Whether the first response is encoded in part, and its next slice is scheduled.
-  private boolean sliced;
+  /// Whether the next slice of the first response is scheduled.
+  private boolean yielded;
 
   private int throttleMs;
 
@@ -51,10 +59,26 @@ public final class ResponseQueue {
   private long receivedNanos;
   private long startedNanos;
 
-  ResponseQueue(WireConnection owner, RequestPath path, ConnectionMemory memory) {
-    this.owner = owner;
-    this.path = path;
+  /// @param onThrottled runs when a response tells its client to wait
+  /// @param onFlushed runs after a flush outside of the connection's own step
+  ResponseQueue(
+      RequestChannel connection,
+      Connection out,
+      ClientAccount account,
+      ConnectionMemory memory,
+      Throttle throttle,
+      ConnectionTurns turns,
+      Runnable onThrottled,
+      Runnable onFlushed) {
+    this.connection = connection;
+    this.context = connection.context();
+    this.out = out;
+    this.account = account;
     this.memory = memory;
+    this.throttle = throttle;
+    this.turns = turns;
+    this.onThrottled = onThrottled;
+    this.onFlushed = onFlushed;
   }
 
   int size() {
@@ -91,13 +115,12 @@ public final class ResponseQueue {
   /// A request of this API is handled from now on.
   void onRequest(short api) {
     current = api;
-    ConnectionTurns turns = owner.turns();
     receivedNanos = turns.receivedNanos();
     startedNanos = turns.startedNanos();
   }
 
   /// Gives the response to the request that is being handled the next place.
-  public void add(Answer answer) {
+  void add(Answer answer) {
     answer.begin(current, receivedNanos, startedNanos);
     pending.add(answer);
     added.add(answer);
@@ -105,11 +128,9 @@ public final class ResponseQueue {
 
   /// Whether the client reads too little of what it is sent.
   boolean isUnread() {
-    long bytes = owner.transport().queuedBytes();
+    long bytes = out.queuedBytes();
     return bytes > MAX_UNREAD_BYTES
-        || (bytes > MAX_UNREAD_BYTES_IF_SHORT
-            && owner.context().memory().isShort()
-            && !owner.account().isNode());
+        || (bytes > MAX_UNREAD_BYTES_IF_SHORT && context.memory().isShort() && !account.isNode());
   }
 
   /// Whether a request of this API may start before all earlier ones are answered.
@@ -132,139 +153,143 @@ public final class ResponseQueue {
     }
   }
 
-  /// The connection begins, or ends, a step that it flushes by itself.
-  void setReceiving(boolean now) {
-    receiving = now;
-    if (!now) {
-      hold();
-    }
+  /// The connection begins a step that it flushes by itself.
+  void beginReceive() {
+    receiving = true;
   }
 
-  /// Notes for the figures when the last requests began to wait.
-  private void hold() {
-    if (!added.isEmpty() && !pending.isEmpty()) {
-      long now = owner.turns().startedNanos();
-      for (int i = Math.max(0, added.size() - pending.size()); i < added.size(); i++) {
-        added.get(i).hold(now);
-      }
+  /// Notes for the metrics when the step's requests began to wait.
+  void endReceive() {
+    receiving = false;
+    for (int i = Math.max(0, added.size() - pending.size()); i < added.size(); i++) {
+      added.get(i).hold(turns.startedNanos());
     }
     added.clear();
   }
 
-  /// A response that was added can be sent. On the loop.
-  public void ready(Answer answer) {
-    if (owner.isClosed()) {
-      answer.discard();
-      return;
-    }
-    answer.markReady();
-    if (pending.peek() == answer) {
-      encodeReady();
+  /// See [RequestChannel#wake].
+  void wake(Answer answer) {
+    if (markWoken(answer)) {
+      advance();
     }
   }
 
-  /// Like [#ready], but on a busy loop the response is encoded in its application's turn. One sync
-  /// or frame can complete the requests of thousands of connections.
-  public void readyInTurn(Answer answer) {
-    if (owner.isClosed()) {
+  void wakeInTurn(Answer answer) {
+    if (markWoken(answer)) {
+      if (advanceInTurn == null) {
+        advanceInTurn = turns.scheduled(this::advance);
+      }
+      advanceInTurn.run();
+    }
+  }
+
+  /// @return whether the response is the first in the queue
+  private boolean markWoken(Answer answer) {
+    if (connection.isClosed()) {
       answer.discard();
-      return;
+      return false;
     }
-    answer.markReady();
-    if (encodeInTurn == null) {
-      encodeInTurn = owner.scheduled(this::encodeReady);
-    }
-    if (pending.peek() == answer) {
-      encodeInTurn.run();
-    }
+    answer.wake();
+    return pending.peek() == answer;
   }
 
   /// There is memory that a response may have waited for.
   void onMemory() {
-    Answer head = pending.peek();
-    if (head != null && head.isPostponed()) {
-      head.again();
+    if (pending.peek() instanceof Answer first && first.isPostponed()) {
+      first.again();
     } else {
-      encodeReady();
+      advance();
     }
   }
 
-  private void flushSoon() {
-    if (!receiving && !flushQueued && !owner.isClosed()) {
-      flushQueued = true;
-      owner.context().flushLater(owner);
+  /// Completes and encodes responses, in order, until one yields or waits.
+  private void advance() {
+    Progress progress = Progress.DONE;
+    while (progress instanceof Progress.Done
+        && !yielded
+        && pending.peek() instanceof Answer first) {
+      progress = first.advance();
+      if (progress instanceof Progress.Done) {
+        progress = encode(first);
+      }
+    }
+    if (progress instanceof Progress.Yield) {
+      yielded = true;
+      Runnable nextSlice =
+          turns.scheduled(() -> {
+            yielded = false;
+            advance();
+          });
+      context.loop().executeAfterPoll(() -> context.step(nextSlice));
     }
   }
 
-  /// The flush that was asked for has come.
-  void flushed() {
-    flushQueued = false;
-  }
-
-  private void encodeReady() {
-    while (!sliced && pending.peek() instanceof Answer head && head.isReady() && encode(head)) {
-      flushSoon();
-    }
-  }
-
-  private void encodeNextSlice() {
-    if (pending.peek() instanceof Answer head && encode(head)) {
-      flushSoon();
-      encodeReady();
+  private void flush(boolean inTurn) {
+    if (inTurn) {
+      if (flushInTurn == null) {
+        flushInTurn = turns.scheduled(() -> flush(false));
+      }
+      flushInTurn.run();
+    } else if (!connection.isClosed()) {
+      flushQueued = false;
+      out.flush();
+      onFlushed.run();
     }
   }
 
   /// A response that cannot be encoded costs its connection: those behind it could not be told
   /// apart from it.
-  ///
-  /// @return false if it waits for memory, or has failed
-  private boolean encode(Answer answer) {
-    Connection out = owner.transport();
-    LoopTraffic traffic = owner.context().traffic();
+  private Progress encode(Answer answer) {
+    LoopTraffic traffic = context.traffic();
     try {
-      if (!sliced && !tryBegin(answer, out, traffic)) {
-        return false;
+      if (!answer.isEncoding() && !tryBegin(answer, traffic)) {
+        return Progress.WAIT;
       }
       pending.poll();
       long queuedBefore = out.queuedBytes();
       long errorsBefore = traffic.errors();
-      sliced = !answer.encode(out, throttleMs);
-      if (sliced) {
+      boolean whole = answer.encode(out, throttleMs);
+      if (!whole) {
         pending.addFirst(answer);
-        owner.continueLater(this::encodeNextSlice);
       }
       long bytes = Math.max(0, out.queuedBytes() - queuedBefore);
-      owner.account().usage().onResponse(bytes, traffic.errors() - errorsBefore);
-      return true;
+      account.usage().onResponse(bytes, traffic.errors() - errorsBefore);
+      if (!receiving && !flushQueued) {
+        flushQueued = true;
+        context.flushLater(flusher);
+      }
+      return whole ? Progress.DONE : Progress.YIELD;
     } catch (DirectMemoryFullException e) {
-      path.counters().onClosedForMemory(1);
-      owner.context().warn(LOG, "closing {}: {}", owner.id(), e.getMessage());
+      context.counters().onClosedForMemory(1);
+      context.warn(LOG, "closing {}: {}", connection.id(), e.getMessage());
     } catch (RuntimeException | Error e) {
       Faults.contain(e);
-      path.counters().onHandlerFault();
-      LOG.error("a response to {} cannot be encoded: closing", owner.id(), e);
+      context.counters().onHandlerFault();
+      LOG.error("a response to {} cannot be encoded: closing", connection.id(), e);
     }
-    owner.close();
-    return false;
+    connection.close();
+    return Progress.WAIT;
   }
 
   /// Takes the response's memory, and counts it in the metrics and quotas.
-  private boolean tryBegin(Answer answer, Connection out, LoopTraffic traffic) {
+  private boolean tryBegin(Answer answer, LoopTraffic traffic) {
     int bytes = answer.encodedBytes();
-    if (needsHeap(bytes, out) && !memory.mayEncode(bytes, isLast(out))) {
+    if (needsHeap(bytes, out) && !memory.mayEncode(bytes, isLast())) {
       answer.postpone();
-      path.watchMemory();
+      context.node().loops().watchMemory();
       return false;
     }
+    answer.beginEncoding();
     traffic.onAnswer(
         answer.countedAs(),
         answer.begunNanos(),
         answer.queueNanos(),
         answer.localNanos(),
         answer.producedRecords());
-    throttleMs = owner.throttle().onAnswer(answer);
+    throttleMs = throttle.onAnswer(answer);
     if (throttleMs > 0) {
       traffic.onThrottle(answer.countedAs(), throttleMs);
+      onThrottled.run();
     }
     return true;
   }
@@ -274,7 +299,7 @@ public final class ResponseQueue {
     return bytes > Connection.COPIED_BYTES && bytes > out.maxDirectBytes();
   }
 
-  private boolean isLast(Connection out) {
+  private boolean isLast() {
     return pending.size() == 1 && out.queuedBytes() <= out.maxDirectBytes() / 2;
   }
 

@@ -19,10 +19,12 @@ final class SignInDeadline {
 
   private static final Logger LOG = LoggerFactory.getLogger(SignInDeadline.class);
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
+  private final Admission admission;
   private @Nullable Timer timer;
 
-  SignInDeadline(WireConnection connection) {
+  SignInDeadline(RequestChannel connection, Admission admission) {
+    this.admission = admission;
     this.connection = connection;
   }
 
@@ -42,14 +44,14 @@ final class SignInDeadline {
   }
 
   private boolean mayExtend() {
-    return connection.context().nanos() - connection.admission().sinceNanos() < MAX_NANOS;
+    return connection.context().nanos() - admission.sinceNanos() < MAX_NANOS;
   }
 
   private void end() {
     SaslSession sasl = connection.sasl();
     boolean mayBeInTlsHandshake =
         sasl == null && connection.listener().protocol() == SecurityProtocol.SASL_SSL;
-    if (!connection.admission().isAdmitted() || (mayBeInTlsHandshake && mayExtend())) {
+    if (!admission.isAdmitted() || (mayBeInTlsHandshake && mayExtend())) {
       begin();
     } else if (sasl == null) {
       LOG.debug("closing {}: no request within {} s", connection.id(), SECONDS);

@@ -3,10 +3,9 @@ package io.millrace.network.request.connection;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.quota.ClientShare;
 import io.millrace.network.quota.Usage;
-import io.millrace.runtime.Timer;
+import io.millrace.runtime.Mailbox;
 import io.millrace.security.Caller;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /// Holds one connection's client to its quotas, by Kafka's protocol (KIP-219): a request over the
 /// quota is answered at once, and the answer says for how long the client is to send nothing. For
@@ -17,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Without a quota for the client a request costs a comparison. Belongs to the connection's loop.
-public final class Throttle {
+final class Throttle {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
   /// Kafka's unit of time: per cent of a thread.
   private static final double PERCENT_PER_NANO = 100 / 1e9;
 
-  private final WireConnection connection;
+  private final Mailbox mailbox;
   private final ClientQuotas quotas;
   private ClientShare share = ClientShare.UNLIMITED;
 
@@ -41,16 +40,16 @@ public final class Throttle {
   private long untilMs;
 
   private boolean owing;
-  private @Nullable Timer muted;
+  private boolean muted;
 
-  Throttle(WireConnection connection, ClientQuotas quotas) {
-    this.connection = connection;
+  Throttle(Mailbox mailbox, ClientQuotas quotas) {
+    this.mailbox = mailbox;
     this.quotas = quotas;
   }
 
   /// Whether nothing is read for the sake of a quota.
   boolean isMuted() {
-    return muted != null;
+    return muted;
   }
 
   /// A request is handled from now on.
@@ -75,15 +74,14 @@ public final class Throttle {
   /// The handler has returned.
   ///
   /// @param over false where the request is held, to be handled again
-  void onReturn(boolean over) {
+  /// @return whether [#tryMute] is due
+  boolean onReturn(boolean over) {
     if (sinceNanos != 0) {
       spentNanos += quotas.nanos() - sinceNanos;
       sinceNanos = 0;
     }
-    if (over) {
-      handling = false;
-      muteIfOwing();
-    }
+    handling = !over;
+    return over && owing;
   }
 
   /// The same step; where the client has a quota for time, its next answer pays for it.
@@ -97,21 +95,21 @@ public final class Throttle {
         step.run();
       } finally {
         long took = quotas.nanos() - fromNanos;
-        connection.context().mailbox().post(() -> spentNanos += took);
+        mailbox.post(() -> spentNanos += took);
       }
     };
   }
 
   /// The client is to send nothing for so long after the current request, whatever its quotas. Less
   /// than a millisecond is not waited for.
-  public void demand(long waitNanos) {
+  void demand(long waitNanos) {
     if (waitNanos >= NANOS_PER_MS) {
       owe((int) (waitNanos / NANOS_PER_MS), quotas.nowMs());
     }
   }
 
   /// The most bytes of records that the client can be given at once.
-  public int mostFetchedBytes() {
+  int mostFetchedBytes() {
     Usage fetched = share.fetched();
     return fetched == null ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, fetched.most());
   }
@@ -121,17 +119,14 @@ public final class Throttle {
   /// @return for how long the client is to send nothing, in milliseconds
   int onAnswer(Answer answer) {
     int demandedMs = answer.demandedThrottleMs();
-    if (share == ClientShare.UNLIMITED && demandedMs == 0 && !owing && muted == null) {
+    if (share == ClientShare.UNLIMITED && demandedMs == 0 && !owing && !muted) {
       return 0;
     }
     long nowMs = quotas.nowMs();
     owe(demandedMs, nowMs);
     countTime(answer, nowMs);
     countFetched(answer, nowMs);
-    if (!handling) {
-      muteIfOwing();
-    }
-    return owing || muted != null ? (int) Math.max(0, untilMs - nowMs) : 0;
+    return owing || muted ? (int) Math.max(0, untilMs - nowMs) : 0;
   }
 
   private void countTime(Answer answer, long nowMs) {
@@ -170,41 +165,29 @@ public final class Throttle {
 
   private void owe(int waitMs, long nowMs) {
     if (waitMs > 0) {
-      untilMs = owing || muted != null ? Math.max(untilMs, nowMs + waitMs) : nowMs + waitMs;
+      untilMs = owing || muted ? Math.max(untilMs, nowMs + waitMs) : nowMs + waitMs;
       owing = true;
     }
   }
 
-  private void muteIfOwing() {
-    if (!owing) {
-      return;
+  /// Whether the connection must be muted from now on, until [#tryUnmute] succeeds.
+  boolean tryMute() {
+    if (handling || !owing) {
+      return false;
     }
     owing = false;
-    if (muted == null && !connection.isClosed()) {
-      connection.pauses().begin(Pause.THROTTLED);
-      mute(quotas.nowMs());
-    }
+    boolean begins = !muted;
+    muted = true;
+    return begins;
   }
 
-  private void mute(long nowMs) {
-    muted = connection.loop().schedule((untilMs - nowMs) * NANOS_PER_MS, this::onTime);
+  /// The time until [#tryUnmute] is due. Later responses can extend it.
+  long remainingNanos() {
+    return (untilMs - quotas.nowMs()) * NANOS_PER_MS;
   }
 
-  private void onTime() {
-    long nowMs = quotas.nowMs();
-    if (nowMs < untilMs) {
-      mute(nowMs);
-    } else {
-      muted = null;
-      connection.pauses().end(Pause.THROTTLED);
-    }
-  }
-
-  /// The connection is gone.
-  void close() {
-    if (muted != null) {
-      muted.cancel();
-      muted = null;
-    }
+  boolean tryUnmute() {
+    muted = remainingNanos() > 0;
+    return !muted;
   }
 }

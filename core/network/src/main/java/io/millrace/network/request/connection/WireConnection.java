@@ -1,36 +1,53 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.network.request.ClientConnection;
 import io.millrace.network.request.Request.ListenerRole;
+import io.millrace.network.request.gate.ConnectionGate;
+import io.millrace.network.request.memory.RequestSizes;
+import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
-import io.millrace.runtime.Timer;
 import io.millrace.security.ClientIdentity;
-import io.millrace.security.RefusedSignIn;
-import io.millrace.security.SaslListener;
 import io.millrace.security.SaslSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection, from its beginning to its end. [Admission] lets it in, [RequestReader]
-/// takes its requests, [ResponseQueue] sends the responses, and [ReadPauses] says why nothing is
-/// read.
+/// One client's connection: a state machine, confined to its loop.
+///
+/// ```
+///  ADMITTING  --the connection limits let it in-->                     CONNECTED
+///  CONNECTED  --the first bytes: the TLS principal is known-->         RECEIVING
+///  RECEIVING  --a whole request that may start: its header is read-->  READY
+///  RECEIVING  --a Produce request beyond the size limit-->             DISCARDING
+///  DISCARDING --its last byte: it gets an error-->                     RECEIVING
+///  READY      --its turn, and heap to decode it: the handler runs--+
+///  SUSPENDED  --its turn, after the awaited event if any: again----+
+///                                                                  +-- DONE -->         RECEIVING
+///                                                                  +-- YIELD or WAIT --> SUSPENDED
+///  any        --an error, a limit, or the client's disconnect-->       CLOSED
+/// ```
+///
+/// [#onReceive] makes the transitions from CONNECTED on. The transport calls it while the
+/// connection has no [Pause], and again with the buffered bytes when the last one ends. After a
+/// disconnect, the buffered writes still pass through these states ([#beginDraining]).
+///
+/// Responses proceed apart from that, in the [ResponseQueue]. [ConnectionMemory], [Throttle] and
+/// [ConnectionTurns] only decide, and [ReadPauses] applies their decisions.
 ///
 /// Invariants:
 /// 1. Responses leave in the order of their requests.
@@ -41,188 +58,404 @@ import org.slf4j.LoggerFactory;
 /// 5. What a large request or response needs is taken from the node's
 ///    [io.millrace.network.request.memory.MemoryShares] before; the connection waits for it while
 ///    it holds no more than it has got.
-public final class WireConnection implements ClientConnection {
-
+public final class WireConnection implements RequestChannel, ConnectionBudget.Member {
   private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
 
-  private static final long MAX_DRAIN_NANOS = 10_000_000_000L;
+  /// In place of the bytes that a frame needs: it is consumed, or the state has changed.
+  private static final int CONTINUE = -1;
 
-  private final RequestPath path;
-  private final ListenerSettings listener;
-  private final Admission admission;
-  private final Activity activity;
-  private final SignInDeadline deadline;
-  private final ConnectionMemory memory;
-  private final Runnable onFlushed = this::onFlushed;
-  private final ResponseQueue responses;
-  private final ReadPauses pauses;
-  private final Throttle throttle;
-  private final RequestReader requests;
-  private final Connection connection;
+  private enum State {
+    ADMITTING,
+    CONNECTED,
+    RECEIVING,
+    DISCARDING,
+    READY,
+    SUSPENDED,
+    CLOSED
+  }
+
+  private final LoopConnections connections;
   private final LoopContext context;
-  private final ClientAccount account;
-  private final ConnectionTurns turns;
-  private final IsolationDisconnect isolation = new IsolationDisconnect(this);
+  private final ListenerSettings listener;
+  private final Connection transport;
   private final String id;
+  private final Admission admission;
+  private final Authenticator authenticator;
+  private final SignInDeadline deadline;
+  private final Activity activity;
+  private final ClientAccount account;
+  private final ConnectionMemory memory;
+  private final Throttle throttle;
+  private final ConnectionTurns turns;
+  private final RequestReader reader;
+  private final Dispatcher dispatcher;
+  private final ResponseQueue responses;
+  private final IsolationDisconnect isolation = new IsolationDisconnect();
+  private final ReadPauses pauses;
+  private final Runnable onFlushed = this::onFlushed;
 
-  private @Nullable ClientIdentity identity;
-  private @Nullable SaslSession sasl;
-  private boolean closed;
-  private @Nullable Timer drainTimeout;
+  private State state = State.ADMITTING;
+
+  /// Whether the client has disconnected, and its remaining writes are being handled.
+  private boolean draining;
+
+  /// The API of the request that is READY or SUSPENDED.
+  private ApiKeys api = ApiKeys.API_VERSIONS;
+
+  /// Set while DISCARDING.
+  private @Nullable OversizedProduce oversized;
+
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
 
   WireConnection(
-      RequestPath path, ListenerSettings listener, Supplier<ApiTable> apis, Connection connection) {
-    this.connection = connection;
-    this.context = path.context(connection.loop());
-    this.id =
-        text(connection.local()) + "-" + text(connection.remote()) + "-" + path.nextConnectionId();
-    this.path = path;
+      LoopConnections connections,
+      ListenerSettings listener,
+      Supplier<ApiTable> apis,
+      Connection transport) {
+    this.connections = connections;
+    this.context = connections.context();
     this.listener = listener;
-    this.admission = new Admission(this, path);
-    this.activity = new Activity(this, path.clock());
-    this.deadline = new SignInDeadline(this);
-    this.memory = new ConnectionMemory(this, path);
-
-    this.responses = new ResponseQueue(this, path, memory);
-    this.pauses = new ReadPauses(this, path, memory, responses);
-    this.throttle = new Throttle(this, path.quotas());
-    this.account = new ClientAccount(this, path);
-    this.turns = new ConnectionTurns(this, path.clock());
-    this.requests = new RequestReader(this, path, new Dispatcher(this, path, listener, apis));
-  }
-
-  void open() {
-    context.connections().add(this);
-    deadline.begin();
-    admission.arrive();
+    this.transport = transport;
+    NodeContext node = context.node();
+    id = text(transport.local()) + "-" + text(transport.remote()) + "-" + node.nextConnectionId();
+    authenticator = new Authenticator(context, listener, transport);
+    admission = new Admission(this, authenticator.peer(), this::onVerdict);
+    deadline = new SignInDeadline(this, admission);
+    activity = new Activity(node.clock());
+    account = new ClientAccount(context, listener.role(), transport, authenticator);
+    memory =
+        new ConnectionMemory(
+            context, listener.role(), transport, account, this::onMemory, () -> pauses().review());
+    throttle = new Throttle(context.mailbox(), node.quotas());
+    turns = new ConnectionTurns(context, transport, account, () -> pauses().onTurn());
+    var sizes = RequestSizes.of(node.shares(), listener.maxRequestBytes());
+    reader = new RequestReader(sizes, apis, node.clock());
+    dispatcher = new Dispatcher(this, apis, account, throttle, deadline);
+    responses =
+        new ResponseQueue(
+            this,
+            transport,
+            account,
+            memory,
+            throttle,
+            turns,
+            () -> pauses().maybeThrottle(),
+            this::onWritable);
+    pauses =
+        new ReadPauses(context, listener.role(), transport, memory, throttle, turns, responses);
   }
 
   private static String text(InetSocketAddress address) {
     return Utils.formatAddress(address.getAddress().getHostAddress(), address.getPort());
   }
 
-  /// Certificates are known when the first bytes come.
-  private boolean authenticate() {
-    try {
-      KafkaPrincipal principal =
-          listener.authentication().principal(connection.tls(), peer(), listener.name().value());
-      ClientIdentity client =
-          new ClientIdentity(principal, listener.name(), listener.protocol(), peer());
-      identity = client;
-      SaslListener signsIn = listener.sasl();
-      if (signsIn != null) {
-        sasl = new SaslSession(signsIn, listener.authentication(), client, connection.tls());
-      }
-      return true;
-    } catch (KafkaException e) {
-      context.connections().onFailedAuthentication(this);
-      context.warn(LOG, "closing {}: {}", id, e.getMessage());
-      close();
-      return false;
+  // Requests.
+
+  void open() {
+    connections.add(this);
+    deadline.begin();
+    admission.arrive();
+  }
+
+  private void onVerdict(ConnectionGate.Verdict verdict) {
+    if (verdict instanceof ConnectionGate.Verdict.Refused) {
+      pauses.begin(Pause.NOT_ADMITTED);
+      return;
+    }
+    transitionTo(State.CONNECTED);
+    activity.note(admission.sinceNanos());
+    connections.onIdentity(this);
+    if (!context.node().isServing(listener.role())) {
+      pauses.begin(Pause.NOT_SERVING);
+    }
+    resume(Pause.NOT_ADMITTED);
+  }
+
+  /// Any call of a handler or a budget may have closed the connection.
+  private void transitionTo(State next) {
+    if (state != State.CLOSED) {
+      state = next;
     }
   }
 
+  /// Takes all requests that can be taken now.
+  ///
+  /// @return the bytes that the next one needs in all, or 0 if nothing is to be read for it
   int onReceive(ReceiveBuffer in) {
-    responses.setReceiving(true);
+    responses.beginReceive();
     context.enter();
-    turns.beginReceive(in.readableBytes());
+    if (turns.beginReceive(in.readableBytes())) {
+      activity.note(turns.receivedNanos());
+    }
     try {
       if (isolation.closesOnReceive()) {
         close();
-        return 0;
       }
-      if (identity == null && !admission.isAdmitted()) {
-        admission.inspect(in);
-        return 0;
+      int needed = step(in);
+      while (needed == CONTINUE) {
+        needed = in.readableBytes() == 0 ? 0 : step(in);
       }
-      return identity != null || authenticate() ? requests.read(in) : 0;
+      return needed;
+    } catch (MalformedRequestException e) {
+      closeMalformed(e.getMessage());
+      return step(in);
     } finally {
-      turns.endReceive(in.readableBytes());
-      responses.setReceiving(false);
+      if (turns.endReceive(in.readableBytes())) {
+        pauses.awaitTurn();
+      }
+      responses.endReceive();
     }
   }
 
+  private int step(ReceiveBuffer in) {
+    return switch (state) {
+      case ADMITTING -> {
+        if (admission.inspect(in)) {
+          pauses.begin(Pause.NOT_ADMITTED);
+        }
+        yield 0;
+      }
+      case CONNECTED -> authenticate();
+      case RECEIVING -> receive(in);
+      case DISCARDING -> discard(in);
+      case READY, SUSPENDED -> handle(in);
+      case CLOSED -> {
+        in.readIndex(in.writeIndex());
+        yield 0;
+      }
+    };
+  }
+
+  private int authenticate() {
+    try {
+      authenticator.begin();
+      transitionTo(State.RECEIVING);
+    } catch (KafkaException e) {
+      context.counts().onFailedAuthentication(listener.name().value());
+      context.warn(LOG, "closing {}: {}", id, e.getMessage());
+      close();
+    }
+    return CONTINUE;
+  }
+
+  private int receive(ReceiveBuffer in) {
+    return switch (reader.classify(in, authenticator.sasl())) {
+      case UNKNOWN -> 0;
+      case COMPLETE -> handle(in);
+      case PARTIAL -> {
+        int room =
+            memory.room(reader.frameBytes(), in.readableBytes(), authenticator.isAuthenticated());
+        if (room == 0) {
+          pauses.awaitMemory();
+        }
+        yield room;
+      }
+      case TOKEN -> {
+        if (!pauses.mayStart(ApiKeys.SASL_AUTHENTICATE.id)) {
+          yield 0;
+        }
+        responses.onRequest(ApiKeys.SASL_HANDSHAKE.id);
+        int needed = BareTokens.cut(this, in);
+        yield needed == 0 ? CONTINUE : needed;
+      }
+      case OVERSIZED -> {
+        if (!pauses.mayStart(ApiKeys.PRODUCE.id)) {
+          yield 0;
+        }
+        int start = in.readIndex();
+        oversized = new OversizedProduce(in.bytes().getInt(start), in.bytes().getShort(start + 6));
+        in.readIndex(start + 4);
+        transitionTo(State.DISCARDING);
+        yield CONTINUE;
+      }
+    };
+  }
+
+  private int discard(ReceiveBuffer in) {
+    OversizedProduce request = Invariant.present(oversized, "oversized request");
+    if (!request.read(in)) {
+      return 0;
+    }
+    oversized = null;
+    transitionTo(State.RECEIVING);
+    responses.onRequest(ApiKeys.PRODUCE.id);
+    dispatcher.refuse(request, reader.sizes());
+    return CONTINUE;
+  }
+
+  /// Advances the whole request at the front of the buffer, and consumes it once it is done.
+  private int handle(ReceiveBuffer in) {
+    int start = in.readIndex() + 4;
+    int size = in.bytes().getInt(start - 4);
+    short apiId = in.bytes().getShort(start);
+    if (!(draining && isRead(apiId)) && !(pauses.mayStart(apiId) && runHandler(in, start, size))) {
+      return 0;
+    }
+    transitionTo(State.RECEIVING);
+    in.readIndex(start + size);
+    memory.requestHandled();
+    // The budget may close the connection. It follows the request, because only a handled
+    // ApiVersions shows a node, and a write with acks=0 must not be lost.
+    if (state != State.CLOSED && account.pollChanged()) {
+      connections.onIdentity(this);
+    }
+    return CONTINUE;
+  }
+
+  /// Such a request is skipped once its client has disconnected.
+  private static boolean isRead(short apiId) {
+    return apiId == ApiKeys.FETCH.id
+        || (ApiKeys.hasId(apiId) && ApiDescriptor.of(ApiKeys.forId(apiId)).readOnly());
+  }
+
+  /// @return whether the handler is done with the request
+  private boolean runHandler(ReceiveBuffer in, int start, int size) {
+    if (state == State.RECEIVING) {
+      api = dispatcher.readHeader(in.bytes(), start, size);
+      transitionTo(State.READY);
+    }
+    if (!turns.tryStart(api, in.readableBytes(), context.memory().isShort())) {
+      pauses.awaitTurn();
+      return false;
+    }
+    Progress progress;
+    if (state == State.SUSPENDED) {
+      progress = dispatcher.resume(in.bytes(), start, size);
+    } else if (dispatcher.decodes() && !memory.mayDecode(size)) {
+      pauses.awaitMemory();
+      return false;
+    } else {
+      responses.onRequest(api.id);
+      isolation.onRequest(api);
+      progress = dispatcher.dispatch(in.bytes(), start, size, activity.lastNanos());
+    }
+    if (progress instanceof Progress.Wait wait) {
+      transitionTo(State.SUSPENDED);
+      pauses.begin(wait.reason());
+    } else if (progress instanceof Progress.Yield) {
+      transitionTo(State.SUSPENDED);
+      pauses.awaitTurn();
+    }
+    if (dispatcher.isFromNode()) {
+      account.markNode();
+    }
+    turns.onHandlerReturned();
+    boolean done = progress instanceof Progress.Done;
+    if (throttle.onReturn(done)) {
+      pauses.maybeThrottle();
+    }
+    return done;
+  }
+
+  @Override
+  public void resume(Pause reason) {
+    pauses.end(reason);
+  }
+
+  // Responses.
+
+  @Override
+  public void enqueue(Answer answer) {
+    responses.add(answer);
+  }
+
+  @Override
+  public void wake(Answer answer) {
+    responses.wake(answer);
+  }
+
+  @Override
+  public void wakeInTurn(Answer answer) {
+    responses.wakeInTurn(answer);
+  }
+
+  private void onMemory() {
+    responses.onMemory();
+    pauses.review();
+  }
+
   void onReceiveComplete() {
-    if (!closed) {
-      connection.flushSoon(onFlushed);
+    if (state != State.CLOSED) {
+      transport.flushSoon(onFlushed);
     }
     context.leave();
   }
 
   private void onFlushed() {
-    memory.recount();
+    pauses.recountMemory();
     if (pauses.reasons().contains(Pause.UNREAD_RESPONSES)) {
       pauses.review();
     }
   }
 
-  /// The end of a step in which responses were encoded.
-  void flush() {
-    responses.flushed();
-    if (!closed) {
-      connection.flush();
-      onWritable();
-    }
-  }
-
   void onWritable() {
-    memory.recount();
+    pauses.recountMemory();
     pauses.review();
   }
 
-  /// Closes a connection whose client does not follow the protocol.
-  public void closeMalformed(@Nullable String what) {
-    path.counters().onMalformed();
-    context.warn(LOG, "closing {} ({}): {}", id, identity().software(), what);
+  // Closing.
+
+  /// Closes without answering what is pending. Responses that have been given already leave, as far
+  /// as the kernel takes them at once.
+  @Override
+  public void close() {
+    if (!isClosed()) {
+      transport.flush();
+      transport.close();
+      toClosed();
+    }
+  }
+
+  @Override
+  public void closeMalformed(@Nullable String problem) {
+    context.counters().onMalformed();
+    context.warn(LOG, "closing {} ({}): {}", id, software(), problem);
     close();
   }
 
-  /// Closes without answering what is pending. Responses that have been given already leave, as far
-  /// as the kernel takes them at once. On the loop.
+  void sampleActivity() {
+    activity.sample(transport.queuedBytes(), pauses.waitsForNode());
+  }
+
+  void closeIfIdle() {
+    sampleActivity();
+    if (state != State.ADMITTING
+        && activity.isExpired(listener.maxIdleMs(), id, pauses.reasons())) {
+      close();
+    }
+  }
+
+  /// The broker is isolated: closes the connection if that is harmless, with a request in flight.
+  void onIsolation(BooleanSupplier stillNeeded, boolean fenced) {
+    if (listener.role() == ListenerRole.BROKER
+        && isolation.tryRequest(stillNeeded, fenced)
+        && hasRequests()) {
+      close();
+    }
+  }
+
   @Override
-  public void close() {
-    if (!closed) {
-      connection.flush();
-      connection.close();
-      cleanUp();
+  public void onIsolatedWrite() {
+    if (isolation.closesOnFailedWrite(hasRequests())) {
+      close();
     }
   }
 
   /// Clients may disconnect right after a request whose response they do not need, such as
-  /// LeaveGroup or Produce with `acks=0`.
+  /// LeaveGroup or Produce with `acks=0`. Until those are handled, the connection counts against
+  /// the limits on connections, memory and idle time like an open one.
   boolean beginDraining() {
-    if (listener.role() != ListenerRole.BROKER
-        || !isAuthenticated()
-        || !pauses.reasons().stream().allMatch(Pause::outlastsClient)) {
-      return false;
-    }
-    limitDraining();
-    return true;
-  }
-
-  /// Gives up on requests behind a response that takes long, such as that of a long poll. A quota
-  /// or a slow disk only delays them, because records sent with `acks=0` would be lost.
-  private void limitDraining() {
-    long sinceNanos = activity.lastNanos();
-    drainTimeout =
-        loop()
-            .schedule(
-                MAX_DRAIN_NANOS,
-                () -> {
-                  if (activity.lastNanos() == sinceNanos
-                      && pauses.reasons().equals(Set.of(Pause.UNANSWERED_REQUESTS))) {
-                    close();
-                  } else {
-                    limitDraining();
-                  }
-                });
+    draining =
+        listener.role() == ListenerRole.BROKER
+            && isAuthenticated()
+            && pauses.reasons().stream().allMatch(Pause::outlastsClient);
+    return draining;
   }
 
   void onClose(@Nullable Throwable cause) {
     if (cause instanceof DirectMemoryFullException) {
-      path.counters().onClosedForMemory(1);
+      context.counters().onClosedForMemory(1);
       context.warn(LOG, "closing {}: {}", id, cause.getMessage());
     } else if (cause instanceof SSLException) {
       String reason = "TLS has failed: " + cause.getMessage();
@@ -236,157 +469,136 @@ public final class WireConnection implements ClientConnection {
     } else if (cause != null) {
       LOG.debug("{} is gone", id, cause);
     }
-    cleanUp();
+    toClosed();
   }
 
-  private void cleanUp() {
-    if (closed) {
+  private void toClosed() {
+    if (isClosed()) {
       return;
     }
-    closed = true;
+    transitionTo(State.CLOSED);
+    pauses.close();
     if (whenClosed != null) {
       whenClosed.values().forEach(Runnable::run);
     }
     deadline.cancel();
-    if (sasl != null) {
-      sasl.close();
-    }
-    if (drainTimeout != null) {
-      drainTimeout.cancel();
-    }
+    authenticator.close();
     responses.discard();
-    throttle.close();
     memory.close();
-    memory.recount();
     turns.close();
     account.close();
-    context.connections().remove(this);
+    connections.remove(this);
     admission.leave();
   }
 
-  /// Where wire handlers leave their responses.
-  public ResponseQueue responses() {
-    return responses;
+  @Override
+  public void whenClosed(Object owner, Runnable step) {
+    if (isClosed()) {
+      step.run();
+    } else {
+      if (whenClosed == null) {
+        whenClosed = new LinkedHashMap<>(2);
+      }
+      whenClosed.put(owner, step);
+    }
   }
 
-  /// How wire handlers have a request wait.
+  // Queries, and the rest of the handlers' view.
+
+  @Override
+  public boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
+  @Override
+  public boolean isIdle() {
+    return !hasRequests() && transport.queuedBytes() == 0 && transport.heldBytes() == 0;
+  }
+
+  private boolean hasRequests() {
+    return !responses.isEmpty() || !pauses.isEmpty();
+  }
+
   public ReadPauses pauses() {
     return pauses;
   }
 
-  /// Holds the client to its quotas.
-  public Throttle throttle() {
-    return throttle;
+  public ResponseQueue responses() {
+    return responses;
   }
 
-  SignInDeadline deadline() {
-    return deadline;
+  public ClientInformation software() {
+    return authenticator.software();
+  }
+
+  boolean isDraining() {
+    return draining;
+  }
+
+  boolean isAuthenticated() {
+    return authenticator.isAuthenticated();
   }
 
   Admission admission() {
     return admission;
   }
 
-  Activity activity() {
-    return activity;
-  }
-
   ConnectionMemory memory() {
     return memory;
   }
 
-  ClientAccount account() {
+  Connection transport() {
+    return transport;
+  }
+
+  @Override
+  public ClientAccount account() {
     return account;
   }
 
-  ConnectionTurns turns() {
-    return turns;
+  @Override
+  public Activity activity() {
+    return activity;
   }
 
-  /// Wraps a step of a delayed request, so that it waits for its turn if the loop is busy. Calls
-  /// during that wait are merged, and the step may run after the connection has closed.
-  public Runnable scheduled(Runnable step) {
-    return turns.scheduled(step);
+  @Override
+  public InetAddress peer() {
+    return authenticator.peer();
   }
 
-  /// Runs the next slice of long work after the loop's next poll, in a turn if the loop is busy. It
-  /// is dropped if the connection closes first.
-  public void continueLater(Runnable slice) {
-    Runnable inTurn =
-        scheduled(() -> {
-          if (!closed) {
-            slice.run();
-          }
-        });
-    loop().executeAfterPoll(() -> context.step(inTurn));
+  @Override
+  public String id() {
+    return id;
   }
 
-  /// Runs a step on the loop: at once if the caller is there.
-  void onLoop(Runnable step) {
-    if (loop().inLoop()) {
-      step.run();
-    } else {
-      context.mailbox().post(step);
-    }
-  }
-
-  /// Whether no request or response is in progress.
-  boolean isIdle() {
-    return responses.isEmpty()
-        && pauses.isEmpty()
-        && connection.queuedBytes() == 0
-        && connection.heldBytes() == 0;
-  }
-
-  /// Whether the client has disconnected, and its remaining writes are being handled.
-  boolean isDraining() {
-    return drainTimeout != null;
-  }
-
-  /// Whether the client has completed the handshakes that its listener requires.
-  boolean isAuthenticated() {
-    return sasl == null
-        ? identity != null || listener.protocol() == SecurityProtocol.PLAINTEXT
-        : sasl.hasSignedIn();
-  }
-
-  Connection transport() {
-    return connection;
-  }
-
-  /// The context of the connection's loop.
+  @Override
   public LoopContext context() {
     return context;
   }
 
-  /// What a wire handler keeps with the connection (caches, objects it uses again); null at first.
-  public @Nullable Object attachment() {
-    return attachment;
+  @Override
+  public EventLoop loop() {
+    return transport.loop();
   }
 
-  public void attach(Object kept) {
-    attachment = kept;
-  }
-
-  public IsolationDisconnect isolation() {
-    return isolation;
-  }
-
-  public boolean isClosed() {
-    return closed;
-  }
-
-  public InetAddress peer() {
-    return connection.remote().getAddress();
-  }
-
+  @Override
   public ListenerSettings listener() {
     return listener;
   }
 
   @Override
-  public EventLoop loop() {
-    return connection.loop();
+  public ClientIdentity identity() {
+    return authenticator.identity();
+  }
+
+  @Override
+  public @Nullable SaslSession sasl() {
+    return authenticator.sasl();
+  }
+
+  @Override
+  public boolean refused(String reason) {
+    return authenticator.onRefused(reason);
   }
 
   @Override
@@ -400,44 +612,22 @@ public final class WireConnection implements ClientConnection {
   }
 
   @Override
-  public void whenClosed(Object owner, Runnable step) {
-    if (closed) {
-      step.run();
-    } else {
-      if (whenClosed == null) {
-        whenClosed = new LinkedHashMap<>(2);
-      }
-      whenClosed.put(owner, step);
-    }
+  public void throttleFor(long nanos) {
+    throttle.demand(nanos);
   }
 
   @Override
-  public String id() {
-    return id;
+  public void onTraffic(IsolationDisconnect.Traffic seen) {
+    isolation.onTraffic(seen);
   }
 
   @Override
-  public boolean refused(String reason) {
-    String user = sasl == null ? null : sasl.triedUser();
-    RefusedSignIn refusal = new RefusedSignIn(peer(), listener.name().value(), user, reason);
-    listener.authentication().refused(refusal);
-    context.connections().onFailedAuthentication(this);
-    return path.refusals().isNew(refusal.ofAnyUser());
+  public @Nullable Object attachment() {
+    return attachment;
   }
 
   @Override
-  public @Nullable SaslSession sasl() {
-    return sasl;
-  }
-
-  /// What the client says that it is, as far as it has said so.
-  public ClientInformation software() {
-    ClientIdentity known = identity;
-    return known == null ? ClientInformation.EMPTY : known.software();
-  }
-
-  @Override
-  public ClientIdentity identity() {
-    return Invariant.present(identity, "identity");
+  public void attach(Object kept) {
+    attachment = kept;
   }
 }

@@ -8,12 +8,12 @@ import io.millrace.network.request.wire.WireReader;
 @FunctionalInterface
 public interface WireHandler {
 
-  /// Called on the connection's loop; must not wait. Enqueues exactly one [Answer] on the
-  /// connection ([ResponseQueue#add]) before it returns, unless the API has no response (acks=0) or
-  /// the request has to wait ([ReadPauses]).
+  /// Called on the connection's loop; must not block. Until it returns [Progress#DONE], the request
+  /// stays in the receive buffer, where it may move, and no later request is read. By then it has
+  /// enqueued exactly one [Answer], unless the request has no response (acks=0).
   ///
   /// @param body at the first byte behind the request header
   /// @throws MalformedRequestException when the bytes do not follow the protocol; nothing has been
   ///   enqueued then
-  void handle(WireConnection connection, WireHeader header, WireReader body);
+  Progress handle(RequestChannel connection, WireHeader header, WireReader body);
 }

@@ -1,25 +1,30 @@
 /// Connections of clients: requests are cut out of the bytes that arrive, go to their handlers, and
 /// are answered in order.
 ///
-/// [WireConnection] is one connection, on one loop. Each other class has one job of it:
+/// [WireConnection] is one connection's state machine. None of its parts depends on it:
 ///
-/// | class | job |
+/// | class | decides |
 /// |---|---|
-/// | [Admission] | the limits on connections let it in |
-/// | [RequestReader] | bytes become requests |
+/// | [Admission], [Authenticator] | whether the connection is let in, and who its client is |
+/// | [RequestReader] | whether the buffer begins with a whole request of a valid size |
 /// | [ClientAccount] | the application that is charged |
-/// | [ConnectionTurns] | on a busy loop, a request waits for its application's turn |
-/// | [Dispatcher] | a request is decoded and goes to the handler that [ApiTable] names |
-/// | [ResponseQueue] | responses leave in the order of their requests |
-/// | [ReadPauses] | when nothing is read, and for what [Pause] |
-/// | [Throttle] | the client waits for its quotas |
+/// | [ConnectionMemory] | whether there is memory for a request or response |
+/// | [Throttle] | how long the client waits for its quotas |
+/// | [ConnectionTurns] | whether a request waits for its application's turn on a busy loop |
+/// | [ReadPauses] | from those three, whether the connection is read |
+/// | [Dispatcher] | the handler in the [ApiTable], which it calls |
+/// | [ResponseQueue] | the next response, which it completes and encodes |
 ///
-/// [RequestPath] is what all connections of a node share, [LoopContext] what those of one loop do.
+/// A handler sees the connection as a [RequestChannel], and returns a [Progress]: done, yield or
+/// wait.
+///
+/// [LoopContext] and [NodeContext] hold what the connections of a loop and of a node share.
+/// [LoopConnections] and [RequestPath] operate on all of those connections.
 ///
 /// **Memory.** What clients cause is bounded before it is allocated
 /// ([io.millrace.network.request.memory]): requests while they arrive and while they are decoded,
 /// and responses until they are read. Small ones ask nobody. The classes, from the outside in:
-/// [WireConnection], [ConnectionMemory] for one connection, [MemoryWatch] for one loop,
+/// [WireConnection], [ConnectionMemory] for one connection, [LoopMemory] for one loop,
 /// [io.millrace.network.request.memory.MemoryShare] for the node.
 @NullMarked
 package io.millrace.network.request.connection;

@@ -158,7 +158,7 @@ class BackPressureTest {
       client.send(new byte[] {0});
     }
     stage.until(() -> apis.produced.size() == 6);
-    assertThat(stage.path.requestMemory(BROKER).used()).isZero();
+    assertThat(stage.path.node().requestMemory(BROKER).used()).isZero();
   }
 
   @Test
@@ -168,7 +168,7 @@ class BackPressureTest {
     ByteBuffer begun = ByteBuffer.allocate(size / 2).putInt(size);
     Client first = stage.connect();
     first.send(begun.array());
-    stage.until(() -> stage.path.requestMemory(BROKER).used() > 0);
+    stage.until(() -> stage.path.node().requestMemory(BROKER).used() > 0);
     Client second = stage.connect("second", 9092);
     second.send(begun.array());
     stage.pass(1_000);
@@ -176,7 +176,7 @@ class BackPressureTest {
     stage.until(() -> stage.accepted.getFirst().isClosed());
     second.close();
     stage.until(() -> stage.gate.open() == 0);
-    assertThat(stage.path.requestMemory(BROKER).used()).isZero();
+    assertThat(stage.path.node().requestMemory(BROKER).used()).isZero();
   }
 
   /// All but the last byte of a Produce request.
@@ -194,7 +194,7 @@ class BackPressureTest {
     WireStage stage = new WireStage(7, apis.table(), size);
     Client first = stage.connect("first", 9092);
     first.send(unfinished(size));
-    stage.until(() -> stage.path.requestMemory(BROKER).used() == size);
+    stage.until(() -> stage.path.node().requestMemory(BROKER).used() == size);
     stage.pass(WireStage.MAX_IDLE_MS / 2);
     assertThat(first.closed).as("nobody needs its memory").isFalse();
 
@@ -207,7 +207,7 @@ class BackPressureTest {
     assertThat(first.closed).isTrue();
     assertThat(second.closed).isFalse();
     assertThat(stage.path.counters().closedForMemory()).isEqualTo(1);
-    assertThat(stage.path.requestMemory(BROKER).used()).isZero();
+    assertThat(stage.path.node().requestMemory(BROKER).used()).isZero();
   }
 
   @Test
@@ -218,14 +218,14 @@ class BackPressureTest {
       stage.connect("client" + i, 9092).send(java.util.Arrays.copyOf(unfinished(size), 10_000));
     }
     stage.pass(1_000);
-    assertThat(stage.path.requestMemory(BROKER).used()).isZero();
+    assertThat(stage.path.node().requestMemory(BROKER).used()).isZero();
   }
 
   @Test
   void manyUnfinishedSmallRequests() {
     long share = 1 << 20;
     WireStage stage = new WireStage(9, apis.table(), new MemoryShares(1 << 20, share, 1 << 20));
-    MemoryWatch memory = stage.path.contexts().getFirst().memory();
+    LoopMemory memory = stage.path.contexts().getFirst().memory();
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Client client = stage.connect("client" + i % 10, 9092);
@@ -246,7 +246,7 @@ class BackPressureTest {
   void manyLargeRequestsThatHaveToWait() {
     long share = 1 << 20;
     WireStage stage = new WireStage(13, apis.table(), new MemoryShares(1 << 20, share, 1 << 20));
-    MemoryWatch memory = stage.path.contexts().getFirst().memory();
+    LoopMemory memory = stage.path.contexts().getFirst().memory();
     for (int i = 0; i < 100; i++) {
       Client client = stage.connect("client" + i % 10, 9092);
       client.send(java.util.Arrays.copyOf(unfinished(1 << 20), 200_000));
@@ -270,7 +270,7 @@ class BackPressureTest {
       client.send(frame(ApiKeys.METADATA, 0, i, new MetadataRequestData()));
     }
     stage.pass(2_000);
-    assertThat(stage.path.heapMemory(BROKER).used()).isBetween(2 * answer, 3 * answer);
+    assertThat(stage.path.node().heapMemory(BROKER).used()).isBetween(2 * answer, 3 * answer);
     assertServed(stage);
     clients.forEach(client -> client.setReading(true));
     for (int i = 0; i < 8; i++) {
@@ -279,7 +279,7 @@ class BackPressureTest {
       assertThat(client.answered()).containsExactly(i);
       assertThat(client.frames.getFirst().remaining()).isGreaterThan(60 * 32_000);
     }
-    stage.until(() -> stage.path.heapMemory(BROKER).used() == 0);
+    stage.until(() -> stage.path.node().heapMemory(BROKER).used() == 0);
     assertThat(stage.path.counters().closedForMemory()).isZero();
   }
 
@@ -290,7 +290,7 @@ class BackPressureTest {
     Client first = stage.connect("first", 9092);
     first.setReading(false);
     first.send(frame(ApiKeys.METADATA, 0, 1, new MetadataRequestData()));
-    stage.until(() -> stage.path.heapMemory(BROKER).used() > 0);
+    stage.until(() -> stage.path.node().heapMemory(BROKER).used() > 0);
     Client second = stage.connect("second", 9092);
     second.send(frame(ApiKeys.METADATA, 0, 2, new MetadataRequestData()));
     stage.until(() -> second.frames.size() == 1);
@@ -362,7 +362,7 @@ class BackPressureTest {
       stage.connect().send(unfinished(1 << 20));
     }
     stage.pass(1_000);
-    assertThat(stage.path.requestMemory(BROKER).isShort()).isTrue();
+    assertThat(stage.path.node().requestMemory(BROKER).isShort()).isTrue();
 
     byte[] request = java.util.Arrays.copyOf(unfinished(400_000), 400_000);
     stage.connect("checkout", 9092).send(request, request, request);

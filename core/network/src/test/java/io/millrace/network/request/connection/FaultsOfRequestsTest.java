@@ -33,7 +33,7 @@ class FaultsOfRequestsTest {
               .serveWire(ApiKeys.FETCH, (_, _, _) -> fail())
               .build());
 
-  private void fail() {
+  private Progress fail() {
     switch (thrown.get()) {
       case Error error -> throw error;
       case Throwable other -> throw new IllegalStateException(other);

@@ -47,11 +47,9 @@ class SchedulingTest {
                   })
               .build());
 
-  private void produce(WireConnection connection, WireHeader header, WireReader unused) {
+  private Progress produce(RequestChannel connection, WireHeader header, WireReader unused) {
     work(String.valueOf(header.clientId()));
-    if (header.correlationId() < 0 && yields-- > 0) {
-      connection.pauses().yieldTurn();
-    }
+    return header.correlationId() < 0 && yields-- > 0 ? Progress.YIELD : Progress.DONE;
   }
 
   private void work(String clientId) {

@@ -7,7 +7,9 @@ import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.FileSlice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -53,6 +55,8 @@ final class TestApis {
   /// How many topics Metadata tells of, each with a name of 32 KB.
   int topics;
 
+  private final Map<RequestChannel, MetadataWait> metadataWaits = new HashMap<>();
+
   ApiTable table() {
     return ApiTable.builder()
         .serve(ApiKeys.API_VERSIONS, (_, _, out) -> out.respond(new ApiVersionsResponseData()))
@@ -76,40 +80,44 @@ final class TestApis {
     return new HeartbeatResponseData();
   }
 
-  private void produce(WireConnection connection, WireHeader header, WireReader body) {
+  private Progress produce(RequestChannel connection, WireHeader header, WireReader body) {
     looks++;
-    if (early != 0 && connection.pauses().awaitMetadata(100_000_000L)) {
+    MetadataWait metadata = metadataWaits.computeIfAbsent(connection, MetadataWait::new);
+    if (early != 0 && metadata.tryBegin(100_000_000L)) {
       early--;
-      return;
+      return MetadataWait.WAIT;
     }
+    metadata.end();
     byte[] bytes = new byte[body.remaining()];
     body.bytes().get(body.position(), bytes);
     produced.add(bytes);
     HeldAnswer answer = new HeldAnswer(connection, header.correlationId(), true);
-    connection.responses().add(answer);
+    connection.enqueue(answer);
     produces.add(answer);
+    return Progress.DONE;
   }
 
-  private void fetch(WireConnection connection, WireHeader header, WireReader body) {
+  private Progress fetch(RequestChannel connection, WireHeader header, WireReader body) {
     HeldAnswer answer = new HeldAnswer(connection, header.correlationId(), false);
-    connection.responses().add(answer);
-    connection.responses().ready(answer);
+    connection.enqueue(answer);
+    connection.wake(answer);
+    return Progress.DONE;
   }
 
   /// An answer that is a correlation id, and for Fetch a part of the file.
   final class HeldAnswer extends Answer {
-    private final WireConnection connection;
+    private final RequestChannel connection;
     private final int correlationId;
     private final boolean produce;
 
-    HeldAnswer(WireConnection connection, int correlationId, boolean produce) {
+    HeldAnswer(RequestChannel connection, int correlationId, boolean produce) {
       this.connection = connection;
       this.correlationId = correlationId;
       this.produce = produce;
     }
 
     void release() {
-      connection.context().mailbox().post(() -> connection.responses().readyInTurn(this));
+      connection.context().mailbox().post(() -> connection.wakeInTurn(this));
     }
 
     @Override

@@ -229,7 +229,7 @@ class ThrottleTest {
     assertThat(client.closed).isFalse();
     client.close();
     stage.until(() -> stage.accepted.getFirst().isClosed());
-    assertThat(stage.accepted.getFirst().throttle().isMuted()).isFalse();
+    assertThat(stage.accepted.getFirst().pauses().reasons()).doesNotContain(Pause.THROTTLED);
   }
 
   private static byte[] fetch(int id) {

@@ -259,11 +259,11 @@ class WireConnectionTest {
             new ConnectionGate(early.server.clock(), 2, 1),
             early.quotas,
             -1);
-    assertThat(notYet.isServing(Request.ListenerRole.BROKER)).isFalse();
-    assertThat(notYet.isServing(Request.ListenerRole.CONTROLLER)).isFalse();
+    assertThat(notYet.node().isServing(Request.ListenerRole.BROKER)).isFalse();
+    assertThat(notYet.node().isServing(Request.ListenerRole.CONTROLLER)).isFalse();
     notYet.serve(Request.ListenerRole.CONTROLLER);
-    assertThat(notYet.isServing(Request.ListenerRole.BROKER)).isFalse();
-    assertThat(notYet.isServing(Request.ListenerRole.CONTROLLER)).isTrue();
+    assertThat(notYet.node().isServing(Request.ListenerRole.BROKER)).isFalse();
+    assertThat(notYet.node().isServing(Request.ListenerRole.CONTROLLER)).isTrue();
   }
 
   @Test
@@ -278,6 +278,37 @@ class WireConnectionTest {
     apis.produces.getFirst().release();
     stage.pass(100);
     assertThat(apis.discarded).isEqualTo(3);
+  }
+
+  @Test
+  void aClosedConnectionsWriteIsHandledHoweverLongAnEarlierResponseTakes() {
+    Client client = stage.connect();
+    client.send(heartbeat(1), produce(2));
+    stage.pass(100);
+    client.close();
+    stage.pass(WireStage.MAX_IDLE_MS - 1_000);
+    assertThat(apis.produces).isEmpty();
+
+    apis.heartbeats.getFirst().respond(TestApis.beat());
+    stage.until(() -> served().isClosed());
+
+    assertThat(apis.produces).hasSize(1);
+  }
+
+  @Test
+  void aClosedConnectionWithWaitingWritesCountsAgainstTheLimitsUntilItIsIdle() {
+    Client client = stage.connect();
+    client.send(heartbeat(1), produce(2));
+    stage.pass(100);
+    client.close();
+    stage.pass(WireStage.MAX_IDLE_MS - 1_000);
+    assertThat(stage.gate.open()).isOne();
+    assertThat(served().context().heldBytes()).isPositive();
+
+    stage.until(() -> served().isClosed());
+
+    assertThat(stage.gate.open()).isZero();
+    assertThat(served().context().heldBytes()).isZero();
   }
 
   @Test

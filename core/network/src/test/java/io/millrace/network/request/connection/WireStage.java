@@ -115,7 +115,9 @@ final class WireStage {
                   port,
                   () ->
                       new AcceptedSocket(socket -> {
-                        accepted.add(new WireConnection(path, settings, () -> table, socket));
+                        accepted.add(
+                            new WireConnection(
+                                path.connections(socket.loop()), settings, () -> table, socket));
                         return accepted.getLast();
                       }));
       gate.attach(name, acceptor);

@@ -6,10 +6,12 @@ import io.millrace.log.append.InlineValidator;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.network.request.connection.Pause;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Appends;
 import io.millrace.replication.partition.Partition;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Workers;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,6 +21,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates and appends the batch at a [ProduceCursor]. It leaves a long decompression, and an
 /// append to a slow disk, to a worker. Belongs to the connection's loop.
+///
+/// ```
+///  IDLE          --refused, or appended on the loop-->      IDLE
+///  IDLE          --a long decompression-->                  DECOMPRESSING
+///  IDLE          --a slow disk-->                           APPENDING
+///  DECOMPRESSING --resumed: refused, or appended-->         IDLE
+///  DECOMPRESSING --resumed: a slow disk-->                  APPENDING
+///  APPENDING     --resumed with the worker's result-->      IDLE
+/// ```
+///
+/// An append can also return the batch for decompression ([AppendResult#opening]), in any state.
 final class BatchAppender {
 
   private static final short FIRST_ZSTD_VERSION = 7;
@@ -27,19 +40,30 @@ final class BatchAppender {
   private static final int MAGIC_OFFSET = 16;
   private static final int MAX_TIMESTAMP_OFFSET = 35;
 
-  private final WireConnection connection;
+  private static final Progress AWAIT_DECOMPRESSION = new Progress.Wait(Pause.DECOMPRESSION);
+  private static final Progress AWAIT_DISK = new Progress.Wait(Pause.SLOW_DISK);
+
+  private enum State {
+    IDLE,
+    DECOMPRESSING,
+    APPENDING
+  }
+
+  private final RequestChannel connection;
   private final ClusterTopics topics;
   private final Workers workers;
   private final InlineValidator validator = new InlineValidator();
   private short version;
   private short acks;
-  private boolean awaitsDisk;
+  private State state = State.IDLE;
 
-  // The output of a worker, until the request resumes.
-  private @Nullable BatchOpening opened;
-  private @Nullable AppendResult appended;
+  /// Set while DECOMPRESSING.
+  private @Nullable BatchOpening opening;
 
-  BatchAppender(WireConnection connection, ClusterTopics topics, Workers workers) {
+  /// From the end of an append until [#takeResult].
+  private @Nullable AppendResult outcome;
+
+  BatchAppender(RequestChannel connection, ClusterTopics topics, Workers workers) {
     this.connection = connection;
     this.topics = topics;
     this.workers = workers;
@@ -51,38 +75,51 @@ final class BatchAppender {
     validator.beginTurn();
   }
 
+  /// After a wait, the next call must pass the same batch.
+  ///
   /// @param into filled unless a worker appends
-  /// @return null if the request is suspended; the next call continues with the same batch
-  @Nullable AppendResult append(
+  /// @return a wait for a worker, or done; [#takeResult] must then follow
+  Progress append(
       Partition partition,
       ByteBuffer bytes,
       int at,
       int length,
       @Nullable ProduceTransaction transaction,
       AppendResult into) {
+    State resumed = state;
+    state = State.IDLE;
     AppendResult result = into;
-    if (appended != null) {
-      result = appended;
-      appended = null;
-    } else if (opened != null) {
-      storeOpened(partition, opened, result);
-      opened = null;
-    } else if (isValid(bytes, at, length, transaction != null, result)
-        && (transaction == null || transaction.admit(partition, result))) {
-      openAndStore(partition, bytes, at, length, result);
-    } else {
-      return result;
+    switch (resumed) {
+      case IDLE -> {
+        if (!isValid(bytes, at, length, transaction != null, into)
+            || (transaction != null && !transaction.admit(partition, into))) {
+          outcome = into;
+          return Progress.DONE;
+        }
+        openAndStore(partition, bytes, at, length, into);
+      }
+      case DECOMPRESSING -> {
+        storeOpened(partition, Invariant.present(opening, "decompressed batch"), into);
+        opening = null;
+      }
+      case APPENDING -> result = Invariant.present(outcome, "result of a worker");
     }
-    if (awaitsDisk) {
-      return null;
+    if (state == State.APPENDING) {
+      return AWAIT_DISK;
     }
-    if (result.opening() instanceof BatchOpening opening) {
-      openOnWorker(opening, copy(bytes, at, length));
-      return null;
+    if (result.opening() instanceof BatchOpening deferred) {
+      return openOnWorker(deferred, copy(bytes, at, length));
     }
     if (transaction != null) {
       transaction.afterAppend(bytes, at, result);
     }
+    outcome = result;
+    return Progress.DONE;
+  }
+
+  AppendResult takeResult() {
+    AppendResult result = Invariant.present(outcome, "result of an append");
+    outcome = null;
     return result;
   }
 
@@ -129,30 +166,27 @@ final class BatchAppender {
     } else if (keepsCodec && validator.accepts(bytes, at, length, config, partition.nowMs())) {
       store(partition, bytes, at, length, AppendOrigin.CLIENT_OPENED, result);
     } else {
-      var opening = new BatchOpening(config, version, partition.nowMs());
-      if (!keepsCodec && validator.recompresses(opening, bytes, at, length)) {
-        storeOpened(partition, opening, result);
+      var rewrite = new BatchOpening(config, version, partition.nowMs());
+      if (!keepsCodec && validator.recompresses(rewrite, bytes, at, length)) {
+        storeOpened(partition, rewrite, result);
       } else {
-        result.defer(opening);
+        result.defer(rewrite);
       }
     }
   }
 
-  private void openOnWorker(BatchOpening opening, ByteBuffer batch) {
-    connection.pauses().hold(Pause.DECOMPRESSION);
+  private Progress openOnWorker(BatchOpening deferred, ByteBuffer batch) {
+    state = State.DECOMPRESSING;
+    opening = deferred;
     workers.execute(
         connection.counted(() -> {
           try {
-            opening.run(batch);
+            deferred.run(batch);
           } finally {
-            connection.context().mailbox().post(() -> onOpened(opening));
+            connection.context().mailbox().post(() -> connection.resume(Pause.DECOMPRESSION));
           }
         }));
-  }
-
-  private void onOpened(BatchOpening opening) {
-    opened = opening;
-    connection.pauses().release(Pause.DECOMPRESSION);
+    return AWAIT_DECOMPRESSION;
   }
 
   private void storeOpened(Partition partition, BatchOpening batch, AppendResult result) {
@@ -191,16 +225,15 @@ final class BatchAppender {
             .putLong(0, baseOffset)
             .putLong(MAGIC_OFFSET, crcAndAttributes)
             .putLong(MAX_TIMESTAMP_OFFSET, maxTimestamp);
-    awaitsDisk = true;
-    connection.pauses().hold(Pause.SLOW_DISK);
+    state = State.APPENDING;
+    outcome = null;
     new SlowAppend(connection, topics, partition, this::onAppended)
         .begin(slow -> appends.append(batch, 0, length, required, origin, apiVersion, -1, slow));
   }
 
   private void onAppended(AppendResult result) {
-    awaitsDisk = false;
-    appended = result;
-    connection.pauses().release(Pause.SLOW_DISK);
+    outcome = result;
+    connection.resume(Pause.SLOW_DISK);
   }
 
   /// The connection may close, and release its buffer, while a worker reads.

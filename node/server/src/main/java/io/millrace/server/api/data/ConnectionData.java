@@ -1,6 +1,6 @@
 package io.millrace.server.api.data;
 
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class ConnectionData {
     return readable;
   }
 
-  static ConnectionData of(WireConnection connection) {
+  static ConnectionData of(RequestChannel connection) {
     if (connection.attachment() instanceof ConnectionData data) {
       return data;
     }

@@ -1,11 +1,9 @@
 package io.millrace.server.api.data;
 
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.runtime.Mailbox;
-import io.millrace.runtime.Timer;
 import java.util.ArrayDeque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The Produce requests of one connection that wait for acknowledgements.
 ///
@@ -20,23 +18,23 @@ final class ConnectionProduces {
     }
   }
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final ClusterTopics topics;
   private final LoopState loop;
   private final ProduceEncoder encoder;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
-  private @Nullable Timer timer;
-  private long timerNanos;
+  private final Deadline deadline;
 
-  ConnectionProduces(WireConnection connection, ClusterTopics topics, LoopState loop) {
+  ConnectionProduces(RequestChannel connection, ClusterTopics topics, LoopState loop) {
     this.connection = connection;
     this.topics = topics;
     this.loop = loop;
     this.encoder = new ProduceEncoder(connection, topics);
-    connection.whenClosed(this, this::cancelTimer);
+    this.deadline = new Deadline(connection.context(), this::expire);
+    connection.whenClosed(this, deadline::close);
   }
 
-  WireConnection connection() {
+  RequestChannel connection() {
     return connection;
   }
 
@@ -58,40 +56,21 @@ final class ConnectionProduces {
 
   /// Calls [PendingProduce#onTimeout] at the request's deadline, unless [#stopAwaiting] comes
   /// first.
-  void await(PendingProduce request, long nowNanos) {
+  void await(PendingProduce request) {
     waiting.add(request);
-    expireAt(request.deadlineNanos(), nowNanos);
+    deadline.setIfEarlier(request.deadlineNanos());
   }
 
   void stopAwaiting(PendingProduce request) {
     waiting.remove(request);
   }
 
-  private void expireAt(long deadlineNanos, long nowNanos) {
-    if (timer == null || deadlineNanos - timerNanos < 0) {
-      cancelTimer();
-      timerNanos = deadlineNanos;
-      timer =
-          connection
-              .loop()
-              .schedule(deadlineNanos - nowNanos, () -> connection.context().step(this::expire));
-    }
-  }
-
   private void expire() {
-    timer = null;
     long nowNanos = connection.context().nanos();
     List<PendingProduce> expired =
         waiting.stream().filter(request -> request.deadlineNanos() - nowNanos <= 0).toList();
     expired.forEach(waiting::remove);
-    waiting.forEach(request -> expireAt(request.deadlineNanos(), nowNanos));
+    waiting.forEach(request -> deadline.setIfEarlier(request.deadlineNanos()));
     expired.forEach(PendingProduce::onTimeout);
-  }
-
-  private void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.connection.LoopContext;
-import io.millrace.runtime.Clock;
 import io.millrace.runtime.Timer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,34 +9,52 @@ import org.jspecify.annotations.Nullable;
 final class Deadline {
 
   private final LoopContext loop;
-  private final Clock clock;
   private final Runnable onExpiration;
   private final Runnable onTimer = this::onTimer;
 
   private boolean set;
+  private boolean expired;
   private long deadlineNanos;
   private @Nullable Timer timer;
   private long timerNanos;
 
-  Deadline(LoopContext loop, Clock clock, Runnable onExpiration) {
+  Deadline(LoopContext loop, Runnable onExpiration) {
     this.loop = loop;
-    this.clock = clock;
     this.onExpiration = onExpiration;
   }
 
-  /// @param atNanos a time of [Clock#nanos]
+  /// @param atNanos a time of [LoopContext#nanos]
   void set(long atNanos) {
     set = true;
     deadlineNanos = atNanos;
     if (timer == null || atNanos - timerNanos < 0) {
       cancelTimer();
       timerNanos = atNanos;
-      timer = loop.loop().schedule(Math.max(0, atNanos - clock.nanos()), onTimer);
+      timer = loop.loop().schedule(Math.max(0, atNanos - loop.nanos()), onTimer);
     }
+  }
+
+  void setIfEarlier(long atNanos) {
+    if (!set || atNanos - deadlineNanos < 0) {
+      set(atNanos);
+    }
+  }
+
+  /// Expires now, whether or not it is set. The caller runs in a step of the loop.
+  void expire() {
+    set = false;
+    expired = true;
+    onExpiration.run();
+  }
+
+  /// Whether it has expired since [#clear].
+  boolean hasExpired() {
+    return expired;
   }
 
   void clear() {
     set = false;
+    expired = false;
   }
 
   void close() {
@@ -58,6 +75,7 @@ final class Deadline {
       set(deadlineNanos);
     } else if (set) {
       set = false;
+      expired = true;
       loop.step(onExpiration);
     }
   }

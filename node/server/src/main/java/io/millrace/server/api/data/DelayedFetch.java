@@ -1,7 +1,8 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.connection.Answer;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.session.FetchContext;
@@ -14,30 +15,39 @@ import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import org.jspecify.annotations.Nullable;
 
-/// A connection's Fetch request, from its first read until its response is encoded.
+/// A connection's Fetch request, from its session's update until its response is encoded.
 ///
 /// ```
-///  IDLE    --a request that finds enough, or may not wait-->                  IDLE
-///  IDLE    --a request that finds too little-->                               DELAYED
-///  DELAYED --partitions change: only they are read, and it is too little-->   DELAYED
-///  DELAYED --enough, the deadline, or a follower's next request-->            IDLE
+///  IDLE         --a request-->                          OPENING
+///  OPENING      --its session has all its partitions--> FIRST_READ
+///  FIRST_READ   --too little-->                         DELAYED
+///  DELAYED      --partitions change-->                  CHANGED_READ
+///  CHANGED_READ --too little-->                         DELAYED
+///  CHANGED_READ --enough, with records to read again--> LAST_READ
+///  DELAYED      --it expires-->                         LAST_READ
+///  any read     --see tryComplete-->                    COMPLETED --> ENCODING --> IDLE
 /// ```
 ///
-/// A pass over many partitions takes several turns; changes and the deadline wait for its end.
+/// Opening, reading and encoding yield between slices of partitions. A change or the expiration
+/// during a read takes effect after it.
 ///
 /// A connection handles one Fetch at a time, so it reuses one instance. Belongs to its loop.
 final class DelayedFetch extends Answer {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
-  private enum Pass {
-    NONE,
-    FIRST,
-    CHANGED,
-    LAST
+  private enum State {
+    IDLE,
+    OPENING,
+    FIRST_READ,
+    DELAYED,
+    CHANGED_READ,
+    LAST_READ,
+    COMPLETED,
+    ENCODING
   }
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final Clock clock;
   private final FetchRequest request = new FetchRequest();
   private final FetchContext context;
@@ -49,17 +59,10 @@ final class DelayedFetch extends Answer {
   private @Nullable Caller caller;
   private int correlationId;
   private long receivedNanos;
-  private boolean delayed;
-  private boolean expired;
-  private boolean encoding;
-
-  /// Whether a pass has taken several turns, so that the response begins in one of its own.
-  private boolean wide;
-
-  private Pass pass = Pass.NONE;
+  private State state = State.IDLE;
 
   DelayedFetch(
-      WireConnection connection,
+      RequestChannel connection,
       FetchSessions sessions,
       ClusterTopics topics,
       Authorization authorization) {
@@ -70,13 +73,12 @@ final class DelayedFetch extends Answer {
     AllowedTopics readable = ConnectionData.of(connection).readable();
     this.reader = new FetchReader(request, context, topics, authorization, readable);
     this.encoder = new FetchEncoder(request, context, topics, connection, clock);
-    this.deadline = new Deadline(connection.context(), clock, this::onExpiration);
-    Runnable tryComplete = connection.scheduled(this::tryComplete);
+    this.deadline = new Deadline(connection.context(), this::onExpiration);
     this.watcher =
         new ProgressWatcher(connection.context().mailbox()) {
           @Override
           protected void onProgress() {
-            tryComplete.run();
+            onPartitionsChanged();
           }
         };
     connection.whenClosed(this, this::discard);
@@ -87,81 +89,107 @@ final class DelayedFetch extends Answer {
     return request;
   }
 
-  void start(WireHeader header) {
+  Progress start(WireHeader header) {
     correlationId = header.correlationId();
     receivedNanos = clock.nanos();
     caller = header.caller();
     context.open(request, receivedNanos);
-    readIfOpen(header);
+    state = State.OPENING;
+    return enqueueIfOpen();
   }
 
-  void continueStart(WireHeader header) {
+  boolean isOpening() {
+    return state == State.OPENING;
+  }
+
+  Progress continueOpening() {
     context.continueOpening(request, receivedNanos);
-    readIfOpen(header);
+    return enqueueIfOpen();
   }
 
-  private void readIfOpen(WireHeader header) {
+  /// The request's bytes are needed only until its session is open.
+  private Progress enqueueIfOpen() {
     if (context.isOpening()) {
-      connection.pauses().yieldTurn();
-      return;
+      return Progress.YIELD;
     }
-    reset();
-    expired = false;
-    wide = false;
-    connection.responses().add(this);
-    reader.begin(header.caller());
-    read(Pass.FIRST);
+    deadline.clear();
+    connection.enqueue(this);
+    connection.wake(this);
+    return Progress.DONE;
   }
 
-  private void read(Pass current) {
+  /// The fetch completes in these cases:
+  ///
+  /// 1. It has no partitions, or it may not wait: `max.wait.ms` is 0, and no remote read is due.
+  /// 2. Its partitions have `min.bytes` of records, or one of them has a result that must not wait,
+  ///    such as an error ([FetchReader#isSatisfied]).
+  /// 3. Its wait has expired.
+  /// 4. It comes from a follower, whose next request has arrived ([#onSuccessor]).
+  @Override
+  protected Progress tryComplete() {
+    return switch (state) {
+      case OPENING -> {
+        reader.begin(Invariant.present(caller, "caller"));
+        yield read(State.FIRST_READ);
+      }
+      case DELAYED -> {
+        if (deadline.hasExpired()) { // Cases 3 and 4.
+          context.pollChanged();
+          reader.beginExpired();
+          yield read(State.LAST_READ);
+        }
+        reader.beginChanged();
+        yield read(State.CHANGED_READ);
+      }
+      case FIRST_READ, CHANGED_READ, LAST_READ -> {
+        // The response of a read that took several turns begins in a turn of its own.
+        Progress progress = read(state);
+        yield state == State.COMPLETED ? Progress.YIELD : progress;
+      }
+      case COMPLETED -> Progress.DONE;
+      case IDLE, ENCODING -> throw new IllegalStateException("a fetch cannot complete in " + state);
+    };
+  }
+
+  private Progress read(State reading) {
+    state = reading;
     while (!reader.readSlice()) {
       if (context.isReserved()) {
-        pass = current;
-        wide = true;
-        connection.continueLater(this::continuePass);
-        return;
+        return Progress.YIELD;
       }
     }
-    pass = Pass.NONE;
-    if (current == Pass.FIRST) {
-      completeOrDelay();
-    } else if (current == Pass.CHANGED && !reader.isSatisfied()) {
-      reader.releaseRecords();
-    } else if (current == Pass.CHANGED && reader.hasReleasedRecords()) {
+    if (state == State.FIRST_READ) {
+      int waitMs = Math.max(request.maxWaitMs, reader.remoteWaitMs());
+      if (context.hasPartitions() && waitMs > 0 && !reader.isSatisfied()) { // Cases 1 and 2.
+        deadline.set(receivedNanos + waitMs * NANOS_PER_MS);
+        Progress wait = delay();
+        context.await(watcher);
+        return wait;
+      }
+    } else if (state == State.CHANGED_READ && !reader.isSatisfied()) { // Case 2.
+      return delay();
+    } else if (state == State.CHANGED_READ && reader.hasReleasedRecords()) {
       reader.beginAll();
-      read(Pass.LAST);
-    } else {
-      complete();
+      return read(State.LAST_READ);
     }
+    state = State.COMPLETED;
+    deadline.clear();
+    reader.end();
+    return Progress.DONE;
   }
 
-  private void continuePass() {
-    read(pass);
-    if (expired) {
-      onExpiration();
-    } else if (delayed && pass == Pass.NONE) {
-      // Repeats a signal that came during the pass.
-      context.await(watcher);
-    }
-  }
-
-  private void completeOrDelay() {
-    int waitMs = Math.max(request.maxWaitMs, reader.remoteWaitMs());
-    if (!context.hasPartitions() || reader.isSatisfied() || waitMs <= 0) {
-      complete();
-      return;
-    }
-    delayed = true;
-    deadline.set(receivedNanos + waitMs * NANOS_PER_MS);
+  private Progress delay() {
+    state = State.DELAYED;
     reader.releaseRecords();
-    context.await(watcher);
+    return Progress.WAIT;
   }
 
-  private void tryComplete() {
-    if (delayed && pass == Pass.NONE) {
-      reader.beginChanged();
-      read(Pass.CHANGED);
-    }
+  private void onPartitionsChanged() {
+    connection.wakeInTurn(this);
+  }
+
+  private void onExpiration() {
+    connection.wake(this);
   }
 
   /// A follower sends its next request early when it has something to acknowledge. Consumers wait
@@ -169,34 +197,13 @@ final class DelayedFetch extends Answer {
   @Override
   protected void onSuccessor() {
     if (request.fromFollower() || reader.isPipelined()) {
-      onExpiration();
-    }
-  }
-
-  private void onExpiration() {
-    expired = true;
-    if (delayed && pass == Pass.NONE) {
-      context.pollChanged();
-      reader.beginExpired();
-      read(Pass.LAST);
-    }
-  }
-
-  private void complete() {
-    delayed = false;
-    deadline.clear();
-    reader.end();
-    if (wide) {
-      connection.continueLater(() -> connection.responses().ready(this));
-    } else {
-      connection.responses().ready(this);
+      deadline.expire();
     }
   }
 
   @Override
   protected void discard() {
-    delayed = false;
-    pass = Pass.NONE;
+    state = State.IDLE;
     deadline.close();
     context.close();
   }
@@ -223,8 +230,8 @@ final class DelayedFetch extends Answer {
 
   @Override
   protected boolean encode(Connection out, int throttleMs) {
-    if (!encoding) {
-      encoding = true;
+    if (state == State.COMPLETED) {
+      state = State.ENCODING;
       long nowNanos = clock.nanos();
       encoder.begin(correlationId, throttleMs, heldMicros(nowNanos), nowNanos);
     }
@@ -233,7 +240,7 @@ final class DelayedFetch extends Answer {
         return false;
       }
     }
-    encoding = false;
+    state = State.IDLE;
     context.release();
     return true;
   }

@@ -9,7 +9,7 @@ import static io.millrace.network.request.wire.WireWriter.unsignedVarint;
 
 import io.millrace.log.epoch.EpochEnd;
 import io.millrace.log.segment.AbortedTransaction;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.replication.follower.Pipelining;
 import io.millrace.replication.hosted.HostedTopic;
@@ -86,7 +86,7 @@ final class FetchEncoder {
       FetchRequest request,
       FetchContext context,
       ClusterTopics topics,
-      WireConnection connection,
+      RequestChannel connection,
       Clock clock) {
     this.request = request;
     this.context = context;

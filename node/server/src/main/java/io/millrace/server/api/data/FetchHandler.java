@@ -2,7 +2,8 @@ package io.millrace.server.api.data;
 
 import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.MalformedRequestException;
@@ -39,16 +40,15 @@ public final class FetchHandler implements WireHandler {
   }
 
   @Override
-  public void handle(WireConnection connection, WireHeader header, WireReader in) {
+  public Progress handle(RequestChannel connection, WireHeader header, WireReader in) {
     DelayedFetch fetch = fetchOf(connection);
     FetchRequest request = fetch.request();
-    if (request.hasMoreSlices()) {
-      boolean opening = request.isValidated();
+    if (fetch.isOpening()) {
       request.resume(in);
-      if (opening) {
-        fetch.continueStart(header);
-        return;
-      }
+      return fetch.continueOpening();
+    }
+    if (request.hasMoreSlices()) {
+      request.resume(in);
     } else if (in.remaining() > maxRequestBytes) {
       throw new MalformedRequestException(
           "FETCH is refused: the heap allows %d bytes per request".formatted(maxRequestBytes));
@@ -61,8 +61,7 @@ public final class FetchHandler implements WireHandler {
               .formatted(request.partitionCount(), maxPartitions));
     }
     if (!request.isValidated()) {
-      connection.pauses().yieldTurn();
-      return;
+      return Progress.YIELD;
     }
     request.maxBytes = Math.min(request.maxBytes, maxFetchBytes.getAsInt());
     if (request.fromFollower()) {
@@ -70,7 +69,7 @@ public final class FetchHandler implements WireHandler {
           authorization.allowsOnCluster(header.caller(), AclOperation.CLUSTER_ACTION);
       header.markFollowerFetch(request.mayFollow);
       if (request.mayFollow) {
-        connection.isolation().onTraffic(Traffic.EXEMPT);
+        connection.onTraffic(Traffic.EXEMPT);
       }
       if (request.mayFollow && topics.regionLinks().isActive()) {
         boolean heartbeat =
@@ -79,19 +78,19 @@ public final class FetchHandler implements WireHandler {
       }
       if (request.framesPosition >= 0) {
         frames(connection, request).onRequest(header, request, in.bytes());
-        return;
+        return Progress.DONE;
       }
     } else {
       // What is more than a quota's whole window would be withheld again and again.
-      request.maxBytes = Math.min(request.maxBytes, connection.throttle().mostFetchedBytes());
+      request.maxBytes = Math.min(request.maxBytes, connection.maxFetchBytes());
     }
     request.minBytes = Math.min(request.minBytes, request.maxBytes);
     request.authorizationVersion = authorization.version();
     request.replicaChoice = request.leaderOnly() ? null : topics.replicaChoice(request.rackId);
-    fetch.start(header);
+    return fetch.start(header);
   }
 
-  private DelayedFetch fetchOf(WireConnection connection) {
+  private DelayedFetch fetchOf(RequestChannel connection) {
     ConnectionData data = ConnectionData.of(connection);
     if (data.fetch == null) {
       data.fetch = new DelayedFetch(connection, sessions, topics, authorization);
@@ -99,7 +98,7 @@ public final class FetchHandler implements WireHandler {
     return data.fetch;
   }
 
-  private FrameResponder frames(WireConnection connection, FetchRequest request) {
+  private FrameResponder frames(RequestChannel connection, FetchRequest request) {
     ConnectionData data = ConnectionData.of(connection);
     if (data.frames == null) {
       data.frames =

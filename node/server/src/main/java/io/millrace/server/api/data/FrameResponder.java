@@ -1,7 +1,8 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.connection.Answer;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.wire.MalformedRequestException;
@@ -31,14 +32,21 @@ final class FrameResponder extends Answer {
   /// High watermarks that no consumer waits for get a frame of their own after so long without one.
   private static final long IDLE_NANOS = 20_000_000L;
 
-  private final WireConnection connection;
+  private enum State {
+    /// The request's first slice is executed, and more follow.
+    SLICED,
+    EXECUTING,
+    PARKED,
+    WRITING
+  }
+
+  private final RequestChannel connection;
   private final ClusterTopics topics;
   private final Authorization authorization;
   private final Clock clock;
   private final int followerId;
   private final long followerEpoch;
   private final FrameStream stream;
-  private final Runnable poll = this::poll;
   private final Deadline deadline;
 
   /// Set for good by the first request that is not authorized.
@@ -48,12 +56,11 @@ final class FrameResponder extends Answer {
   private int correlationId;
   private long receivedNanos;
   private long maxWaitNanos;
-  private boolean parked;
-  private boolean writing;
+  private State state = State.PARKED;
 
   /// @param first the stream's first request
   FrameResponder(
-      WireConnection connection,
+      RequestChannel connection,
       FetchRequest first,
       ClusterTopics topics,
       Authorization authorization,
@@ -64,13 +71,14 @@ final class FrameResponder extends Answer {
     this.clock = clock;
     this.followerId = first.replicaId();
     this.followerEpoch = first.replicaEpoch;
+    Runnable wake = () -> connection.wake(this);
     this.stream =
         new FrameStream(
             this::join,
-            () -> connection.context().mailbox().post(poll),
+            () -> connection.context().mailbox().post(wake),
             connection.loop()::utilization,
             clock.nanos());
-    this.deadline = new Deadline(connection.context(), clock, poll);
+    this.deadline = new Deadline(connection.context(), wake);
     connection.whenClosed(this, this::close);
   }
 
@@ -83,37 +91,45 @@ final class FrameResponder extends Answer {
     correlationId = header.correlationId();
     receivedNanos = clock.nanos();
     maxWaitNanos = request.maxWaitMs * 1_000_000L;
-    reset();
-    connection.responses().add(this);
+    connection.enqueue(this);
     try {
-      afterSlice(
+      boolean executed =
           !authorize(request.mayFollow)
               || stream.onRequest(
                   bytes,
                   request.framesPosition,
                   request.framesLength,
                   request.maxBytes,
-                  receivedNanos));
+                  receivedNanos);
+      state = executed ? State.PARKED : State.SLICED;
     } catch (FrameProtocolException e) {
       connection.closeMalformed(e.getMessage());
     }
+    connection.wake(this);
   }
 
-  private void executeSlice() {
+  @Override
+  protected Progress tryComplete() {
     try {
-      afterSlice(stream.executeSlice());
+      if (state == State.SLICED || (state == State.EXECUTING && !stream.executeSlice())) {
+        state = State.EXECUTING;
+        return Progress.YIELD;
+      }
     } catch (FrameProtocolException e) {
       connection.closeMalformed(e.getMessage());
+      return Progress.WAIT;
     }
-  }
-
-  private void afterSlice(boolean executed) {
-    if (executed) {
-      parked = true;
-      poll();
-    } else {
-      connection.continueLater(this::executeSlice);
+    state = State.PARKED;
+    long nowNanos = clock.nanos();
+    long waitedNanos = nowNanos - receivedNanos;
+    boolean idle = waitedNanos >= IDLE_NANOS;
+    if (refused || waitedNanos >= maxWaitNanos || stream.isDue(idle, nowNanos)) {
+      deadline.clear();
+      return Progress.DONE;
     }
+    long waitNanos = idle ? maxWaitNanos : Math.min(IDLE_NANOS, maxWaitNanos);
+    deadline.set(stream.nextPollNanos(receivedNanos + waitNanos));
+    return Progress.WAIT;
   }
 
   private boolean authorize(boolean allowed) {
@@ -134,60 +150,37 @@ final class FrameResponder extends Answer {
     }
   }
 
-  private void poll() {
-    if (!parked) {
-      return;
-    }
-    long nowNanos = clock.nanos();
-    long waitedNanos = nowNanos - receivedNanos;
-    boolean idle = waitedNanos >= IDLE_NANOS;
-    if (refused || waitedNanos >= maxWaitNanos || stream.isDue(idle, nowNanos)) {
-      respond();
-    } else {
-      long waitNanos = idle ? maxWaitNanos : Math.min(IDLE_NANOS, maxWaitNanos);
-      deadline.set(stream.nextPollNanos(receivedNanos + waitNanos));
-    }
-  }
-
-  private void respond() {
-    parked = false;
-    deadline.clear();
-    connection.responses().ready(this);
-  }
-
   @Override
   protected void onSuccessor() {
     maxWaitNanos = 0;
-    if (parked) {
-      respond();
-    }
+    connection.wake(this);
   }
 
   /// Authorizes again, since rights may end while a request is parked.
   @Override
   protected boolean encode(Connection out, int throttleMs) {
-    if (writing) {
-      writing = !stream.writeSlice(out);
+    boolean whole = true;
+    if (state == State.WRITING) {
+      whole = stream.writeSlice(out);
     } else if (!refused
         && authorize(
             authorization.allowsOnCluster(
                 Invariant.present(caller, "caller"), AclOperation.CLUSTER_ACTION))) {
       int heldMicros = Math.clamp((clock.nanos() - receivedNanos) / 1_000, 0, Integer.MAX_VALUE);
-      writing = !stream.writeFrame(out, correlationId, heldMicros);
+      whole = stream.writeFrame(out, correlationId, heldMicros);
     } else {
       connection.context().traffic().onError(countedAs(), Errors.CLUSTER_AUTHORIZATION_FAILED);
       FrameWriter.writeError(out, correlationId, Errors.CLUSTER_AUTHORIZATION_FAILED);
     }
-    return !writing;
+    state = whole ? State.PARKED : State.WRITING;
+    return whole;
   }
 
+  /// The stream ends with the connection, whether or not a request is parked.
   @Override
-  protected void discard() {
-    parked = false;
-  }
+  protected void discard() {}
 
   private void close() {
-    parked = false;
     deadline.close();
     stream.close();
   }

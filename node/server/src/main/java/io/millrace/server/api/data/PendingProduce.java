@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.request.connection.Answer;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
@@ -73,7 +73,6 @@ final class PendingProduce extends Answer {
       short apiVersion,
       short required,
       int timeout) {
-    reset();
     owner = of;
     correlationId = requestCorrelationId;
     version = apiVersion;
@@ -186,7 +185,7 @@ final class PendingProduce extends Answer {
 
   /// All partitions have their results. Responds now, or after the acknowledgements.
   void finish() {
-    WireConnection connection = owner().connection();
+    RequestChannel connection = owner().connection();
     if (acks == 0) {
       // Without a response, only a disconnect can report an error.
       if (takeOutcomes()) {
@@ -195,7 +194,7 @@ final class PendingProduce extends Answer {
       release();
       return;
     }
-    connection.responses().add(this);
+    connection.enqueue(this);
     if (!startCountdown()) {
       respond(false);
     } else if (connection.isClosed()) {
@@ -206,7 +205,7 @@ final class PendingProduce extends Answer {
       if (acks == -1) {
         long nowNanos = connection.context().nanos();
         deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
-        owner().await(this, nowNanos);
+        owner().await(this);
       }
     }
   }
@@ -256,15 +255,15 @@ final class PendingProduce extends Answer {
 
   /// @param delayed whether the request's own turn is over
   private void respond(boolean delayed) {
-    WireConnection connection = owner().connection();
+    RequestChannel connection = owner().connection();
     if (takeOutcomes() && owner().topics().regionLinks().isolation().isIsolated()) {
       // Otherwise the producer would ask this broker for the new leader.
-      connection.responses().ready(this);
-      connection.isolation().onFailedWrite();
+      connection.wake(this);
+      connection.onIsolatedWrite();
     } else if (delayed) {
-      connection.responses().readyInTurn(this);
+      connection.wakeInTurn(this);
     } else {
-      connection.responses().ready(this);
+      connection.wake(this);
     }
   }
 

@@ -2,7 +2,9 @@ package io.millrace.server.api.data;
 
 import io.millrace.log.format.BatchHeader;
 import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.MetadataWait;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.partition.AppendResult;
@@ -40,10 +42,11 @@ final class ProduceCursor {
     APPEND
   }
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final ProduceParser parser;
   private final ProduceVerification verification;
   private final BatchAppender appender;
+  private final MetadataWait metadata;
   private final PendingRetries retries = new PendingRetries();
 
   /// Null between requests.
@@ -56,7 +59,7 @@ final class ProduceCursor {
   private int next;
 
   ProduceCursor(
-      WireConnection connection,
+      RequestChannel connection,
       ProduceParser parser,
       ProduceVerification verification,
       BatchAppender appender) {
@@ -64,17 +67,17 @@ final class ProduceCursor {
     this.parser = parser;
     this.verification = verification;
     this.appender = appender;
+    this.metadata = new MetadataWait(connection);
   }
 
-  /// Starts or resumes a request, and either finishes or suspends it.
-  void advance(WireHeader header, WireReader in) {
+  /// Starts or resumes a request.
+  Progress advance(WireHeader header, WireReader in) {
     int body = in.position();
     PendingProduce request = current != null ? current : parser.begin(header, in);
     current = request;
     if (stage == Stage.PARSE) {
       if (!parser.parse(request, header.caller(), in, body)) {
-        connection.pauses().yieldTurn();
-        return;
+        return Progress.YIELD;
       }
       transaction =
           parser.transactionalId() instanceof String id
@@ -82,13 +85,16 @@ final class ProduceCursor {
               : null;
       stage = transaction == null ? Stage.APPEND : Stage.VERIFY;
     }
-    if (stage == Stage.APPEND || verify(request, in.bytes(), body)) {
-      append(request, header.caller(), in.bytes(), body);
+    if (stage == Stage.VERIFY) {
+      Progress progress = verify(request, in.bytes(), body);
+      if (!(progress instanceof Progress.Done)) {
+        return progress;
+      }
     }
+    return append(request, header.caller(), in.bytes(), body);
   }
 
-  /// @return false if the request is suspended
-  private boolean verify(PendingProduce request, ByteBuffer bytes, int body) {
+  private Progress verify(PendingProduce request, ByteBuffer bytes, int body) {
     ProduceTransaction of = Invariant.present(transaction, "transaction");
     for (int end = Math.min(request.partitionCount(), next + MAX_BATCHES); next < end; next++) {
       ProducePartition entry = request.partition(next);
@@ -97,28 +103,25 @@ final class ProduceCursor {
       }
     }
     if (next < request.partitionCount()) {
-      connection.pauses().yieldTurn();
-      return false;
+      return Progress.YIELD;
     }
     stage = Stage.APPEND;
     next = 0;
     if (verification.isNeeded(of)) {
       // An isolated broker cannot reach the coordinator, and must be able to end this wait.
-      connection.isolation().onTraffic(Traffic.IDEMPOTENT);
-      verification.begin(connection, of);
-      return false;
+      connection.onTraffic(Traffic.IDEMPOTENT);
+      return verification.begin(connection, of);
     }
-    return true;
+    return Progress.DONE;
   }
 
-  private void append(PendingProduce request, Caller caller, ByteBuffer bytes, int body) {
+  private Progress append(PendingProduce request, Caller caller, ByteBuffer bytes, int body) {
     appender.beginTurn(request.version(), request.acks());
     int turnEnd = next + MAX_BATCHES;
     int turnBytes = 0;
     for (int count = request.partitionCount(); next < count; next++) {
       if (next == turnEnd || turnBytes >= MAX_BYTES) {
-        connection.pauses().yieldTurn();
-        return;
+        return Progress.YIELD;
       }
       ProducePartition entry = request.partition(next);
       Partition partition =
@@ -129,8 +132,8 @@ final class ProduceCursor {
         continue;
       }
       int length = entry.length();
-      connection.isolation().onTraffic(traffic(request, bytes, body + entry.position(), length));
-      AppendResult result =
+      connection.onTraffic(traffic(request, bytes, body + entry.position(), length));
+      Progress progress =
           appender.append(
               partition,
               bytes,
@@ -138,21 +141,31 @@ final class ProduceCursor {
               length,
               transaction,
               request.resultFor(entry));
-      if (result == null || awaitsElection(partition, result)) {
-        return;
+      if (progress instanceof Progress.Wait) {
+        metadata.end();
+        return progress;
+      }
+      AppendResult result = appender.takeResult();
+      if (awaitsElection(partition, result)) {
+        return MetadataWait.WAIT;
       }
       if (transaction != null) {
         retries.onResult(partition.topicPartition(), result);
       }
       request.onResult(entry, partition, result);
-      connection.throttle().demand(result.waitNanos());
+      long waitNanos = result.waitNanos();
+      if (waitNanos > 0) {
+        connection.throttleFor(waitNanos);
+      }
       turnBytes += length;
     }
     current = null;
     transaction = null;
     stage = Stage.PARSE;
     next = 0;
+    metadata.end();
     request.finish();
+    return Progress.DONE;
   }
 
   private static Traffic traffic(PendingProduce request, ByteBuffer bytes, int at, int length) {
@@ -164,7 +177,7 @@ final class ProduceCursor {
         : Traffic.PLAIN_WRITES;
   }
 
-  /// Suspends the request if this broker is about to lead, in two cases:
+  /// Whether the request waits for metadata because this broker is about to lead:
   ///
   /// - The former leader has sent the client here before this broker knows that it leads. After an
   ///   error, the client's backoff would take much longer than the metadata.
@@ -175,10 +188,8 @@ final class ProduceCursor {
       return false;
     }
     if (partition.maySoonLeadAgain()) {
-      return connection.pauses().awaitMetadata(Partition.REELECTION_NANOS);
+      return metadata.tryBegin(Partition.REELECTION_NANOS);
     }
-    return next == 0
-        && partition.maySoonLead()
-        && connection.pauses().awaitMetadata(EARLY_WAIT_NANOS);
+    return next == 0 && partition.maySoonLead() && metadata.tryBegin(EARLY_WAIT_NANOS);
   }
 }

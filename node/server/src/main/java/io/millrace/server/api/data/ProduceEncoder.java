@@ -11,7 +11,7 @@ import static io.millrace.server.api.data.ProduceHandler.FIRST_FLEXIBLE_VERSION;
 import static io.millrace.server.api.data.ProduceHandler.FIRST_TOPIC_ID_VERSION;
 
 import io.millrace.log.append.RecordError;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.replication.hosted.LeaderHints;
 import io.millrace.runtime.Connection;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ final class ProduceEncoder {
   /// Topics and partitions of one pass in one turn.
   private static final int SLICE = 1_024;
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final ClusterTopics topics;
 
   // Of the current response.
@@ -59,7 +59,7 @@ final class ProduceEncoder {
   private int nextPartition;
   private boolean inTopic;
 
-  ProduceEncoder(WireConnection connection, ClusterTopics topics) {
+  ProduceEncoder(RequestChannel connection, ClusterTopics topics) {
     this.connection = connection;
     this.topics = topics;
   }

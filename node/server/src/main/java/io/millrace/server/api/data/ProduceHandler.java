@@ -1,6 +1,7 @@
 package io.millrace.server.api.data;
 
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
 import io.millrace.network.request.wire.WireReader;
@@ -38,7 +39,7 @@ public final class ProduceHandler implements WireHandler {
   }
 
   @Override
-  public void handle(WireConnection connection, WireHeader header, WireReader in) {
+  public Progress handle(RequestChannel connection, WireHeader header, WireReader in) {
     ConnectionData data = ConnectionData.of(connection);
     if (data.produce == null) {
       LoopState loop = loops.computeIfAbsent(connection.context().mailbox(), LoopState::new);
@@ -50,6 +51,6 @@ public final class ProduceHandler implements WireHandler {
               verification,
               new BatchAppender(connection, topics, workers));
     }
-    data.produce.advance(header, in);
+    return data.produce.advance(header, in);
   }
 }

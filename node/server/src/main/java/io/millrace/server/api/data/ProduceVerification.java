@@ -2,7 +2,8 @@ package io.millrace.server.api.data;
 
 import io.millrace.coordination.shard.TransactionVerifier;
 import io.millrace.network.request.connection.Pause;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.Progress;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.runtime.Mailbox;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -12,9 +13,11 @@ import org.apache.kafka.common.protocol.Errors;
 /// Further batches go straight to the log, which knows the transaction by then.
 public final class ProduceVerification {
 
+  private static final Progress AWAIT_COORDINATOR = new Progress.Wait(Pause.COORDINATOR);
+
   private final TransactionVerifier coordinators;
   private final BooleanSupplier verifies;
-  private final Consumer<WireConnection> onNoCoordinator;
+  private final Consumer<RequestChannel> onNoCoordinator;
 
   /// @param verifies `transaction.partition.verification.enable`: whether partitions that a client
   ///   says to have added are asked for
@@ -23,7 +26,7 @@ public final class ProduceVerification {
   public ProduceVerification(
       TransactionVerifier coordinators,
       BooleanSupplier verifies,
-      Consumer<WireConnection> onNoCoordinator) {
+      Consumer<RequestChannel> onNoCoordinator) {
     this.onNoCoordinator = onNoCoordinator;
     this.coordinators = coordinators;
     this.verifies = verifies;
@@ -34,9 +37,8 @@ public final class ProduceVerification {
         && (transaction.addsPartitions() || verifies.getAsBoolean());
   }
 
-  /// Suspends the connection's request until the coordinator has responded.
-  void begin(WireConnection connection, ProduceTransaction transaction) {
-    connection.pauses().hold(Pause.COORDINATOR);
+  /// Asks the coordinator, and resumes the connection's request when it has responded.
+  Progress begin(RequestChannel connection, ProduceTransaction transaction) {
     Mailbox mailbox = connection.context().mailbox();
     transaction.verify(
         coordinators,
@@ -46,7 +48,8 @@ public final class ProduceVerification {
                 onNoCoordinator.accept(connection);
               }
               transaction.onVerified(errors);
-              connection.pauses().release(Pause.COORDINATOR);
+              connection.resume(Pause.COORDINATOR);
             }));
+    return AWAIT_COORDINATOR;
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.hosted.Impairment;
-import io.millrace.network.request.connection.WireConnection;
+import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
 import java.util.function.Consumer;
@@ -12,14 +12,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class SlowAppend {
   private static final long CHECK_NANOS = 100_000_000L;
 
-  private final WireConnection connection;
+  private final RequestChannel connection;
   private final ClusterTopics topics;
   private final Consumer<AppendResult> then;
   private final Partition partition;
   private volatile boolean finished;
 
   SlowAppend(
-      WireConnection connection,
+      RequestChannel connection,
       ClusterTopics topics,
       Partition partition,
       Consumer<AppendResult> then) {

@@ -89,8 +89,9 @@ abstract class LeaderStage {
   private WireHandler observed(WireHandler handler) {
     return (connection, header, in) -> {
       beforeHandler.run();
-      handler.handle(connection, header, in);
+      Progress progress = handler.handle(connection, header, in);
       afterHandler.run();
+      return progress;
     };
   }
 

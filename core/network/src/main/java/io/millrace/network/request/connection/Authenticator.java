@@ -1,0 +1,81 @@
+package io.millrace.network.request.connection;
+
+import io.millrace.runtime.Connection;
+import io.millrace.runtime.Invariant;
+import io.millrace.security.ClientIdentity;
+import io.millrace.security.RefusedSignIn;
+import io.millrace.security.SaslListener;
+import io.millrace.security.SaslSession;
+import java.net.InetAddress;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of one connection's client, and its SASL exchange. Confined to the connection's
+/// loop.
+final class Authenticator {
+  private final LoopContext context;
+  private final ListenerSettings listener;
+  private final Connection transport;
+  private @Nullable ClientIdentity identity;
+  private @Nullable SaslSession sasl;
+
+  Authenticator(LoopContext context, ListenerSettings listener, Connection transport) {
+    this.context = context;
+    this.listener = listener;
+    this.transport = transport;
+  }
+
+  /// Called with the first bytes, when the client's certificate is known.
+  ///
+  /// @throws KafkaException if no principal follows from the certificate
+  void begin() {
+    KafkaPrincipal principal =
+        listener.authentication().principal(transport.tls(), peer(), listener.name().value());
+    identity = new ClientIdentity(principal, listener.name(), listener.protocol(), peer());
+    if (listener.sasl() instanceof SaslListener mechanisms) {
+      sasl = new SaslSession(mechanisms, listener.authentication(), identity, transport.tls());
+    }
+  }
+
+  InetAddress peer() {
+    return transport.remote().getAddress();
+  }
+
+  ClientIdentity identity() {
+    return Invariant.present(identity, "identity");
+  }
+
+  ClientInformation software() {
+    return identity == null ? ClientInformation.EMPTY : identity.software();
+  }
+
+  @Nullable SaslSession sasl() {
+    return sasl;
+  }
+
+  /// Whether the client has completed the handshakes that its listener requires.
+  boolean isAuthenticated() {
+    return sasl == null
+        ? identity != null || listener.protocol() == SecurityProtocol.PLAINTEXT
+        : sasl.hasSignedIn();
+  }
+
+  /// Records a failed authentication.
+  ///
+  /// @return whether to log it now; otherwise it is logged later, in a sum
+  boolean onRefused(String reason) {
+    String user = sasl == null ? null : sasl.triedUser();
+    RefusedSignIn refusal = new RefusedSignIn(peer(), listener.name().value(), user, reason);
+    listener.authentication().refused(refusal);
+    context.counts().onFailedAuthentication(listener.name().value());
+    return context.node().refusals().isNew(refusal.ofAnyUser());
+  }
+
+  void close() {
+    if (sasl != null) {
+      sasl.close();
+    }
+  }
+}
