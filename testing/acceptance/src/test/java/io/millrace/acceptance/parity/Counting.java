@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Turns a [History] into [Counts]. Harm to a record belongs to the event during which it was sent,
 /// and an error or a replay to the event during which it happened.
 final class Counting {
+  private static final long NEVER = Long.MAX_VALUE;
+
   private record StalledSecond(String client, long second) {}
 
   private final History history;
@@ -112,10 +114,14 @@ final class Counting {
       } else if (!group.skipsByDesign()
           && !(group.fromEnd() && history.eventAt(sentMs(record)) == 0)) {
         add(sentMs(record), group.name(), Metric.SKIPPED);
+        if (!group.fromEnd()) {
+          passedMs.putIfAbsent(record.partition(), NEVER);
+        }
       }
       if (hasOutcome(record.value(), Kind.ACKED) && passedMs.containsKey(record.partition())) {
-        stall(
-            group.name(), outcomes.get(record.value()).timeMs(), passedMs.get(record.partition()));
+        long passed = passedMs.get(record.partition());
+        long untilMs = passed == NEVER ? history.endMs() : passed;
+        stall(group.name(), outcomes.get(record.value()).timeMs(), untilMs);
       }
     }
     // A record without an outcome can have been stored after the final read.

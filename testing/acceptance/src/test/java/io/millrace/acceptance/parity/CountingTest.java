@@ -74,6 +74,13 @@ class CountingTest {
   }
 
   @Test
+  void aGroupThatStopsReadingWaitsUntilTheEnd() {
+    String history = TWO_RECORDS + "1100 g READ t 0 0 p:0\n";
+    assertThat(count(history, "p:0 p:1", group(Commits.EACH_BATCH, false)))
+        .containsExactly("1 g SKIPPED 1", "1 g STALLED_SECONDS 8", "2 g STALLED_SECONDS 10");
+  }
+
+  @Test
   void countsSkipsAndReplaysUnlessTheGroupHasAskedForThem() {
     String history = TWO_RECORDS + "1100 g READ t 0 1 p:1\n12000 g READ t 0 1 p:1\n";
     assertThat(count(history, "p:0 p:1", group(Commits.EACH_BATCH, false)))
@@ -96,9 +103,9 @@ class CountingTest {
     var stored = List.of(new StoredRecord("t 2", 0, "p:0"), new StoredRecord("t 3", 0, "p:1"));
     var history = new History(List.of(1_000L), 20_000, Observation.parse(TWO_RECORDS), stored);
     assertThat(Counting.count(history, List.of(staticGroup(Restarts.ROLLING))))
-        .hasToString("1 g SKIPPED 1\n");
+        .hasToString("1 g SKIPPED 1\n1 g STALLED_SECONDS 18\n");
     assertThat(Counting.count(history, List.of(staticGroup(Restarts.NEVER))))
-        .hasToString("1 g SKIPPED 2\n");
+        .hasToString("1 g SKIPPED 2\n1 g STALLED_SECONDS 18\n");
   }
 
   @Test
