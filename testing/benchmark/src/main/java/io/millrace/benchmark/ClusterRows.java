@@ -236,7 +236,6 @@ final class ClusterRows {
       String name, Nodes nodes, int rate, Function<Trial, SteadyLoad> clients) {
     Row runner = trial -> new RollingRestart(clients.apply(trial), rate);
     return cluster("rolling-restart-" + name, nodes, runner, BUSY_BETWEEN_RUNS)
-        .withMaxRuns(1)
         .titled(
             "three nodes restart in turn under the clients of "
                 + name
