@@ -100,6 +100,12 @@ final class CheckpointFiles {
     }
   }
 
+  synchronized void rewrite(String name) throws IOException {
+    if (exists(name)) {
+      OffsetCheckpoint.write(disk, directory.resolve(name), content(name));
+    }
+  }
+
   synchronized void lower(String name, TopicPartition partition, long offset) throws IOException {
     invalidate();
     if (offset(name, partition, 0) > offset) {

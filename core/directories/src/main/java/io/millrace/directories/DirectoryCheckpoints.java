@@ -165,6 +165,11 @@ final class DirectoryCheckpoints {
     files.replaceIfCurrent(version, HIGH_WATERMARKS, watermarks);
   }
 
+  /// Writes the stored high watermarks again. Blocks.
+  void rewriteHighWatermarks() throws IOException {
+    files.rewrite(HIGH_WATERMARKS);
+  }
+
   /// Writes how far logs are compacted, if that has changed. Blocks.
   void writeCompacted() throws IOException {
     synchronized (startsRound) {

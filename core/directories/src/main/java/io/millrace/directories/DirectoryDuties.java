@@ -48,6 +48,10 @@ final class DirectoryDuties {
   /// write.
   private static final int MAX_SKIPPED_CHECKPOINTS = 4;
 
+  /// The high watermarks are written so often even if unchanged: once a minute by default. Only a
+  /// write shows that the disk of an idle directory has failed.
+  private static final int ROUNDS_PER_REWRITE = 12;
+
   /// After so many steps of [RecordTimeCheck], retention visits all logs again.
   private static final int MAX_TIME_CHECKS = 256;
 
@@ -69,6 +73,7 @@ final class DirectoryDuties {
   private List<LogEntry> rotation = List.of();
   private int audited;
   private int skippedCheckpoints;
+  private long watermarkRounds;
 
   DirectoryDuties(
       World world,
@@ -242,6 +247,9 @@ final class DirectoryDuties {
   private void checkpointHighWatermarks() throws IOException {
     if (!changedSinceWatermarks.get().isEmpty()) {
       owner.checkpoints(directory).writeHighWatermarks();
+    }
+    if (++watermarkRounds % ROUNDS_PER_REWRITE == 0) {
+      owner.checkpoints(directory).rewriteHighWatermarks();
     }
   }
 

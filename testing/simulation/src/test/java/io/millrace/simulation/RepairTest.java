@@ -68,6 +68,26 @@ class RepairTest {
   }
 
   @Test
+  void aDiskThatFailsWithoutTrafficIsNoticedWithinAMinute() {
+    start(
+        Map.of(
+            MODE,
+            "repair",
+            AFTER,
+            "1000",
+            "log.dirs",
+            "/data1,/data2",
+            "metadata.log.dir",
+            "/data"));
+    run(70);
+    int held = cluster.holds(node(5));
+    node(5).machine().disk().faults().die(Path.of("/data1"));
+    run(65);
+    assertThat(cluster.holds(node(5))).isLessThan(held);
+    assertThat(cluster.fewestInSync()).isEqualTo(3);
+  }
+
+  @Test
   void oneSettingPausesAndResumesRepairs() {
     start(Map.of(MODE, "repair", AFTER, "10000"));
     SimulatedNode dead = node(5);
