@@ -260,7 +260,9 @@ final class NodeApis {
                 creation.createIfMissing(
                     connection, Topic.TRANSACTION_STATE_TOPIC_NAME, world.clock().wallMs()));
     apis.serveWire(
-            ApiKeys.PRODUCE, new ProduceHandler(topics, authorization, verification, slowLane))
+            ApiKeys.PRODUCE,
+            new ProduceHandler(
+                topics, authorization, verification, slowLane, quorum.lifecycle().acksZeroWrites()))
         .serveWire(
             ApiKeys.FETCH,
             new FetchHandler(

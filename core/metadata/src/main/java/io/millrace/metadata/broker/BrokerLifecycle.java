@@ -1,5 +1,6 @@
 package io.millrace.metadata.broker;
 
+import io.millrace.metadata.controller.AcksZeroWrites;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
@@ -87,6 +88,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private final List<Runnable> onShutDown = new ArrayList<>();
 
   private final Set<Uuid> failedDirs = new LinkedHashSet<>();
+  private final AcksZeroWrites acksZeroWrites = new AcksZeroWrites();
   private List<Uuid> cordonedDirs;
   private boolean cordonsSupported;
   private List<DirectoryCondition> conditions = List.of();
@@ -253,6 +255,10 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     update(urgent, () -> preferredClaims = partitions);
   }
 
+  public AcksZeroWrites acksZeroWrites() {
+    return acksZeroWrites;
+  }
+
   /// Replaces the set of directories that take no new replicas.
   public void cordon(List<Uuid> directories) {
     update(true, () -> cordonedDirs = List.copyOf(directories));
@@ -408,6 +414,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     DirectoryCondition.attach(conditions, request);
     LeadershipClaims.AFTER_IMPAIRMENT.attach(claims, request);
     LeadershipClaims.AFTER_RESTART.attach(preferredClaims, request);
+    acksZeroWrites.attach(request);
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);

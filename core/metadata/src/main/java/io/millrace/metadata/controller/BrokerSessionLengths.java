@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
@@ -23,7 +24,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// - The only broker has the longest session where it lives in the controller's process. No other
 ///   broker could take its partitions over.
 /// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
-///   interval is as long as the shortest one.
+///   interval is as long as the shortest one. So has one that reports [AcksZeroWrites].
 /// - A silent broker has the longest session if a partition would otherwise commit records that one
 ///   more failure can destroy, or elect a replica outside its ISR. So has one whose partitions have
 ///   no other replica, and every silent broker while the controller is slow ([QueueDelays]).
@@ -109,19 +110,21 @@ final class BrokerSessionLengths {
   }
 
   /// The active controller has a heartbeat.
-  void onHeartbeat(int brokerId, long brokerEpoch) {
+  void onHeartbeat(BrokerHeartbeatRequestData request) {
     if (isFixed) {
       return;
     }
+    int brokerId = request.brokerId();
     long now = clock.nanos();
     contacts.put(brokerId, now);
     Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
     long longest = known == null ? MOST_NANOS : known.heard(now);
-    if (isAlone() || mayRunKafka.test(brokerId)) {
+    if (isAlone() || mayRunKafka.test(brokerId) || AcksZeroWrites.areReported(request)) {
       longest = MOST_NANOS;
     }
     if (longest > sessionNanos) {
-      extension.extend(brokerId, brokerEpoch, Math.min(longest, MOST_NANOS) - sessionNanos);
+      extension.extend(
+          brokerId, request.brokerEpoch(), Math.min(longest, MOST_NANOS) - sessionNanos);
     }
   }
 

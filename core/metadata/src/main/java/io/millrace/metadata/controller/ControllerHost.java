@@ -383,7 +383,7 @@ public final class ControllerHost implements AutoCloseable {
     if (!request.wantFence()) {
       interruptedStarts.onUnfenceRequest(request.brokerId());
       restarts.onHeartbeat(request.brokerId());
-      sessions.onHeartbeat(request.brokerId(), request.brokerEpoch());
+      sessions.onHeartbeat(request);
       idleRecords.startIfNeeded();
     }
     return reply.thenApply(accepted -> respond(request, accepted));
@@ -429,8 +429,10 @@ public final class ControllerHost implements AutoCloseable {
   /// it knows of it.
   ///
   /// @param formerId of that controller, negative where nobody was
+  /// @param acksZeroWrites whether that node had reported [AcksZeroWrites]
   /// @param image the latest, which tells the brokers' epochs
-  public void beginSessions(ControllerLinks links, int formerId, MetadataImage image) {
+  public void beginSessions(
+      ControllerLinks links, int formerId, boolean acksZeroWrites, MetadataImage image) {
     sessions.onElected();
     restarts.onElected();
     conditions.clear();
@@ -455,6 +457,9 @@ public final class ControllerHost implements AutoCloseable {
           sessions.begin(links, image);
           if (former != null && inherits) {
             sessions.inherit(former, ago);
+            if (acksZeroWrites) {
+              sessions.extendToLongest(former);
+            }
             extendNeededSessions();
           }
         });

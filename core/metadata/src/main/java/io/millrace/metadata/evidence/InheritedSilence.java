@@ -40,7 +40,9 @@ public final class InheritedSilence implements ImageListener {
       formerLeader = leaderId;
     }
     if (leaderId == nodeId) {
-      raft.links(links -> controller.beginSessions(links, former == nodeId ? -1 : former, image));
+      raft.links(links ->
+          controller.beginSessions(
+              links, former == nodeId ? -1 : former, raft.hasAcksZeroWrites(former), image));
     }
   }
 }

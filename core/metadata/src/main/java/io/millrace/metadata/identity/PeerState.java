@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param joined see [NodeHistory#hasJoined]
 /// @param behind whether the sender's log may lack records that it once acknowledged
 /// @param refusal in a response, the reason why the request was not handled
+/// @param acksZeroWrites whether the sender's broker has recently stored records with `acks=0`
 public record PeerState(
     NodeProcess process,
     long uptimeMs,
@@ -32,7 +33,8 @@ public record PeerState(
     boolean leader,
     boolean joined,
     boolean behind,
-    Refusal refusal) {
+    Refusal refusal,
+    boolean acksZeroWrites) {
 
   /// @param diverged the two nodes have committed different metadata
   /// @param duplicateOf the address of the running process that the requester is a copy of, or
@@ -66,6 +68,7 @@ public record PeerState(
       out.writeBoolean(behind);
       out.writeBoolean(refusal.diverged());
       out.writeUTF(refusal.duplicateOf());
+      out.writeBoolean(acksZeroWrites);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -95,7 +98,8 @@ public record PeerState(
           in.readBoolean(),
           in.readBoolean(),
           in.readBoolean(),
-          new Refusal(in.readBoolean(), in.readUTF()));
+          new Refusal(in.readBoolean(), in.readUTF()),
+          in.available() > 0 && in.readBoolean());
     } catch (IOException e) {
       return null;
     }

@@ -13,6 +13,7 @@ import io.millrace.runtime.Clock;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -52,6 +53,8 @@ final class PeerVerifier implements RaftQueue.Gate {
   /// This node, and the nodes to which a request has completed or failed.
   private final Set<Integer> contacted = new TreeSet<>();
 
+  private final Set<Integer> peersWithAcksZeroWrites = new TreeSet<>();
+  private volatile BooleanSupplier acksZeroWrites = () -> false;
   private long nextWarningMs = Long.MIN_VALUE;
 
   /// @param clock stands still while this process is paused, so that peers do not seem silent
@@ -91,7 +94,16 @@ final class PeerVerifier implements RaftQueue.Gate {
         RaftClients.leads(client),
         history.hasJoined(),
         committed.isBehind(),
-        refusal);
+        refusal,
+        acksZeroWrites.getAsBoolean());
+  }
+
+  void reportAcksZeroWrites(BooleanSupplier recent) {
+    acksZeroWrites = recent;
+  }
+
+  boolean hasAcksZeroWrites(int nodeId) {
+    return peersWithAcksZeroWrites.contains(nodeId);
   }
 
   @Override
@@ -140,6 +152,11 @@ final class PeerVerifier implements RaftQueue.Gate {
       return Refusal.NONE;
     }
     elections.onState(peer, nowMs());
+    if (peer.acksZeroWrites()) {
+      peersWithAcksZeroWrites.add(sender.nodeId());
+    } else {
+      peersWithAcksZeroWrites.remove(sender.nodeId());
+    }
     return null;
   }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -399,6 +400,17 @@ public final class RaftHost {
         onRequest.accept(request);
       }
     });
+  }
+
+  /// Tells the other controllers whether this node's broker has recent writes with `acks=0`, since
+  /// its heartbeats do not reach them. Any thread.
+  public void reportAcksZeroWrites(BooleanSupplier recent) {
+    verifier.reportAcksZeroWrites(recent);
+  }
+
+  /// As that node last reported it. Loop `raft`.
+  public boolean hasAcksZeroWrites(int nodeId) {
+    return verifier.hasAcksZeroWrites(nodeId);
   }
 
   /// Shows what this node knows of its links to other controllers. Any thread.

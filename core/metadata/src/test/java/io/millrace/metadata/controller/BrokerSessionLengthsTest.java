@@ -6,6 +6,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.virtual.FakeClock;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.junit.jupiter.api.Test;
 
 final class BrokerSessionLengthsTest {
@@ -29,7 +30,7 @@ final class BrokerSessionLengthsTest {
 
   private void beat(BrokerSessionLengths lengths, int times, long everyMs) {
     for (int i = 0; i < times; i++) {
-      lengths.onHeartbeat(1, 7);
+      lengths.onHeartbeat(heartbeat(1, 7));
       now += everyMs * MS;
     }
   }
@@ -59,14 +60,14 @@ final class BrokerSessionLengthsTest {
   void theControllersOwnBrokerHasTheLongestSessionUntilAnotherComes() {
     BrokerSessionLengths lengths = lengths(false);
     for (int i = 0; i < 20; i++) {
-      lengths.onHeartbeat(CONTROLLER, 7);
+      lengths.onHeartbeat(heartbeat(CONTROLLER, 7));
       now += 500 * MS;
     }
     assertThat(extended).hasSize(20).containsOnly(7_200L);
 
-    lengths.onHeartbeat(1, 8);
+    lengths.onHeartbeat(heartbeat(1, 8));
     extended.clear();
-    lengths.onHeartbeat(CONTROLLER, 7);
+    lengths.onHeartbeat(heartbeat(CONTROLLER, 7));
 
     assertThat(extended).isEmpty();
     assertThat(lengths.isAlone()).isFalse();
@@ -102,5 +103,9 @@ final class BrokerSessionLengthsTest {
         2_000);
 
     assertThat(extended).hasSize(50).containsOnly(9_000 - SESSION / MS);
+  }
+
+  private static BrokerHeartbeatRequestData heartbeat(int broker, long epoch) {
+    return new BrokerHeartbeatRequestData().setBrokerId(broker).setBrokerEpoch(epoch);
   }
 }

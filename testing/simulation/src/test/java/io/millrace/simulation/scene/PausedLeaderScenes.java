@@ -28,9 +28,25 @@ public final class PausedLeaderScenes {
     stage.world.runFor(5 * SECOND);
   }
 
-  public static void acksZeroLosesTheRecordsOfThePause() {
+  public static void aLeaderWithAcksZeroWritesIsKeptAsInKafka() {
     var scene = new PausedLeaderScenes(SteadyClient::acksZero);
-    assertThat(-scene.surplusAfterPause()).isBetween(390L, 410L);
+    SimulatedNode leader = scene.leader();
+    int controllerEpoch = scene.controllerEpoch();
+    leader.machine().pause(8 * SECOND);
+    scene.stage.world.runFor(20 * SECOND);
+    assertThat(scene.controllerEpoch())
+        .as("it was the active controller too")
+        .isGreaterThan(controllerEpoch);
+
+    assertThat(scene.surplusAfterPause(8)).isZero();
+    assertThat(scene.leader()).isSameAs(leader);
+  }
+
+  public static void theShortSessionReturnsFiveMinutesAfterTheLastAcksZeroWrite() {
+    var scene = new PausedLeaderScenes(SteadyClient::acksZero);
+    scene.producer.stop();
+    scene.stage.world.runFor(310 * SECOND);
+    assertThat(scene.surplusAfterReplacement()).isZero();
   }
 
   /// On waking, the leader reads the followers' acknowledgements before the new metadata.
@@ -42,7 +58,7 @@ public final class PausedLeaderScenes {
     scene.stage.world.runUntil(
         () -> nodes.stream().allMatch(it -> scene.replica(it).logEndOffset() == end), SECOND);
     assertThat(leader.highWatermark()).isLessThan(end);
-    assertThat(scene.surplusAfterPause()).isZero();
+    assertThat(scene.surplusAfterReplacement()).isZero();
   }
 
   /// The producer has five requests in flight.
@@ -51,18 +67,27 @@ public final class PausedLeaderScenes {
     int last = scene.stage.cluster.image().topics().getTopic(TOPIC).partitions().get(0).replicas[2];
     scene.stage.cluster.nodes().get(last - 1).machine().pause(SECOND / 5);
     scene.stage.world.runFor(SECOND / 10);
-    assertThat(scene.surplusAfterPause()).isBetween(1L, 5L);
+    assertThat(scene.surplusAfterReplacement()).isBetween(1L, 5L);
+  }
+
+  private long surplusAfterReplacement() {
+    SimulatedNode paused = leader();
+    long surplus = surplusAfterPause(4);
+    assertThat(leader()).isNotSameAs(paused);
+    return surplus;
   }
 
   /// The stored records minus the produced ones.
-  private long surplusAfterPause() {
-    SimulatedNode paused = leader();
-    paused.machine().pause(4 * SECOND);
-    stage.world.runFor(7 * SECOND);
+  private long surplusAfterPause(int seconds) {
+    leader().machine().pause(seconds * SECOND);
+    stage.world.runFor((seconds + 3) * SECOND);
     int produced = producer.stop();
     stage.world.runFor(SECOND);
-    assertThat(leader()).isNotSameAs(paused);
     return replica(leader()).logEndOffset() - produced;
+  }
+
+  private int controllerEpoch() {
+    return Objects.requireNonNull(stage.cluster.image()).highestOffsetAndEpoch().epoch();
   }
 
   private SimulatedNode leader() {

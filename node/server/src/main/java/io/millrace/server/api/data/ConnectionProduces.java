@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.metadata.controller.AcksZeroWrites;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayDeque;
@@ -21,14 +22,17 @@ final class ConnectionProduces {
   private final RequestChannel connection;
   private final ClusterTopics topics;
   private final LoopState loop;
+  private final AcksZeroWrites acksZero;
   private final ProduceEncoder encoder;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private final Deadline deadline;
 
-  ConnectionProduces(RequestChannel connection, ClusterTopics topics, LoopState loop) {
+  ConnectionProduces(
+      RequestChannel connection, ClusterTopics topics, LoopState loop, AcksZeroWrites acksZero) {
     this.connection = connection;
     this.topics = topics;
     this.loop = loop;
+    this.acksZero = acksZero;
     this.encoder = new ProduceEncoder(connection, topics);
     this.deadline = new Deadline(connection.context(), this::expire);
     connection.whenClosed(this, deadline::close);
@@ -40,6 +44,10 @@ final class ConnectionProduces {
 
   ClusterTopics topics() {
     return topics;
+  }
+
+  AcksZeroWrites acksZero() {
+    return acksZero;
   }
 
   ProduceEncoder encoder() {

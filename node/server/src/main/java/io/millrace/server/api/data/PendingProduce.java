@@ -190,6 +190,8 @@ final class PendingProduce extends Answer {
       // Without a response, only a disconnect can report an error.
       if (takeOutcomes()) {
         connection.close();
+      } else {
+        owner().acksZero().onWrite();
       }
       release();
       return;

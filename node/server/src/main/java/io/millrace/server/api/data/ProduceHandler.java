@@ -1,5 +1,6 @@
 package io.millrace.server.api.data;
 
+import io.millrace.metadata.controller.AcksZeroWrites;
 import io.millrace.network.request.connection.Progress;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHandler;
@@ -23,6 +24,7 @@ public final class ProduceHandler implements WireHandler {
   private final Authorization authorization;
   private final ProduceVerification verification;
   private final Workers workers;
+  private final AcksZeroWrites acksZero;
   private final Map<Mailbox, LoopState> loops = new ConcurrentHashMap<>();
 
   /// @param verification for requests with a transactional id
@@ -31,11 +33,13 @@ public final class ProduceHandler implements WireHandler {
       ClusterTopics topics,
       Authorization authorization,
       ProduceVerification verification,
-      Workers workers) {
+      Workers workers,
+      AcksZeroWrites acksZero) {
     this.topics = topics;
     this.authorization = authorization;
     this.verification = verification;
     this.workers = workers;
+    this.acksZero = acksZero;
   }
 
   @Override
@@ -43,7 +47,7 @@ public final class ProduceHandler implements WireHandler {
     ConnectionData data = ConnectionData.of(connection);
     if (data.produce == null) {
       LoopState loop = loops.computeIfAbsent(connection.context().mailbox(), LoopState::new);
-      var produces = new ConnectionProduces(connection, topics, loop);
+      var produces = new ConnectionProduces(connection, topics, loop, acksZero);
       data.produce =
           new ProduceCursor(
               connection,

@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import io.millrace.metadata.controller.AcksZeroWrites;
 import io.millrace.metadata.image.TestImages;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
@@ -71,7 +72,8 @@ abstract class LeaderStage {
                     verifications.add(error -> then.accept(Map.of(asked.getFirst(), error))),
                 () -> true,
                 _ -> {}),
-            stage.server.workers());
+            stage.server.workers(),
+            new AcksZeroWrites());
     stage.listen(
         new ListenerName("RECORDS"),
         PORT,
