@@ -116,12 +116,12 @@ class ArchitectureTest {
                         && exposesLog(target)))
         .because("features use LogView, Tierable and Trashable")
         .check(CLASSES);
-    // These open logs of their own, in the trash's folders.
+    // These open logs of their own, in the trash's folders or in stray ones.
     noClasses()
         .that()
         .resideInAnyPackage(features)
         .and()
-        .haveNameNotMatching(".*[.]trash[.](Trash|Staging|TrashImport)")
+        .haveNameNotMatching(".*[.]trash[.](Trash|Staging|TrashImport|StrayLogs)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(PartitionLog.class)
