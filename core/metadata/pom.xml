@@ -39,7 +39,7 @@
           <!-- Fixtures for the tests of other modules. Maven needs the jar even if tests are skipped. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
-            <configuration><skip>false</skip><includes><include>**/TestImages.class</include></includes></configuration>
+            <configuration><skip>false</skip><includes><include>**/TestImages.class</include><include>**/KafkaDefect*.class</include></includes></configuration>
           </execution>
         </executions>
       </plugin>
