@@ -126,7 +126,11 @@ class BackgroundFlushTest {
 
     on.runFor(12 * ROUND_SECONDS);
 
-    assertThat(synced).isEmpty();
+    // Only the write of each minute that would show a failed disk: a file and its directory.
+    assertThat(synced)
+        .map(Path::toString)
+        .allMatch(path -> path.matches("/(data|more)(/replication-offset-checkpoint.tmp)?"))
+        .hasSize(2 * 2 * 2);
     assertThat(checkpoint().values()).hasSize(LOGS).containsOnly(25L * RECORDS);
   }
 
