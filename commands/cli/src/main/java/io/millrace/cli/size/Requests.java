@@ -21,7 +21,7 @@ record Requests(Workload workload, long partitions, double replicas, double node
         workload.tls,
         workload.producers == null
             ? producePerSecond() * (replicas - 1)
-            : rates.framesPerSecond(workload.producers, replicas, coresPerNode),
+            : rates.framesPerSecond(replicas, coresPerNode),
         workload.readers
             * (workload.consumers == null
                 ? producePerSecond()

@@ -8,21 +8,13 @@ import io.millrace.metadata.placement.ReplicaPeers;
 /// @param nodes online nodes
 public record RequestRates(
     double nodes, long partitions, double producePerSecond, double batchesPerRequest) {
-  /// The least time between two frames of a stream, or two fetches of a connection.
+  /// The least time between two frames of a stream, or two fetches of a connection. It is also the
+  /// tick of the frames of a loop that is as busy as a sizing permits.
   private static final double ROUND_TRIP_SECONDS = 0.0005;
-
-  /// A stream with at least one batch per tick sends its frames on these ticks.
-  private static final double TICKS_PER_SECOND = 500;
-
-  /// The batches of a connection with so many requests per second never wait for a tick.
-  private static final double FREQUENT_REQUESTS = 20;
-
-  /// Nor do those of a request with more batches.
-  private static final double MAX_DELAYED_BATCHES = 4;
 
   /// @param replicas online replicas per partition, on average
   /// @param cores per node
-  public double framesPerSecond(int producers, double replicas, double cores) {
+  public double framesPerSecond(double replicas, double cores) {
     double followers = replicas - 1;
     if (followers <= 0) {
       return 0;
@@ -32,12 +24,7 @@ public record RequestRates(
     double streams = Math.min(leaders * peers * streamsPerPeer(cores), partitions * followers);
     // The batches of one request share a frame if they share a stream.
     double arrivals = producePerSecond * Math.min(batchesPerRequest * followers, streams / leaders);
-    boolean usesTicks =
-        producePerSecond / producers / leaders < FREQUENT_REQUESTS
-            && batchesPerRequest <= MAX_DELAYED_BATCHES
-            && producePerSecond * batchesPerRequest * followers / streams >= TICKS_PER_SECOND;
-    double ticks = streams * TICKS_PER_SECOND;
-    return usesTicks ? ticks * (1 - Math.exp(-arrivals / ticks)) : roundTrips(arrivals, streams);
+    return roundTrips(arrivals, streams);
   }
 
   /// The default of `num.replica.fetchers`.

@@ -9,25 +9,18 @@ class RequestRatesTest {
   private final RequestRates busy = new RequestRates(3, 300, 9_000, 1);
 
   @Test
-  void aBusyStreamSendsOneFramePerTick() {
-    assertThat(busy.framesPerSecond(1_000, 3, 2)).isBetween(6 * 495.0, 6 * 500.0);
-    assertThat(busy.framesPerSecond(1_000, 3, 9))
+  void aBusyStreamSendsAtMostOneFramePerRoundTrip() {
+    assertThat(busy.framesPerSecond(3, 2)).isBetween(6 * 1_500.0, 6 * 2_000.0);
+    assertThat(busy.framesPerSecond(3, 9))
         .as("two streams per peer")
-        .isBetween(12 * 470.0, 12 * 500.0);
-    assertThat(busy.framesPerSecond(1_000, 1, 2)).isZero();
+        .isBetween(12 * 1_200.0, 12 * 1_500.0);
+    assertThat(busy.framesPerSecond(1, 2)).isZero();
   }
 
   @Test
-  void frequentProducersAndIdleStreamsDoNotWaitForTicks() {
-    assertThat(busy.framesPerSecond(100, 3, 2)).isBetween(6 * 1_500.0, 6 * 2_000.0);
-    assertThat(new RequestRates(3, 300, 1_200, 1).framesPerSecond(1_000, 3, 2))
+  void aQuietStreamSendsAFrameForEachBatch() {
+    assertThat(new RequestRates(3, 300, 1_200, 1).framesPerSecond(3, 2))
         .isBetween(6 * 390.0, 6 * 400.0);
-  }
-
-  @Test
-  void wideRequestsDoNotWaitForTicks() {
-    assertThat(new RequestRates(3, 300, 9_000, 5).framesPerSecond(1_000, 3, 2))
-        .isGreaterThan(6 * 1_500.0);
   }
 
   @Test

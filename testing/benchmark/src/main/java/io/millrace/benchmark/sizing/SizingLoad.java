@@ -57,7 +57,7 @@ public enum SizingLoad {
         replicas,
         readers,
         tls,
-        rates.framesPerSecond(producers, replicas, Runtime.getRuntime().availableProcessors()),
+        rates.framesPerSecond(replicas, Runtime.getRuntime().availableProcessors()),
         readers * rates.fetchesPerSecond(PARTITIONS));
   }
 
