@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -156,7 +155,8 @@ public final class NodeProcess implements AutoCloseable {
         timeout,
         () -> {
           try (Admin admin = Millrace.admin(address("PLAINTEXT"))) {
-            return admin.describeCluster().nodes().get(5, TimeUnit.SECONDS).size() == count;
+            // The call has a timeout. Closing the client just before that can block for minutes.
+            return admin.describeCluster().nodes().get().size() == count;
           }
         });
   }
