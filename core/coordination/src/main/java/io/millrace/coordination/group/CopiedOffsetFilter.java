@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -32,9 +32,9 @@ import org.apache.kafka.image.MetadataImage;
 ///
 /// A former primary is exempt, since its copies include the positions of its own consumers.
 ///
-/// @param switched whether a topic has changed its primary through a link that fences clients
+/// @param fences by topic
 record CopiedOffsetFilter(
-    CopiedOffsets copies, Supplier<MetadataImage> images, Predicate<String> switched)
+    CopiedOffsets copies, Supplier<MetadataImage> images, Function<String, CopyFence> fences)
     implements GroupShardBridge.OffsetFilter {
   @Override
   public void apply(GroupShardBridge shard, OffsetFetchResponseGroup response) {
@@ -92,7 +92,7 @@ record CopiedOffsetFilter(
   }
 
   /// Outside a transaction the work is already done, so only a commit that would lower the copy is
-  /// refused. A consumer that never fetches again thus recovers when it has passed the copy.
+  /// refused. That looks like a reset or a replay, so it is refused only from a declared worker.
   @Override
   public boolean admits(
       OffsetCommitRequestData request,
@@ -100,24 +100,15 @@ record CopiedOffsetFilter(
       String topic,
       OffsetCommitRequestPartition commit) {
     var id = new TopicPartition(topic, commit.partitionIndex());
-    return commit.committedOffset() >= copies.lastCopy(request.groupId(), id)
-        || isReset(request, clientId, commit)
+    return !LinkedTopic.isWorker(clientId)
+        || commit.committedOffset() >= copies.lastCopy(request.groupId(), id)
         || admit(request.groupId(), id, request.memberId());
   }
 
-  /// Admin clients send the same request as a consumer that assigns its own partitions.
-  private static boolean isReset(
-      OffsetCommitRequestData request, String clientId, OffsetCommitRequestPartition commit) {
-    return request.memberId().isEmpty()
-        && commit.committedLeaderEpoch() < 0
-        && !LinkedTopic.isWorker(clientId)
-        && !clientId.startsWith("consumer-" + request.groupId());
-  }
-
   private boolean admit(String group, TopicPartition id, String memberId) {
-    return !copies.isUnreplaced(group, id)
-        || !switched.test(id.topic())
-        || copies.admit(group, id, !memberId.isEmpty());
+    CopyFence fence = copies.isUnreplaced(group, id) ? fences.apply(id.topic()) : CopyFence.NONE;
+    return fence == CopyFence.NONE
+        || copies.admit(group, id, fence == CopyFence.FETCH || !memberId.isEmpty());
   }
 
   private static boolean readsAny(

@@ -45,8 +45,8 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
     /// A switch removes stale members, so a member is not refused on suspicion. Nothing identifies
     /// another consumer: a fetch may be a monitor's, and the leader epoch of a commit dates its
     /// last record, not its read. Only a refusal makes certain that it has dropped its position.
-    boolean admits(boolean isMember) {
-      return this == REFETCHED || (isMember && (this == FETCHED || this == UNKNOWN));
+    boolean admits(boolean trustsFetch) {
+      return this == REFETCHED || (trustsFetch && (this == FETCHED || this == UNKNOWN));
     }
   }
 
@@ -73,12 +73,12 @@ final class CopiedOffsets extends GroupCoordinatorRecordSerde {
   }
 
   /// Decides whether a commit may replace a copy, and remembers a refusal.
-  boolean admit(String group, TopicPartition id, boolean isMember) {
+  boolean admit(String group, TopicPartition id, boolean trustsFetch) {
     Copy after =
         copies.computeIfPresent(
             new Key(group, id.topic(), id.partition()),
             (_, copy) ->
-                copy.use.admits(isMember)
+                copy.use.admits(trustsFetch)
                     ? copy
                     : new Copy(copy.offset, copy.laterCommit, Use.REFUSED));
     return after == null || after.use != Use.REFUSED;

@@ -93,7 +93,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   private final InitialOffsets initialOffsets;
   private final Metrics counted;
   private final CopiedOffsets copies = new CopiedOffsets();
-  private volatile BiPredicate<MetadataImage, String> switched = (_, _) -> false;
+  private volatile BiFunction<MetadataImage, String, CopyFence> fences = (_, _) -> CopyFence.NONE;
   private boolean serving;
   private volatile MetadataImage newest = MetadataImage.EMPTY;
 
@@ -155,7 +155,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
                         budget,
                         rebalances,
                         new CopiedOffsetFilter(
-                            copies, () -> newest, topic -> switched.test(newest, topic)))
+                            copies, () -> newest, topic -> fences.apply(newest, topic)))
                     .withAuthorizerPlugin(Optional.of(patternFilter)),
             copies,
             new PastAssignments(copies, time),
@@ -332,8 +332,8 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   }
 
   /// Selects the topics in which [CopiedOffsetFilter] refuses commits from before a switch.
-  public void fenceCopies(BiPredicate<MetadataImage, String> topics) {
-    switched = topics;
+  public void fenceCopies(BiFunction<MetadataImage, String, CopyFence> byTopic) {
+    fences = byTopic;
   }
 
   /// Removes the members of a shard's selected classic and consumer groups. Their commits fail

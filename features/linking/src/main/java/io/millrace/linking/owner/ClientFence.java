@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkState;
+import io.millrace.coordination.group.CopyFence;
 import io.millrace.coordination.group.GroupActivity;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
@@ -48,15 +49,21 @@ public final class ClientFence {
 
   public ClientFence(LinkHost host) {
     this.host = host;
-    host.broker().groups().fenceCopies(ClientFence::hasSwitched);
+    host.broker().groups().fenceCopies(ClientFence::fenceOf);
   }
 
-  /// A link that cannot fence its source leaves it to the operator to stop the clients.
-  private static boolean hasSwitched(MetadataImage image, String topic) {
-    return LinkedTopic.of(image, topic) instanceof LinkedTopic linked
+  /// A link that cannot fence its source leaves it to the operator to stop the clients. A migration
+  /// must not fail a restarted application once for each of its partitions.
+  private static CopyFence fenceOf(MetadataImage image, String topic) {
+    if (LinkedTopic.of(image, topic) instanceof LinkedTopic linked
         && (!linked.isMirror() || linked.isFormerPrimary())
         && Link.find(image, linked.link()) instanceof Link link
-        && link.controlsRemote();
+        && link.controlsRemote()) {
+      return link.isMesh() || Link.DEMOTIONS.contains(image, link.name())
+          ? CopyFence.REFETCH
+          : CopyFence.FETCH;
+    }
+    return CopyFence.NONE;
   }
 
   /// A transaction has one tick to end. It would delay the switch until its timeout.

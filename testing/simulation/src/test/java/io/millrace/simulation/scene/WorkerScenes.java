@@ -2,7 +2,9 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.admin.link.LinkOperations.CREATE;
 import static io.millrace.admin.link.LinkOperations.FAILOVER;
+import static io.millrace.admin.link.LinkOperations.PROMOTE;
 import static io.millrace.admin.link.LinkOperations.REVERSE;
+import static io.millrace.metadata.link.LinkedTopic.WORKER_CLIENT_ID;
 import static io.millrace.simulation.scene.ActiveRegions.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +12,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
+import io.millrace.runtime.World;
+import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;
@@ -83,7 +89,7 @@ public final class WorkerScenes {
     }
   }
 
-  public static void aConsumerWithoutAMembershipCannotLowerAnotherRegionsOffset() {
+  public static void aWorkerWithoutAMembershipCannotLowerAnotherRegionsOffset() {
     var it = new ActiveRegions(2, "eu", "us").mesh();
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
@@ -92,19 +98,62 @@ public final class WorkerScenes {
     it.move(REVERSE, eu, us);
     it.admin(us).commit("billing", orders(eu), 3);
     it.await(() -> it.committed(eu, "billing", eu) == 3);
-    assertThat(commitAsConsumer(eu, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(commit(it, eu, WORKER_CLIENT_ID, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
 
     it.move(REVERSE, eu, eu);
 
-    assertThat(commitAsConsumer(eu, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(commit(it, eu, WORKER_CLIENT_ID, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     assertThat(it.committed(eu, "billing", eu)).isEqualTo(3);
-    assertThat(commitAsConsumer(eu, 4)).isEqualTo(Errors.NONE);
+    assertThat(commit(it, eu, WORKER_CLIENT_ID, 4)).isEqualTo(Errors.NONE);
   }
 
-  private static Errors commitAsConsumer(Site site, long offset) {
+  public static void aConsumerSeeksBackAndCommitsAfterAMigration() {
+    var it = promoted();
+    Site us = it.clusters.site("us");
+
+    assertThat(commit(it, us, "consumer-billing-1", 0)).isEqualTo(Errors.NONE);
+    assertThat(it.committed(us, "billing", it.clusters.site("eu"))).isZero();
+  }
+
+  public static void aMigrationRefusesOnlyATransactionThatHasNotFetchedItsOffset() {
+    for (boolean fetches : List.of(true, false)) {
+      var it = promoted();
+      Site eu = it.clusters.site("eu");
+      Site us = it.clusters.site("us");
+      var producer = it.admin(us).initProducer("billing");
+      if (fetches) {
+        it.startOffset(us, "billing", eu);
+      }
+
+      assertThat(sendOffset(us, producer, orders(eu)))
+          .isEqualTo(fetches ? Errors.NONE : Errors.ILLEGAL_GENERATION);
+    }
+  }
+
+  /// A plain link has moved `eu.orders` to `us`, with the offset 1 of `billing`.
+  private static ActiveRegions promoted() {
+    var it = new ActiveRegions(2, "eu", "us");
+    Site eu = it.clusters.site("eu");
+    Site us = it.clusters.site("us");
+    eu.produce(orders(eu), "a", "b", "c");
+    it.admin(eu).commit("billing", orders(eu), 1);
+    us.apply(CREATE, LinkSpec.of("eu", "eu", List.of("eu.*")));
+    it.runSeconds(4);
+    it.move(PROMOTE, eu, us);
+    return it;
+  }
+
+  /// Commits an offset of `billing` as a consumer that assigns its own partitions.
+  private static Errors commit(ActiveRegions it, Site site, String clientId, long offset) {
     var request = Requests.commit("billing", site.topicId("eu.orders"), 0, offset);
     request.topics().getFirst().partitions().getFirst().setCommittedLeaderEpoch(0);
-    return Requests.error(site.send(request));
+    World machine = it.clusters.world.node(SimulatedCluster.CLIENTS);
+    var client =
+        new ClusterClient(
+            machine, machine.loops().getFirst(), clientId, site.cluster.bootstrap(), 30_000);
+    SimulatedNode node = site.cluster.nodes().getFirst();
+    client.learnBroker(node.id(), node.name(), SimulatedCluster.BROKER_PORT);
+    return Requests.error(client.broker(node.id()).call(request, it.clusters::await));
   }
 
   public static void theBrokersCancelASwitchAfterTheDefaultTimeout() {
