@@ -99,6 +99,9 @@ public final class WorkerScenes {
     it.admin(us).commit("billing", orders(eu), 3);
     it.await(() -> it.committed(eu, "billing", eu) == 3);
     assertThat(commit(it, eu, WORKER_CLIENT_ID, 2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    assertThat(commit(it, eu, WORKER_CLIENT_ID, WORKER_CLIENT_ID + "-1", 2))
+        .as("a classic member keeps its id")
+        .isEqualTo(Errors.ILLEGAL_GENERATION);
 
     it.move(REVERSE, eu, eu);
 
@@ -145,7 +148,13 @@ public final class WorkerScenes {
 
   /// Commits an offset of `billing` as a consumer that assigns its own partitions.
   private static Errors commit(ActiveRegions it, Site site, String clientId, long offset) {
+    return commit(it, site, clientId, "", offset);
+  }
+
+  private static Errors commit(
+      ActiveRegions it, Site site, String clientId, String memberId, long offset) {
     var request = Requests.commit("billing", site.topicId("eu.orders"), 0, offset);
+    request.setMemberId(memberId);
     request.topics().getFirst().partitions().getFirst().setCommittedLeaderEpoch(0);
     World machine = it.clusters.world.node(SimulatedCluster.CLIENTS);
     var client =

@@ -30,7 +30,7 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
     MetadataImage image = groups.cluster().image();
     List<OffsetCommitRequestTopic> accepted = new ArrayList<>(body.topics().size());
     for (OffsetCommitRequestTopic topic : body.topics()) {
-      OffsetCommitRequestTopic rest = accept(request, body.groupId(), topic, byId, image, answers);
+      OffsetCommitRequestTopic rest = accept(request, body, topic, byId, image, answers);
       if (rest != null) {
         accepted.add(rest);
       }
@@ -59,7 +59,7 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
   /// The part of the topic that can be committed; null if nothing of it. The rest is answered.
   private @Nullable OffsetCommitRequestTopic accept(
       Request request,
-      String group,
+      OffsetCommitRequestData body,
       OffsetCommitRequestTopic topic,
       boolean byId,
       MetadataImage image,
@@ -81,10 +81,14 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
       return null;
     }
     // A commit during a switch may still be copied.
-    if (groups.cluster().hasMoved(group, name)
+    if (groups.cluster().hasMoved(body.groupId(), name)
         && LinkedTopic.of(image, name) instanceof LinkedTopic linked
         && linked.isMirror()) {
-      refuse(answers, topic, Errors.UNKNOWN_MEMBER_ID);
+      // UNKNOWN_MEMBER_ID makes a dynamic classic member rejoin under a new id, and its group wait
+      // for the old one's session. Clients of KIP-848 do not expect ILLEGAL_GENERATION.
+      boolean isDynamicClassic = body.memberId().startsWith(request.clientId() + "-");
+      refuse(
+          answers, topic, isDynamicClassic ? Errors.ILLEGAL_GENERATION : Errors.UNKNOWN_MEMBER_ID);
       return null;
     }
     if (groups.cluster().fencesCommits(name)) {
