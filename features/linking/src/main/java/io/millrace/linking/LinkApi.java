@@ -75,11 +75,11 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
     change(
         LinkOperations.PROMOTE,
         LinkName::name,
-        (changes, request) -> changes.promote(link(request), request.switchTimeoutMs()));
+        (changes, request) -> changes.promote(link(request), request.timeoutMs()));
     change(
         LinkOperations.REVERSE,
         LinkName::name,
-        (changes, request) -> changes.reverse(link(request), request.switchTimeoutMs()));
+        (changes, request) -> changes.reverse(link(request), request.timeoutMs()));
     change(
         LinkOperations.FAILOVER,
         LinkName::name,

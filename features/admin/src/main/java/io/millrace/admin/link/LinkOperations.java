@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations on cluster links. Changes go to the cluster that has the mirror topics.
 public final class LinkOperations {
-  public static final long DEFAULT_SWITCH_TIMEOUT_MS = 15_000;
-
   /// @param accept the risks that a change may take
-  /// @param timeoutMs after which the brokers cancel `promote` or `reverse`; by default 15 seconds.
-  ///   Omitted if null, since earlier releases reject unknown parameters
+  /// @param timeoutMs after which the brokers cancel `promote` or `reverse`. Null sets no limit,
+  ///   and is omitted, since earlier releases reject unknown parameters
   public record LinkName(
       String name,
       List<String> accept,
@@ -25,10 +23,6 @@ public final class LinkOperations {
 
     public LinkName(String name) {
       this(name, List.of());
-    }
-
-    public long switchTimeoutMs() {
-      return timeoutMs == null ? DEFAULT_SWITCH_TIMEOUT_MS : timeoutMs;
     }
   }
 

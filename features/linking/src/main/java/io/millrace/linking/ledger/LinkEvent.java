@@ -18,11 +18,11 @@ public sealed interface LinkEvent {
   /// Changes only the definition.
   record Redefine() implements LinkEvent {}
 
-  record Promote(long timeoutMs) implements LinkEvent {}
+  record Promote(@Nullable Long timeoutMs) implements LinkEvent {}
 
   /// @param remoteIsOutdated whether the remote cluster has lost the last switch, and accepts
   ///   writes
-  record Reverse(boolean remoteIsOutdated, long timeoutMs) implements LinkEvent {}
+  record Reverse(boolean remoteIsOutdated, @Nullable Long timeoutMs) implements LinkEvent {}
 
   /// A planned switch has not completed within its timeout.
   record TimedOut() implements LinkEvent {}

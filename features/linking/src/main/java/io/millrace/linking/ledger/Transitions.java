@@ -162,8 +162,8 @@ public final class Transitions {
     return startSwitch(REVERSING, Cause.REVERSE, event.timeoutMs());
   }
 
-  private Transition startSwitch(LinkState target, Cause cause, long requestedMs) {
-    if (requestedMs <= 0 || requestedMs > Integer.MAX_VALUE) {
+  private Transition startSwitch(LinkState target, Cause cause, @Nullable Long requestedMs) {
+    if (requestedMs != null && (requestedMs <= 0 || requestedMs > Integer.MAX_VALUE)) {
       return refuse("The timeout must be between 1 ms and 24 days.");
     }
     if (state == MIRRORING || state == PAUSED) {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
 
 /// Gathers the facts for a command, and turns the result of [Transitions] into its plan.
 ///
@@ -180,7 +181,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
     return completedFuture(draft.deletion());
   }
 
-  public CompletableFuture<LinkPlan> promote(Link link, long timeoutMs) {
+  public CompletableFuture<LinkPlan> promote(Link link, @Nullable Long timeoutMs) {
     require(!link.isMesh(), "A link of a mesh cannot be promoted. Use reverse.");
     return planSwitch(link, new LinkEvent.Promote(timeoutMs))
         .exceptionallyCompose(failure ->
@@ -189,7 +190,7 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
                 : failedFuture(failure));
   }
 
-  public CompletableFuture<LinkPlan> reverse(Link link, long timeoutMs) {
+  public CompletableFuture<LinkPlan> reverse(Link link, @Nullable Long timeoutMs) {
     new LinkAccess(context, link.spec()).requireCopy();
     require(link.prefix().isEmpty(), "A link with a prefix cannot be reversed.");
     require(

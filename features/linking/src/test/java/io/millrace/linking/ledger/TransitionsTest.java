@@ -136,8 +136,8 @@ class TransitionsTest {
     if (commands) {
       next.accept("pause", model.command(at, new LinkEvent.Pause()));
       next.accept("resume", model.command(at, new LinkEvent.Resume(null, List.of())));
-      next.accept("promote", model.command(at, new LinkEvent.Promote(1)));
-      next.accept("reverse", model.command(at, new LinkEvent.Reverse(false, 1)));
+      next.accept("promote", model.command(at, new LinkEvent.Promote(1L)));
+      next.accept("reverse", model.command(at, new LinkEvent.Reverse(false, 1L)));
     }
     if (commands && disasters) {
       next.accept("failover", model.failover(at, false));

@@ -165,11 +165,11 @@ public final class WorkerScenes {
     return Requests.error(client.broker(node.id()).call(request, it.clusters::await));
   }
 
-  public static void theBrokersCancelASwitchAfterTheDefaultTimeout() {
+  public static void theBrokersCancelASwitchAfterItsTimeout() {
     var it = new ActiveRegions(2, "eu", "us").mesh();
     Site eu = it.clusters.site("eu");
     Site us = it.clusters.site("us");
-    us.apply(REVERSE, new LinkName("eu"));
+    us.apply(REVERSE, new LinkName("eu", List.of(), 15_000L));
     it.await(() -> !it.owns(eu, eu));
     it.clusters.isolate(us);
 
@@ -182,6 +182,17 @@ public final class WorkerScenes {
     it.write(eu, eu, "accepted");
     it.converge(eu);
     assertThat(it.owns(us, eu)).isFalse();
+  }
+
+  /// The command of release 0.6 sends none.
+  public static void aSwitchWithoutATimeoutIsNeverCancelled() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.west.apply(REVERSE, LinkPair.LINK);
+    pair.clusters.isolate(pair.west);
+    pair.runSeconds(60);
+    pair.clusters.heal();
+
+    pair.await(pair.west, LinkState.PRIMARY);
   }
 
   public static void theTimeoutOfASwitchSurvivesARestart() {
