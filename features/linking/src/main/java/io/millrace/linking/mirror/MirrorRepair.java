@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -259,15 +260,26 @@ final class MirrorRepair {
 
   /// Consumers have skipped the records of a transaction that only a failover here aborted.
   private CompletableFuture<Long> firstUnread(long divergence, SourceOutcomes outcomes) {
-    Set<Long> producers = undoneAborts(divergence, outcomes);
+    Set<Long> producers;
+    try {
+      producers = undoneAborts(divergence, outcomes);
+    } catch (KafkaStorageException _) {
+      // The markers are unreadable, so any open transaction may have been aborted.
+      return firstOpenOffset(divergence, it -> !outcomes.provesAbort(it));
+    }
     return producers.isEmpty()
         ? completedFuture(divergence)
-        : saver
-            .openTransactions(local, divergence)
-            .thenApply(open ->
-                producers.stream()
-                    .map(it -> open.getOrDefault(it, divergence))
-                    .reduce(divergence, Math::min));
+        : firstOpenOffset(divergence, producers::contains);
+  }
+
+  private CompletableFuture<Long> firstOpenOffset(long divergence, LongPredicate producers) {
+    return saver
+        .openTransactions(local, divergence)
+        .thenApply(open ->
+            open.entrySet().stream()
+                .filter(it -> producers.test(it.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(divergence, Math::min));
   }
 
   /// The producers whose transactions a failover here has ended, and the source may have committed.
