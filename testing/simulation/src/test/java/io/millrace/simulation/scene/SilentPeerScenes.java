@@ -66,7 +66,8 @@ public final class SilentPeerScenes {
 
   public static void theOnlyReplicaPausesAndIsFenced() {
     var scene = new SilentPeerScenes(3, 1);
-    scene.leader.machine().pause(6 * SECOND);
+    // With its acks=0 producer, the broker has a session of 9 s.
+    scene.leader.machine().pause(12 * SECOND);
     scene.awaitFencing();
     scene.expectEachRecordOnce();
   }
