@@ -176,7 +176,8 @@ abstract class LinkChange<Q> extends LinkCommand {
     }
     String timedOut =
         "link " + name + " has not completed the change in " + timeoutMs / 1_000 + " s: " + blocked;
-    if (status.state() != LinkState.CANCELLING) {
+    // The history can be newer than the state.
+    if (status.state() != LinkState.CANCELLING && !status.state().isSwitching()) {
       throw new CommandFailure(
           ExitCode.UNREACHABLE,
           timedOut + ". It is cancelled, and the source accepts writes again",
