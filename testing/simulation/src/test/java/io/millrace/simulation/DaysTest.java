@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// transactional ids a week. Each day another node is stopped, or killed, and comes back.
 @Tag("slow")
 @ExtendWith(InRunLoader.class)
+@Tag("long")
 class DaysTest {
 
   private static final int DAYS = 8;

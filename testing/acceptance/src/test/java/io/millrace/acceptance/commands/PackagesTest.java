@@ -13,6 +13,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The contents of the archives. The tests in `deploy` run the image and the Debian package.
@@ -43,6 +44,7 @@ class PackagesTest {
   }
 
   @Test
+  @Tag("long")
   void theArchiveWithARuntimeNeedsNoOtherJava() {
     String unpack = "tar -xzf \"$0\"/millrace_*_linux_*.tar.gz --strip-components 1";
     Program.ofSystem("sh", "dash", "-c", unpack, BUILT.toString())

@@ -85,6 +85,7 @@ class ComposeTest {
   }
 
   @Test
+  @Tag("long")
   void theClusterServesTheHostAndOtherContainers() throws IOException {
     up(Podman.DISTRIBUTION.resolve("container/compose-cluster.yaml"));
     onHost("seq 100 | kcat -P -m 30 -b 127.0.0.1:9192 -t orders");

@@ -60,6 +60,7 @@ class ImageTest {
   }
 
   @Test
+  @Tag("long")
   void aDockerfileForApachesImageWorks() throws IOException {
     Path context = podman.newVolume();
     Files.writeString(
@@ -85,6 +86,7 @@ class ImageTest {
   }
 
   @Test
+  @Tag("long")
   void aReplacedDefaultConfigurationAppliesAndKeepsExistingData() throws IOException {
     Path volume = podman.newVolume();
     Container first = container().mount(volume, "/var/lib/kafka/data").startNode();
@@ -154,6 +156,7 @@ class ImageTest {
   }
 
   @Test
+  @Tag("long")
   void bitnamisCommandsSetTheNodeIdAndTheVoters() {
     String scripts = "/opt/bitnami/scripts/kafka/";
     Container node =
@@ -169,6 +172,7 @@ class ImageTest {
   }
 
   @Test
+  @Tag("long")
   void mountedLibrariesAJaasFileAndExtraArgumentsReachTheJvm() throws IOException {
     Path config = podman.newVolume();
     Files.writeString(config.resolve("options"), "-Dfrom.file=yes\n");

@@ -109,11 +109,13 @@ class HangingDiskTest {
   }
 
   @Test
+  @Tag("long")
   void retentionHangsInARenameUnderThePartitionsGuard() throws IOException {
     survives("rename", 3, "b", Map.of("retention.ms", "1"));
   }
 
   @Test
+  @Tag("long")
   void followersThatTheIsrNeedsContinueOnASlowDisk() throws IOException {
     String topic = topic(List.of(1, 2), Map.of("min.insync.replicas", "2"));
     try (var producer = clients.producer()) {

@@ -148,6 +148,7 @@ class CdcTest {
   }
 
   @Test
+  @Tag("long")
   void showsSnapshotProgressAndResumesFromAKeptSlot() throws Exception {
     postgres.sql(
         "SET ROLE cdc; CREATE TABLE big (id int PRIMARY KEY); INSERT INTO big SELECT generate_series(1, 100); ANALYZE big");
@@ -187,6 +188,7 @@ class CdcTest {
   }
 
   @Test
+  @Tag("long")
   void anInvalidTopicNameOrALargeEventDoesNotBlockTheOutbox() throws Exception {
     postgres.sql(
         """

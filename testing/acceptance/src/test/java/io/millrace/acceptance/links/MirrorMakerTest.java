@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's MirrorMaker 2 copies from Apache Kafka to Millrace and from Millrace to Apache Kafka.
 @OnlyMillrace
+@Tag("long")
 class MirrorMakerTest {
   /// MirrorMaker has at most ten offset syncs in flight, and translates further offsets inexactly.
   private static final int RECORDS = 8;

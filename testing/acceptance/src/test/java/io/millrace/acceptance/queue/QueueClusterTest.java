@@ -29,6 +29,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -155,6 +156,7 @@ class QueueClusterTest {
 
   /// Each node is killed once, so every leader and both coordinators fail over.
   @Test
+  @Tag("long")
   void noJobIsLostOrRepeatedAfterItsAcceptWhenNodesAndWorkersAreKilled() {
     String letters = replicated(Suite.unique("dlq.jobs"), 1, LETTER_TOPIC);
     JobQueue queue =

@@ -64,6 +64,7 @@ class LostCatalogTest {
   }
 
   @Test
+  @Tag("long")
   void withoutCatalogAndManifestNothingIsGivenUp() throws IOException {
     node = store.start();
     cluster = node.cluster();

@@ -86,6 +86,7 @@ class S3Test {
   }
 
   @Test
+  @Tag("long")
   void leadersDieBetweenUploadCommitAndDeletion() {
     TieredTopic topic = new TieredTopic(clients, 3);
     topic.write();
