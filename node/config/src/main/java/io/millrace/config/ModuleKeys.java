@@ -33,6 +33,7 @@ public final class ModuleKeys {
 
   static final String PIPELINING = "replica.fetch.pipelining.enable";
 
+  public static final String WARM_UP = "warm.up.enable";
   public static final String LOG_FORMAT = "log.format";
   public static final String LOG_FILE = "log.file";
   public static final String LOG_FILE_BYTES = "log.file.bytes";
@@ -135,6 +136,12 @@ public final class ModuleKeys {
         Importance.LOW,
         "How long a restarted broker waits for its preferred leaderships, so that clients can"
             + " learn its address. Failovers do not wait. Set it on brokers and controllers.");
+    all.define(
+        WARM_UP,
+        Type.BOOLEAN,
+        true,
+        Importance.LOW,
+        "Whether a broker uses idle CPU time to compile its request paths before it leads.");
     all.define(
         TopicGrowth.ENABLE,
         Type.BOOLEAN,

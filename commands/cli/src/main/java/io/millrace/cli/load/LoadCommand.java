@@ -135,6 +135,8 @@ public final class LoadCommand implements Callable<Integer> {
       report = LoadReport.of(load.topic(), options.shape(), replicas, options.settings);
       announce(report, replicas);
       load.connect(options.threads);
+      // Otherwise the first collections would copy all connections during a measurement.
+      System.gc();
       try {
         runSteps(load, report);
         report.latencyMicros = load.latencyMicros();

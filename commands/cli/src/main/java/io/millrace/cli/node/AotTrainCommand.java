@@ -15,11 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +50,8 @@ public final class AotTrainCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Logging.forNode(console.err());
-    Path directory = Files.createTempDirectory("millrace-aot-train");
-    try {
+    try (var temporary = TemporaryDirectory.create("millrace-aot-train")) {
+      Path directory = temporary.path();
       Map<String, String> properties = NodeProperties.local(1, 0, 0, directory);
       properties.put("offsets.topic.num.partitions", "1");
       properties.put("log.retention.check.interval.ms", "1000");
@@ -68,8 +66,6 @@ public final class AotTrainCommand implements Callable<Integer> {
       PlainStart.of(console, "dev", "--port", "9092");
       int status = run(properties, node -> use(node, directory));
       return status == ExitCode.OK ? run(properties, _ -> ExitCode.OK) : status;
-    } finally {
-      deleteTree(directory);
     }
   }
 
@@ -151,13 +147,5 @@ public final class AotTrainCommand implements Callable<Integer> {
     command.add("aot-train-commands");
     command.addAll(List.of(words));
     return new ProcessBuilder(command);
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    try (Stream<Path> paths = Files.walk(root)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
-    }
   }
 }

@@ -138,8 +138,6 @@ public final class LoadRun implements AutoCloseable {
       }
       pause(progressNanos, ExitCode.UNREACHABLE);
     }
-    // Otherwise the first collections would copy all connections during a measurement.
-    System.gc();
   }
 
   public Step run(double rate, double seconds) {

@@ -49,6 +49,8 @@ public final class FleetLoad implements SteadyLoad {
         trial.own(new LoadRun(trial.client().settings(), shape, trial.row() + "-", TIMEOUT));
     generator.createTopic(replicas, Map.of());
     generator.connect(LoadRun.defaultThreads());
+    // Otherwise the first collections would copy all connections during a measurement.
+    System.gc();
   }
 
   /// Measures CPU and latency at a fixed rate.
