@@ -1,9 +1,11 @@
 package io.millrace.runtime.real;
 
+import io.millrace.runtime.real.kernel.LibC;
 import io.millrace.runtime.real.tls.BoringSslHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
@@ -74,6 +76,17 @@ final class DirectSends {
     } catch (IOException _) {
       return 0; // Netty fails with the same bytes, and closes the connection.
     }
+  }
+
+  /// How many bytes the socket would take at once; 0 or less if that is unknown.
+  static int room(Channel channel) {
+    if (!channel.isActive() || !LibC.ready() || !(channel instanceof EpollSocketChannel socket)) {
+      return 0;
+    }
+    int queued = LibC.queuedSendBytes(socket.fd().intValue());
+    // The kernel keeps half of the buffer for its own use.
+    int capacity = Math.min(Transport.MAX_UNSENT_BYTES, socket.config().getSendBufferSize() / 2);
+    return queued < 0 ? 0 : capacity - queued;
   }
 
   /// Like [#send], with TLS. Moves the reader index behind the bytes that it has encrypted.

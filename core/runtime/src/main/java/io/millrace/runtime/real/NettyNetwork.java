@@ -135,6 +135,7 @@ final class NettyNetwork implements Network {
                     attach(loop, channel, handlers.get());
                   }
                 });
+    transport.limitUnsentBytes(bootstrap);
     InetSocketAddress address =
         host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     if (address.isUnresolved()) {

@@ -80,6 +80,9 @@ final class Output implements ChannelFutureListener {
   /// Copies that were made within the window, and that Netty has not sent.
   private long copiedBytes;
 
+  /// Those copies exceed the window, on a loan.
+  private boolean hasLoan;
+
   /// Netty has got a part of a file since the last flush.
   private boolean hasUnflushedPart;
 
@@ -127,6 +130,10 @@ final class Output implements ChannelFutureListener {
     long directBytes = closed ? 0 : queuedBytes - elsewhereBytes;
     window.add(directBytes - chargedBytes);
     chargedBytes = directBytes;
+    if (hasLoan && (closed || copiedBytes == 0)) {
+      hasLoan = false;
+      window.repay();
+    }
   }
 
   /// Why sending failed, if it did.
@@ -366,6 +373,9 @@ final class Output implements ChannelFutureListener {
   private void drain() {
     long windowBytes = window.bytes();
     try {
+      if (windowBytes < COPY_BYTES && encrypts && handed.isEmpty()) {
+        maybeBorrow(windowBytes);
+      }
       boolean progress = true;
       while (progress && handedBytes < AHEAD_BYTES && handed.size() < AHEAD_MESSAGES) {
         int room = (int) Math.min(COPY_BYTES, windowBytes - copiedBytes);
@@ -383,6 +393,17 @@ final class Output implements ChannelFutureListener {
       }
     } catch (IOException | DirectMemoryFullException e) {
       fail(e);
+    }
+  }
+
+  /// Hands over as much of a file as the socket takes at once, if that exceeds the window.
+  private void maybeBorrow(long windowBytes) throws IOException {
+    if (!hasLoan && held.peek() instanceof FilePart part && part.remaining() > windowBytes) {
+      int room = Math.min(COPY_BYTES, DirectSends.room(channel));
+      if (room > windowBytes && window.hasLoanLeft() && handOverFile(part, room)) {
+        hasLoan = true;
+        window.borrow();
+      }
     }
   }
 

@@ -1,9 +1,11 @@
 package io.millrace.runtime.real;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -32,6 +34,11 @@ enum Transport {
     @Override
     Class<? extends ServerChannel> serverChannel() {
       return EpollServerSocketChannel.class;
+    }
+
+    @Override
+    void limitUnsentBytes(ServerBootstrap server) {
+      server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
     }
 
     /// Netty keeps the error number to itself and tells it only within its message, which ends in
@@ -75,6 +82,13 @@ enum Transport {
       return true;
     }
   };
+
+  /// About Kafka's default send buffer, which the kernel doubles.
+  static final int MAX_UNSENT_BYTES = 256 * 1024;
+
+  /// Linux grows a send buffer to 4 MiB. Some hundred stalled readers would then exhaust the host's
+  /// TCP memory, which throttles all of its sockets. The bytes in flight remain unlimited.
+  void limitUnsentBytes(ServerBootstrap server) {}
 
   abstract IoHandlerFactory handlers();
 

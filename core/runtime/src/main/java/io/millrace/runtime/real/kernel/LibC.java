@@ -61,6 +61,8 @@ public final class LibC {
   private static final int F_WRLCK = 1;
   private static final int F_UNLCK = 2;
 
+  private static final int SIOCOUTQ = 0x5411;
+
   /// A signal that processes ignore.
   private static final int SIGURG = 23;
 
@@ -149,6 +151,16 @@ public final class LibC {
       return -1;
     }
     return scratch.get(JAVA_LONG, 16);
+  }
+
+  /// The bytes of a TCP socket that its peer has not acknowledged, or -1.
+  public static int queuedSendBytes(int descriptor) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocate(ValueLayout.JAVA_INT);
+      return (int) call(Functions.IOCTL, descriptor, SIOCOUTQ, bytes.address(), 0, 0, 0) == 0
+          ? bytes.get(ValueLayout.JAVA_INT, 0)
+          : -1;
+    }
   }
 
   /// A call that the C library may have no name for. Its fourth argument is 0.
@@ -253,6 +265,7 @@ public final class LibC {
     static final MemorySegment FDATASYNC = find("fdatasync");
     static final MemorySegment FTRUNCATE = find("ftruncate");
     static final MemorySegment FCNTL = find("fcntl");
+    static final MemorySegment IOCTL = find("ioctl");
     static final MemorySegment POLL = find("poll");
     static final MemorySegment MMAP = find("mmap");
     static final MemorySegment MUNMAP = find("munmap");
