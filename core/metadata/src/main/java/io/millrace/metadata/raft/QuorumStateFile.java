@@ -33,6 +33,7 @@ public final class QuorumStateFile implements QuorumStateStore {
   private final Reserve reserve;
   private boolean polling;
   private @Nullable ObjectNode deferred;
+  private @Nullable ObjectNode written;
 
   /// What a full disk has for a vote.
   @FunctionalInterface
@@ -130,8 +131,11 @@ public final class QuorumStateFile implements QuorumStateStore {
     ObjectNode state = deferred;
     deferred = null;
     try {
-      if (state != null) {
+      // A voter that begins a pre-vote keeps its epoch, leader and vote.
+      if (state != null && !state.equals(written)) {
+        written = null;
         write(JsonText.write(state));
+        written = state;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -156,6 +160,7 @@ public final class QuorumStateFile implements QuorumStateStore {
 
   @Override
   public void clear() {
+    written = null;
     try {
       disk.delete(file);
     } catch (IOException e) {

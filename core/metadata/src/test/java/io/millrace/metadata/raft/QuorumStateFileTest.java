@@ -70,6 +70,20 @@ class QuorumStateFileTest {
   }
 
   @Test
+  void anUnchangedStateIsNotWrittenAgain() throws Exception {
+    ElectionState follower = ElectionState.withElectedLeader(7, 2, Optional.empty(), Set.of());
+    file.writeElectionState(follower, KRaftVersion.KRAFT_VERSION_1);
+    disk.delete(file.path());
+
+    file.writeElectionState(follower, KRaftVersion.KRAFT_VERSION_1);
+    assertThat(file.readElectionState()).isEmpty();
+
+    file.clear();
+    file.writeElectionState(follower, KRaftVersion.KRAFT_VERSION_1);
+    assertThat(file.readElectionState()).contains(follower);
+  }
+
+  @Test
   void aFullDiskHasRoomForAVote() {
     ElectionState vote =
         ElectionState.withVotedCandidate(7, ReplicaKey.of(2, new Uuid(3, 4)), Set.of());
