@@ -13,7 +13,7 @@ final class SendWindow {
   static final int MIN_BYTES = 4 * 1024;
   private static final int TLS_RECORD_BYTES = 16 * 1024;
 
-  private static final int MAX_LOANS = 8;
+  static final int MAX_LOANS = 8;
 
   private final long budgetBytes;
   private long usedBytes;

@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Peer;
+import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a connection holds in direct memory while its peer does not read.
 class OutputMemoryTest {
@@ -18,8 +26,11 @@ class OutputMemoryTest {
   private static final int SMALL = 20;
   private static final int MANY = 2_000;
 
-  @Test
-  void encryptedRecordsWaitInTheirFileWhileMemoryIsShort() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @EnabledOnOs(OS.LINUX)
+  void encryptedRecordsWaitInTheirFileWhileMemoryIsShort(boolean mayBorrow) throws IOException {
+    LibC.link();
     try (TlsStage stage = new TlsStage(true)) {
       byte[] content = new byte[LARGE];
       new Random(2).nextBytes(content);
@@ -36,14 +47,39 @@ class OutputMemoryTest {
       stage.await(
           writer.run(c -> {
             window.add(othersBytes);
+            IntStream.range(mayBorrow ? 1 : 0, SendWindow.MAX_LOANS).forEach(_ -> window.borrow());
             c.write(file, 0, LARGE, true);
-            assertThat(window.usedBytes()).isEqualTo(othersBytes + SendWindow.MIN_BYTES);
+            long piece = window.usedBytes() - othersBytes;
+            assertThat(piece > SendWindow.MIN_BYTES).isEqualTo(mayBorrow);
+            assertThat(piece).isBetween((long) SendWindow.MIN_BYTES, 128L * 1024);
             c.flush();
           }));
 
       assertThat(Arrays.equals(stage.await(reader.received(LARGE)), content)).isTrue();
       stage.await(writer.run(_ -> assertThat(window.usedBytes()).isEqualTo(othersBytes)));
+      stage.await(writer.run(_ -> assertThat(window.hasLoanLeft()).isEqualTo(mayBorrow)));
       assertThat(stage.faults()).isEmpty();
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theKernelQueuesLittleForAStalledReader() throws IOException {
+    try (RealStage stage = new RealStage(true)) {
+      Peer writer = new Peer();
+      var acceptor = stage.world().network().listen("127.0.0.1", 0, () -> writer);
+      try (var reader = new Socket()) {
+        reader.setReceiveBufferSize(64 * 1024);
+        reader.connect(new InetSocketAddress("127.0.0.1", acceptor.port()));
+
+        stage.await(
+            writer.run(c -> {
+              c.reserve(LARGE).position(LARGE);
+              c.commit();
+              c.flush();
+              assertThat(LARGE - c.queuedBytes()).isBetween(1L, 2L * Transport.MAX_UNSENT_BYTES);
+            }));
+      }
     }
   }
 
