@@ -354,11 +354,7 @@ final class ClusterRun {
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), sharedTopics));
     LogMatching.check(cluster.nodes(), sharedTopics);
-    LeaderWasInSync.check(
-        cluster.nodes(),
-        id ->
-            elections.hasAskedFor(id.topicId(), id.partition())
-                || uncleanElections(id.topicPartition()) > 0);
+    checkElections();
     CoordinatorTimes.check(cluster.nodes());
     quorum.look();
     within(HEALING_NANOS, quorum::isAsWanted, "every node votes");
@@ -429,6 +425,14 @@ final class ClusterRun {
     world.after(scenario.hasDefaultTimers() && chaos ? 5 * SECOND : lookNanos, this::look);
   }
 
+  private void checkElections() {
+    LeaderWasInSync.check(
+        cluster.nodes(),
+        id ->
+            elections.hasAskedFor(id.topicId(), id.partition())
+                || uncleanElections(id.topicPartition()) > 0);
+  }
+
   private void within(long nanos, BooleanSupplier condition, String what) {
     await(nanos, condition, what);
     timeline.tell("run", what);
@@ -440,6 +444,7 @@ final class ClusterRun {
 
   private void await(long nanos, BooleanSupplier condition, String what) {
     if (!until(nanos, condition)) {
+      checkElections(); // A leader from outside the ISR may be the cause.
       throw Progress.missed(
           String.format(
                   "not within %d virtual seconds: %s; %s; %s; %s; corrupt: %s",

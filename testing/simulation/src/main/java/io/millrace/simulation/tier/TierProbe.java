@@ -53,9 +53,16 @@ final class TierProbe {
   private final CatalogModel catalog = new CatalogModel();
   private final Map<TopicIdPartition, History> histories = new LinkedHashMap<>();
   private final Map<Integer, Hosted> hosted = new HashMap<>();
+
+  /// Where a fault has made a replica's files begin. If tiering is enabled before the comparison
+  /// with the other replicas, that gap stays until the replica leads.
+  private final Map<ReplicaId, Long> lostBelow = new HashMap<>();
+
   private MetadataImage image = MetadataImage.EMPTY;
   private long latestMs;
   private long copies;
+
+  private record ReplicaId(int node, TopicIdPartition partition) {}
 
   private record Hosted(TopicTable table, List<Watched> replicas) {}
 
@@ -140,13 +147,17 @@ final class TierProbe {
       if (node.assembly() instanceof NodeAssembly assembly) {
         replicas(node, assembly.hosted()).stream()
             .filter(replica -> replica.tiered && exists(replica.history.id()))
-            .filter(replica -> !isStartInferred(replica.partition))
             .forEach(replica -> look(node, replica));
       }
     }
   }
 
   private void look(SimulatedNode node, Watched replica) {
+    var id = new ReplicaId(node.id(), replica.history.id());
+    if (isStartInferred(replica.partition)) {
+      lostBelow.put(id, localStartOffset(node, replica.partition));
+      return;
+    }
     if (replica.firstFile != null
         && node.machine().disk().peek(replica.firstFile, 0, 1).length > 0) {
       return;
@@ -154,7 +165,9 @@ final class TierProbe {
     Map.Entry<Long, Path> first = segments(node, replica.partition).firstEntry();
     if (first != null) {
       replica.firstFile = first.getValue();
-      CopiedBeforeDropped.dropped(replica.history, catalog, node.name(), first.getKey());
+      if (!first.getKey().equals(lostBelow.get(id))) {
+        CopiedBeforeDropped.dropped(replica.history, catalog, node.name(), first.getKey());
+      }
     }
   }
 

@@ -111,6 +111,10 @@ final class SceneMutants {
             "LogScenes.aTruncatedBatchIsStoredAgain",
             in("log.LogTruncation", "cut").doesNotCall("afterTruncation")),
         of(
+            "does not recognize a retry behind more than five batches",
+            "LogScenes.anOldRetryIsADuplicate",
+            in("log.producer.ProducerTable", "check").takes("isBehind", false)),
+        of(
             "sequence numbers do not wrap",
             "LogScenes.sequencesWrap",
             in("log.format.BatchHeader", "lastSequence").isOff("addToSequence", 1)),

@@ -198,6 +198,17 @@ public final class LogScenes {
         stage.offsets().equals(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L)), "there is " + stage.offsets());
   }
 
+  /// A producer retries a batch that its former leader replicated, after six more to the new one.
+  public static void anOldRetryIsADuplicate() {
+    Stage stage = new Stage(LogConfig.DEFAULTS);
+    for (int sequence = 0; sequence < 7; sequence++) {
+      stage.appended(numbered(sequence, 1));
+    }
+    AppendOutcome retry = stage.append(numbered(0, 1), AppendOrigin.CLIENT);
+    check(retry instanceof AppendOutcome.Duplicate, "the retry is no duplicate: " + retry);
+    check(stage.offsets().size() == 7, "there is " + stage.offsets());
+  }
+
   /// A replica loses a batch by truncation, comes to lead, and the producer sends the batch again.
   public static void aTruncatedBatchIsStoredAgain() {
     Stage stage = new Stage(LogConfig.DEFAULTS);
