@@ -42,6 +42,7 @@ class LauncherTest {
   @CsvSource({
     "MILLRACE_OPTS, -Xmx6g, G1, MaxHeapSize=6442450944",
     "MILLRACE_OPTS, -Xmx2g, G1, MaxNewSize=268435456",
+    "MILLRACE_OPTS, -Xmx2g, G1, -G1UseConcRefinement",
     "JAVA_TOOL_OPTIONS, -Xmx2g -XX:MaxGCPauseMillis=50, G1, MaxGCPauseMillis=50",
     "MILLRACE_OPTS, -Xmx6g -Xmx32m, Serial, MaxHeapSize=33554432",
     "MILLRACE_OPTS, -Xmx256m -XX:-UseSerialGC, G1, MaxHeapSize=268435456",
