@@ -27,7 +27,7 @@ final class SettingsReference {
           new Section("Tiered storage", "tier", "operate/tiered-storage.md#stores"),
           new Section(
               "Replication and regions",
-              "leader|min.insync|preferred|replica",
+              "leader|min.insync|preferred|replica|warm.up",
               "operate/regions.md"),
           new Section("Cluster links", "link", "operate/links.md"),
           new Section("Moving clients", "rebootstrap", "operate/links.md#moving-clients"),
