@@ -7,6 +7,7 @@ import io.millrace.config.ModuleKeys;
 import io.millrace.config.NodeConfig;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.NodeView;
+import io.millrace.server.ThreadLabel;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.wire.BatchFormat;
@@ -66,6 +67,7 @@ final class WarmUp {
   }
 
   private void run() {
+    ThreadLabel.setForThisThread("warm-up");
     try {
       if (awaitStep()) {
         try (var _ = ProcessLoggers.ofThisProcess().muteThisThread();
@@ -75,6 +77,9 @@ final class WarmUp {
       }
       LOG.debug("The warm-up has ended after {} of {} steps", steps, ROUNDS * STEPS_PER_ROUND);
     } catch (IOException | InvalidConfiguration | NodeStartException | RuntimeException e) {
+      if (isShuttingDown()) {
+        return; // Its directory has been deleted.
+      }
       LOG.warn(
           "The warm-up failed, so the first requests may be slow ({}=false disables it): {}",
           ModuleKeys.WARM_UP,
@@ -106,6 +111,16 @@ final class WarmUp {
         return decision == WarmUpRule.Decision.RUN;
       }
       Thread.sleep(STEP);
+    }
+  }
+
+  /// The JVM reveals that only by refusing changes to its hooks.
+  private static boolean isShuttingDown() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException _) {
+      return true;
     }
   }
 

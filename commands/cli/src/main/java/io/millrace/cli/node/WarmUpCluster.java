@@ -135,6 +135,7 @@ final class WarmUpCluster implements AutoCloseable {
   private Map<String, Object> clientConfig() {
     Map<String, Object> config = new HashMap<>(tls);
     config.put("bootstrap.servers", address("CLIENTS"));
+    config.put("metric.reporters", "");
     config.put("security.protocol", clientProtocol.name());
     config.put("sasl.mechanism", usesScram() ? SCRAM : "PLAIN");
     config.put(

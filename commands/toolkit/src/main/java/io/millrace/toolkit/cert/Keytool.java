@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// The JDK's `keytool`, which every Java runtime has.
 final class Keytool {
@@ -65,6 +66,8 @@ final class Keytool {
   private static void run(List<String> command, String password) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put(PASSWORD, password);
+    // The agents and JMX ports in these are meant for the node.
+    builder.environment().keySet().removeAll(Set.of("JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS"));
     try {
       Process process = builder.start();
       process.getOutputStream().close();
