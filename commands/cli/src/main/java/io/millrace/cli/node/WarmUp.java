@@ -61,15 +61,18 @@ final class WarmUp {
   private static boolean isPossible(NodeConfig config) {
     return config.roles().broker()
         && !System.getProperty("java.vm.info", "").contains("emulated-client")
-        && Runtime.getRuntime().maxMemory() >= MIN_HEAP_BYTES
-        && new AbstractConfig(ModuleKeys.DEFINITIONS, config.properties(), false)
-            .getBoolean(ModuleKeys.WARM_UP);
+        && Runtime.getRuntime().maxMemory() >= MIN_HEAP_BYTES;
+  }
+
+  private boolean isEnabled() {
+    return new AbstractConfig(ModuleKeys.DEFINITIONS, node.config().properties(), false)
+        .getBoolean(ModuleKeys.WARM_UP);
   }
 
   private void run() {
-    ThreadLabel.setForThisThread("warm-up");
     try {
-      if (awaitStep()) {
+      if (awaitStep() && isEnabled()) {
+        ThreadLabel.setForThisThread("warm-up");
         try (var _ = ProcessLoggers.ofThisProcess().muteThisThread();
             var cluster = new WarmUpCluster(node.config())) {
           load(cluster.start());
