@@ -11,7 +11,7 @@ public final class Options {
   private static final int FULL_RUNS = 3;
   private static final int QUICK_RUNS = 2;
   private static final int MAX_WARM_UP_SECONDS = 150;
-  private static final int CHECK_WARM_UP_SECONDS = 20;
+  private static final int CHECK_WARM_UP_SECONDS = 70;
   private static final int CHECKED_STARTS = 7;
 
   /// How the outcome is printed.
@@ -55,7 +55,7 @@ public final class Options {
       names = "--max-warm-up",
       paramLabel = "SECONDS",
       description =
-          "Longest wait for JIT compilation to settle (default: 150; 20 for"
+          "Longest wait for JIT compilation to settle (default: 150; 70 for"
               + " --check without a file; one run with --quick).")
   @Nullable Integer maxWarmUp;
 
