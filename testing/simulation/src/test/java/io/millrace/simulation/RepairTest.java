@@ -170,11 +170,12 @@ class RepairTest {
   @Tag("slow")
   void aRebuildTakesAsLongAsItsRoundsOfCopies() {
     int copySeconds = 4;
-    int recordBytes = 25_000;
-    int recordsPerSecond = 4;
+    // Requests to the controller share the links, and each may wait for one record.
+    int recordBytes = 5_000;
+    int recordsPerSecond = 20;
     start(
         Map.of(
-            MODE, "repair", AFTER, "0", "balancer.moves", "1", "replica.fetch.max.bytes", "30000"));
+            MODE, "repair", AFTER, "0", "balancer.moves", "1", "replica.fetch.max.bytes", "6000"));
     SimulatedNode dead = node(5);
     site.send(AdminRequests.grow("orders", 2 * PARTITIONS));
     run(2);
