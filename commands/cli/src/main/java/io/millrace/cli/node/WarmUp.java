@@ -1,6 +1,5 @@
 package io.millrace.cli.node;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.millrace.cli.logging.ProcessLoggers;
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.ModuleKeys;
@@ -12,7 +11,6 @@ import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.wire.BatchFormat;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -42,6 +40,7 @@ final class WarmUp {
 
   private final NodeView node;
   private final WarmUpRule rule;
+  private final IdleCores idleCores = new IdleCores();
   private final long startNanos = System.nanoTime();
   private int steps;
 
@@ -75,7 +74,12 @@ final class WarmUp {
         ThreadLabel.setForThisThread("warm-up");
         try (var _ = ProcessLoggers.ofThisProcess().muteThisThread();
             var cluster = new WarmUpCluster(node.config())) {
-          load(cluster.start());
+          while (!cluster.isComplete() && awaitStep()) {
+            cluster.startBroker();
+          }
+          if (cluster.isComplete()) {
+            load(cluster.clientConfig());
+          }
         }
       }
       LOG.debug("The warm-up has ended after {} of {} steps", steps, ROUNDS * STEPS_PER_ROUND);
@@ -109,7 +113,7 @@ final class WarmUp {
   private boolean awaitStep() throws InterruptedException {
     while (true) {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-      WarmUpRule.Decision decision = rule.decide(node.image(), elapsed, WarmUp::idleCores);
+      WarmUpRule.Decision decision = rule.decide(node.image(), elapsed, idleCores);
       if (decision != WarmUpRule.Decision.WAIT) {
         return decision == WarmUpRule.Decision.RUN;
       }
@@ -125,12 +129,5 @@ final class WarmUp {
     } catch (IllegalStateException _) {
       return true;
     }
-  }
-
-  /// Of the container or else the machine, since the last call. 0 if that is unknown.
-  private static double idleCores() {
-    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    double load = system.getCpuLoad();
-    return load < 0 ? 0 : (1 - load) * system.getAvailableProcessors();
   }
 }

@@ -65,22 +65,29 @@ final class WarmUpCluster implements AutoCloseable {
     return protocol == SecurityProtocol.PLAINTEXT ? SecurityProtocol.SASL_PLAINTEXT : protocol;
   }
 
-  /// Starts the brokers, and returns the settings of their clients.
-  Map<String, Object> start()
+  boolean isComplete() {
+    return nodes.size() == BROKERS;
+  }
+
+  /// The first one is also the controller.
+  void startBroker()
       throws IOException, InvalidConfiguration, NodeStartException, InterruptedException {
-    if (hasTls(clientProtocol) || hasTls(nodeProtocol)) {
+    boolean joins = !nodes.isEmpty();
+    if (!joins && (hasTls(clientProtocol) || hasTls(nodeProtocol))) {
       issueCertificate();
     }
-    for (int id = 1; id <= BROKERS; id++) {
-      var users = List.of(FirstUsers.of(new ScramUser(SCRAM, USER, password)));
-      var format =
-          new FormatOptions(clusterId, null, id > 1, Map.of(), null, id > 1 ? List.of() : users);
-      nodes.add(Node.start(NodeConfig.parse(nodeConfig(id)), format));
-      if (!nodes.getLast().awaitReady()) {
-        throw new IOException("a temporary broker in " + directory.path() + " did not start");
-      }
+    var format =
+        new FormatOptions(
+            clusterId,
+            null,
+            joins,
+            Map.of(),
+            null,
+            joins ? List.of() : List.of(FirstUsers.of(new ScramUser(SCRAM, USER, password))));
+    nodes.add(Node.start(NodeConfig.parse(nodeConfig(nodes.size() + 1)), format));
+    if (!nodes.getLast().awaitReady()) {
+      throw new IOException("a temporary broker in " + directory.path() + " did not start");
     }
-    return clientConfig();
   }
 
   private void issueCertificate() {
@@ -132,7 +139,7 @@ final class WarmUpCluster implements AutoCloseable {
     return config;
   }
 
-  private Map<String, Object> clientConfig() {
+  Map<String, Object> clientConfig() {
     Map<String, Object> config = new HashMap<>(tls);
     config.put("bootstrap.servers", address("CLIENTS"));
     config.put("metric.reporters", "");

@@ -38,7 +38,10 @@ class WarmUpClusterTest {
     var shape = new LoadShape(2, 2, 2, BatchFormat.single(100), 1, 100);
 
     try (var cluster = new WarmUpCluster(real)) {
-      Map<String, Object> config = cluster.start();
+      while (!cluster.isComplete()) {
+        cluster.startBroker();
+      }
+      Map<String, Object> config = cluster.clientConfig();
       assertThat(config)
           .containsEntry("security.protocol", usedProtocol)
           .containsEntry("sasl.mechanism", usedMechanism);
