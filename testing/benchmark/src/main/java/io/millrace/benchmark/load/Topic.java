@@ -51,12 +51,19 @@ public record Topic(ClusterAdmin cluster, TopicDescription description) {
   }
 
   public void awaitInSync(Duration interval) {
+    await("all replicas in sync", interval, it -> it.isr().size() == it.replicas().size());
+  }
+
+  public void awaitPreferredLeaders(Duration interval) {
+    await(
+        "the preferred leaders", interval, it -> it.leader().id() == it.replicas().getFirst().id());
+  }
+
+  private void await(String subject, Duration interval, Predicate<TopicPartitionInfo> wanted) {
     Waits.until(
-        "all replicas in sync",
+        subject,
         interval,
-        () ->
-            cluster.describe(name(), _ -> true).partitions().stream()
-                .allMatch(it -> it.isr().size() == it.replicas().size()));
+        () -> cluster.describe(name(), _ -> true).partitions().stream().allMatch(wanted));
   }
 
   /// Waits until each leader serves its partition, which can be later than the metadata shows it.

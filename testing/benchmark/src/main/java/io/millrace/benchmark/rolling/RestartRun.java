@@ -79,6 +79,7 @@ final class RestartRun {
                   run.cluster(),
                   run.admin().topic(load.topic()),
                   Duration.ofSeconds(calmSeconds),
+                  run.isKafka(),
                   originNanos));
     }
     if (restarts.state() != Future.State.SUCCESS) {

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Restarts each node as an operator does. It waits until the node is in sync, lets it warm up, and
-/// then elects the preferred leaders.
+/// Restarts each node as an operator does, and waits until it leads its partitions again.
 ///
 /// @param calm the wait before the first stop, and before each election
-record Restarts(BrokerCluster cluster, Topic topic, Duration calm, long originNanos)
+/// @param elects for Kafka, which would return the leaderships only after up to five minutes
+record Restarts(BrokerCluster cluster, Topic topic, Duration calm, boolean elects, long originNanos)
     implements Callable<Restarts.Log> {
   /// Describing all partitions more often would add to the load.
   private static final Duration POLL = Duration.ofMillis(250);
@@ -30,7 +30,6 @@ record Restarts(BrokerCluster cluster, Topic topic, Duration calm, long originNa
 
   @Override
   public Log call() throws IOException {
-
     List<TimePlot.Mark> marks = new ArrayList<>();
     double listed = 0;
 
@@ -44,9 +43,12 @@ record Restarts(BrokerCluster cluster, Topic topic, Duration calm, long originNa
       marks.add(new TimePlot.Mark(listed, "node " + id + " is back"));
       topic.awaitInSync(POLL);
       marks.add(new TimePlot.Mark(second(), "node " + id + " is in sync"));
-      Waits.sleep(calm);
-      marks.add(new TimePlot.Mark(second(), "preferred election"));
-      topic.cluster().electPreferred();
+      if (elects) {
+        Waits.sleep(calm);
+        topic.cluster().electPreferred();
+      }
+      topic.awaitPreferredLeaders(POLL.multipliedBy(4));
+      marks.add(new TimePlot.Mark(second(), "node " + id + " leads"));
       if (id < cluster.size()) {
         // So that the plot separates an election from the next stop.
         Waits.sleep(calm.dividedBy(5));
