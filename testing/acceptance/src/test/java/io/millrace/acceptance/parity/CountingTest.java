@@ -99,7 +99,7 @@ class CountingTest {
   }
 
   @Test
-  void aRestartingStaticJavaMemberMayOverlookOnlyAnAddedPartition() {
+  void aRestartingStaticMemberMayOverlookOnlyAnAddedPartition() {
     var stored = List.of(new StoredRecord("t 2", 0, "p:0"), new StoredRecord("t 3", 0, "p:1"));
     var history = new History(List.of(1_000L), 20_000, Observation.parse(TWO_RECORDS), stored);
     assertThat(Counting.count(history, List.of(staticGroup(Restarts.ROLLING))))
@@ -120,7 +120,7 @@ class CountingTest {
 
   private static GroupSpec staticGroup(Restarts restarts) {
     return new GroupSpec(
-        "g", Library.JAVA, 1, false, Commits.AUTOMATIC, restarts, false, false, true, false);
+        "g", Library.LIBRDKAFKA, 1, false, Commits.AUTOMATIC, restarts, false, false, true, false);
   }
 
   /// @param log the stored values of one partition

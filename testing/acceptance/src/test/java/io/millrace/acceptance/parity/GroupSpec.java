@@ -45,12 +45,11 @@ record GroupSpec(
     return fromEnd && !commitsEverything();
   }
 
-  /// Whether the group may not be assigned this record's partition until its next rebalance. Java's
+  /// Whether the group may not be assigned this record's partition until its next rebalance. A
   /// static leader keeps its assignment across a restart (KIP-814), and takes a partition that was
   /// added just before for one that it has already assigned. That race is the same on Kafka.
   boolean mayOverlook(StoredRecord record) {
-    return library == Library.JAVA
-        && staticMembers
+    return staticMembers
         && !consumerProtocol
         && restarts != Restarts.NEVER
         && record.partitionIndex() >= ScenarioGenerator.PARTITIONS;
