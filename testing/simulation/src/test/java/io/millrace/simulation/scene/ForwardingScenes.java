@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,6 +24,21 @@ public final class ForwardingScenes {
     c.stop(broker.id());
     c.startStoppedNodes();
     nodes.subList(0, 5).forEach(voter -> voter.machine().pause(8 * SECOND));
+
+    var response = c.site.send(broker, AdminRequests.delete("orders"));
+
+    assertThat(Requests.error(response)).isEqualTo(Errors.NONE);
+  }
+
+  /// A peer reports the broker as fenced. After a disconnect, the client would repeat its request,
+  /// and learn that the topic does not exist.
+  public static void aFencedBrokerDoesNotDisconnectAChangeInFlight() {
+    var c = new TrashCluster(7, Map.of(), Map.of());
+    VirtualWorld world = c.clusters.world;
+    List<SimulatedNode> nodes = c.site.cluster.nodes();
+    SimulatedNode broker = nodes.getLast();
+    nodes.subList(0, 5).forEach(voter -> world.network().cut(broker.name(), voter.name()));
+    world.after(12 * SECOND, world.network()::heal);
 
     var response = c.site.send(broker, AdminRequests.delete("orders"));
 

@@ -148,7 +148,9 @@ final class Dispatcher {
     if (sasl != null && !sasl.admits(row.api(), receivedNanos)) {
       // Larger requests of an unauthenticated client are not worth decoding.
       if (size > RequestMeter.FREE_BYTES || !sasl.abortExchange()) {
-        throw new MalformedRequestException(row.api() + " from an unauthenticated client");
+        String cause =
+            sasl.hasSignedIn() ? " after its SASL session has ended" : " before authentication";
+        throw new MalformedRequestException(row.api() + cause);
       }
       handleMessage(row, FailedSignIn.unexpectedRequest(sasl), bytes, start, size);
       return Progress.DONE;

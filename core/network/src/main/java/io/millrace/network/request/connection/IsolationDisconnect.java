@@ -16,8 +16,10 @@ public final class IsolationDisconnect {
     UNKNOWN,
     /// Requests whose repetition has no further effect.
     IDEMPOTENT,
-    /// Administrative changes, or the locks of a share session.
-    STATEFUL,
+    /// The requests of a share session, whose locks a disconnect releases.
+    SHARE_SESSION,
+    /// Administrative changes. A retry can fail because the first attempt has succeeded.
+    ADMIN_CHANGES,
     /// Writes without sequence numbers, which a retry stores again.
     PLAIN_WRITES,
     /// Writes with `acks=0`, which nobody retries, or the fetches of a follower.
@@ -67,19 +69,26 @@ public final class IsolationDisconnect {
           END_TXN,
           WRITE_TXN_MARKERS ->
           Traffic.IDEMPOTENT;
-      default -> ApiDescriptor.of(api).readOnly() ? Traffic.UNKNOWN : Traffic.STATEFUL;
+      case SHARE_FETCH, SHARE_ACKNOWLEDGE -> Traffic.SHARE_SESSION;
+      default -> ApiDescriptor.of(api).readOnly() ? Traffic.UNKNOWN : Traffic.ADMIN_CHANGES;
     };
   }
 
   /// Has the connection closed at its next request, if that is harmless and still needed then.
   ///
-  /// @return whether it is harmless
-  boolean tryRequest(BooleanSupplier stillNeeded, boolean fenced) {
-    boolean harmless = traffic == Traffic.IDEMPOTENT || (fenced && traffic == Traffic.STATEFUL);
+  /// @return whether it should be closed now
+  boolean tryRequest(BooleanSupplier stillNeeded, boolean fenced, boolean hasRequests) {
+    boolean harmless =
+        switch (traffic) {
+          case IDEMPOTENT -> true;
+          case SHARE_SESSION -> fenced;
+          case ADMIN_CHANGES -> fenced && !hasRequests;
+          case UNKNOWN, PLAIN_WRITES, EXEMPT -> false;
+        };
     if (harmless) {
       closeOnReceive = stillNeeded;
     }
-    return harmless;
+    return harmless && hasRequests;
   }
 
   boolean closesOnReceive() {

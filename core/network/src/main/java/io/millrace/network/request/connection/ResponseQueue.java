@@ -8,6 +8,7 @@ import io.millrace.runtime.Faults;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +93,11 @@ public final class ResponseQueue {
   /// How many responses of this API are not ready.
   public int waiting(short api) {
     return count(answer -> answer.api() == api && !answer.isReady());
+  }
+
+  /// Whether a Produce request awaits its response.
+  boolean hasWrites() {
+    return count(answer -> answer.api() == ApiKeys.PRODUCE.id) > 0;
   }
 
   /// How many requests wait for a service loop.

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 ///  SUSPENDED  --its turn, after the awaited event if any: again----+
 ///                                                                  +-- DONE -->         RECEIVING
 ///                                                                  +-- YIELD or WAIT --> SUSPENDED
+///  any        --a bad request, or an expired session, behind writes--> CLOSING
+///  CLOSING    --the responses to those writes are sent-->              CLOSED
 ///  any        --an error, a limit, or the client's disconnect-->       CLOSED
 /// ```
 ///
@@ -71,6 +73,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     DISCARDING,
     READY,
     SUSPENDED,
+    CLOSING,
     CLOSED
   }
 
@@ -198,7 +201,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
       }
       return needed;
     } catch (MalformedRequestException e) {
-      closeMalformed(e.getMessage());
+      reject(e.getMessage());
       return step(in);
     } finally {
       if (turns.endReceive(in.readableBytes())) {
@@ -220,7 +223,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
       case RECEIVING -> receive(in);
       case DISCARDING -> discard(in);
       case READY, SUSPENDED -> handle(in);
-      case CLOSED -> {
+      case CLOSING, CLOSED -> {
         in.readIndex(in.writeIndex());
         yield 0;
       }
@@ -389,7 +392,12 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     }
   }
 
+  /// Also runs after each flush of responses that were not ready at once.
   void onWritable() {
+    if (state == State.CLOSING && responses.isEmpty()) {
+      close();
+      return;
+    }
     pauses.recountMemory();
     pauses.review();
   }
@@ -409,9 +417,24 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   @Override
   public void closeMalformed(@Nullable String problem) {
+    logMalformed(problem);
+    close();
+  }
+
+  /// Earlier writes get their responses first, or the client would repeat them. Kafka does not read
+  /// a request until it has responded to the previous one.
+  private void reject(@Nullable String problem) {
+    logMalformed(problem);
+    if (responses.hasWrites()) {
+      transitionTo(State.CLOSING);
+    } else {
+      close();
+    }
+  }
+
+  private void logMalformed(@Nullable String problem) {
     context.counters().onMalformed();
     context.warn(LOG, "closing {} ({}): {}", id, software(), problem);
-    close();
   }
 
   void sampleActivity() {
@@ -426,11 +449,10 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     }
   }
 
-  /// The broker is isolated: closes the connection if that is harmless, with a request in flight.
+  /// The broker is isolated: closes the connection if that is harmless.
   void onIsolation(BooleanSupplier stillNeeded, boolean fenced) {
     if (listener.role() == ListenerRole.BROKER
-        && isolation.tryRequest(stillNeeded, fenced)
-        && hasRequests()) {
+        && isolation.tryRequest(stillNeeded, fenced, hasRequests())) {
       close();
     }
   }

@@ -168,15 +168,33 @@ class WireConnectionTest {
   }
 
   @Test
-  void answersWhatCameBeforeNonsenseOnlyIfItWasAnsweredAlready() {
+  void respondsToEarlierWritesBeforeClosingOnAMalformedRequest() {
     Client client = stage.connect();
-    client.send(versions(1));
-    stage.until(() -> client.frames.size() == 1);
-    client.send(produce(2), ByteBuffer.allocate(12).putInt(-1).array());
+    client.send(produce(1), produce(2), ByteBuffer.allocate(12).putInt(-1).array());
+    stage.pass(100);
+    client.send(produce(3));
+    apis.produces.getFirst().release();
+    stage.pass(100);
+    assertThat(client.closed).isFalse();
+
+    apis.produces.getLast().release();
+
     stage.until(() -> client.closed);
-    assertThat(client.answered()).containsExactly(1);
+    assertThat(client.answered()).containsExactly(1, 2);
+    assertThat(apis.produces).hasSize(2);
+    assertThat(stage.path.counters().malformed()).isEqualTo(1);
+  }
+
+  @Test
+  void aClientMayDisconnectWhileItsConnectionIsClosing() {
+    Client client = stage.connect();
+    client.send(produce(1), ByteBuffer.allocate(12).putInt(-1).array());
+    stage.pass(100);
+
+    client.close();
+
+    stage.until(served()::isClosed);
     assertThat(apis.discarded).isEqualTo(1);
-    assertThat(served().responses().size()).isZero();
   }
 
   @ParameterizedTest
