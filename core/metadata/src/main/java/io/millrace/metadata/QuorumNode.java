@@ -235,6 +235,7 @@ public final class QuorumNode {
     BrokerLifecycle lifecycle =
         new BrokerLifecycle(
             controlLoop,
+            world.clock(),
             session,
             new BrokerIdentity(
                 identity.clusterId(),

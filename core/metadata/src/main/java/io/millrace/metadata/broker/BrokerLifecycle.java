@@ -6,6 +6,7 @@ import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.Timer;
@@ -76,6 +77,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private static final Consumer<ControllerReply> IGNORED = _ -> {};
 
   private final EventLoop loop;
+  private final Clock clock;
   private final ControllerChannel controller;
   private final int nodeId;
   private final Uuid firstIncarnation;
@@ -113,12 +115,14 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   ///   controller. The broker then lets its session expire
   public BrokerLifecycle(
       EventLoop loop,
+      Clock clock,
       ControllerChannel controller,
       BrokerIdentity identity,
       int intervalMs,
       BooleanSupplier controllerUnreachable) {
     this.controllerUnreachable = controllerUnreachable;
     this.loop = loop;
+    this.clock = clock;
     this.controller = controller;
     this.identity = identity;
     this.nodeId = identity.brokerId();
@@ -414,7 +418,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     DirectoryCondition.attach(conditions, request);
     LeadershipClaims.AFTER_IMPAIRMENT.attach(claims, request);
     LeadershipClaims.AFTER_RESTART.attach(preferredClaims, request);
-    acksZeroWrites.attach(request);
+    acksZeroWrites.attach(request, clock.nanos());
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);

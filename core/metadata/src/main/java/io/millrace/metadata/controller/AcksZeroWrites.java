@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.peer.WireTags;
+import java.time.Duration;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -8,13 +9,13 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// tagged field. The controller then gives it Kafka's session. Those producers never retry, so
 /// fencing a paused leader would lose all that they send during the pause.
 public final class AcksZeroWrites {
-  /// Five minutes with the default interval.
-  private static final int HEARTBEATS = 600;
+  private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
   private volatile boolean written;
 
-  /// Changed only by the loop that sends heartbeats.
-  private volatile int heartbeatsLeft;
+  // Changed only by the loop that sends heartbeats.
+  private volatile boolean recent;
+  private long writtenNanos;
 
   /// Any thread.
   public void onWrite() {
@@ -26,16 +27,18 @@ public final class AcksZeroWrites {
 
   /// Any thread.
   public boolean areRecent() {
-    return heartbeatsLeft > 0;
+    return recent;
   }
 
-  public void attach(BrokerHeartbeatRequestData request) {
+  public void attach(BrokerHeartbeatRequestData request, long nowNanos) {
     if (written) {
       written = false;
-      heartbeatsLeft = HEARTBEATS;
+      writtenNanos = nowNanos;
+      recent = true;
+    } else if (nowNanos - writtenNanos > RECENT_NANOS) {
+      recent = false;
     }
-    if (heartbeatsLeft > 0) {
-      heartbeatsLeft--;
+    if (recent) {
       request.unknownTaggedFields().add(new RawTaggedField(WireTags.ACKS_ZERO_WRITES, new byte[0]));
     }
   }

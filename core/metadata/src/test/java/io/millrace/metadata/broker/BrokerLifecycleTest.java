@@ -33,6 +33,7 @@ class BrokerLifecycleTest {
   private final BrokerLifecycle lifecycle =
       new BrokerLifecycle(
           world.node("n1").loops().getFirst(),
+          world.clock(),
           controller,
           new BrokerIdentity(
               "cluster",

@@ -34,6 +34,7 @@ public final class NodeScenes {
     BrokerLifecycle broker =
         new BrokerLifecycle(
             world.node("n").loops().getFirst(),
+            world.clock(),
             (request, _, loop, onReply) -> {
               if (request instanceof BrokerHeartbeatRequestData heartbeat) {
                 wantsFence.add(heartbeat.wantFence());
