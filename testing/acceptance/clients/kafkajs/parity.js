@@ -115,7 +115,8 @@ async function consume(spec, index) {
       report(spec, 'ERROR', crash)
       await pause(1000)
     }
-    await consumer.disconnect()
+    // kafkajs can hang here for ever if the consumer crashes meanwhile.
+    await Promise.race([consumer.disconnect(), pause(10_000)])
   }
 }
 

@@ -116,7 +116,9 @@ def consume(spec, index):
 
     def poll(consumer):
         offsets = {}
-        for message in consumer.consume(500, 0.2):
+        # consume() would drop the messages that it has collected when a rebalance interrupts it.
+        deadline = time.monotonic() + 0.2
+        while time.monotonic() < deadline and (message := consumer.poll(0.2)) is not None:
             if message.error():
                 report(spec, "ERROR", message.error())
                 continue

@@ -1,12 +1,27 @@
 package io.millrace.acceptance.parity;
 
+import io.millrace.acceptance.parity.Counts.Key;
 import io.millrace.acceptance.parity.Counts.Metric;
+import io.millrace.acceptance.parity.GroupSpec.Commits;
 import io.millrace.acceptance.parity.ProducerSpec.Delivery;
+import io.millrace.acceptance.parity.Scenario.Event;
+import io.millrace.acceptance.parity.Scenario.Library;
+import java.util.List;
 
-/// The rows of `docs/differences.md` by which a producer may fare worse than on Kafka.
+/// The rows of `docs/differences.md` by which a client may fare worse than on Kafka.
 enum AcceptedDifference {
   /// Kafka acknowledges these records at once, and loses them if the leader is replaced.
-  ACKS_1_WAITS("a broker is paused, or cut off from the active controller");
+  ACKS_1_WAITS("a broker is paused, or cut off from the active controller"),
+
+  /// Each change of a leader can reorder the writes in flight, unless the producer is idempotent.
+  EARLY_FENCING("a broker is silent for 2 to 9 s"),
+
+  /// kafkajs can keep committing to the former coordinator. It does so on Kafka too, where the
+  /// coordinator moves at other times, and mostly after a run has ended.
+  KAFKAJS_COORDINATOR("a group's coordinator moves");
+
+  /// Kafka's session timeout and one heartbeat interval.
+  private static final int KAFKA_FENCING_SECONDS = 11;
 
   /// The first cell of the row.
   final String row;
@@ -15,12 +30,46 @@ enum AcceptedDifference {
     this.row = row;
   }
 
-  boolean explains(Fault fault, ProducerSpec producer, Metric metric) {
+  boolean explains(Scenario scenario, Key key) {
+    if (key.event() == 0) {
+      return false;
+    }
+    List<Event> events = scenario.events().subList(0, key.event());
+    int silence = silentSeconds(events.getLast().fault());
+    boolean failsOver = scenario.topology().brokers().size() > 1;
     return switch (this) {
       case ACKS_1_WAITS ->
-          (fault instanceof Fault.Pause || fault instanceof Fault.Cut)
-              && producer.delivery() == Delivery.ACKS_1
-              && metric == Metric.STALLED_SECONDS;
+          silence > 0
+              && key.metric() == Metric.STALLED_SECONDS
+              && scenario.producer(key.client()).stream()
+                  .anyMatch(it -> it.delivery() == Delivery.ACKS_1);
+      case EARLY_FENCING ->
+          failsOver
+              && silence > 1
+              && silence < KAFKA_FENCING_SECONDS
+              && key.metric() == Metric.REORDERED
+              && scenario.producer(key.client()).stream().anyMatch(it -> !it.deduplicates());
+      case KAFKAJS_COORDINATOR ->
+          failsOver
+              && events.stream().anyMatch(it -> !(it.fault() instanceof Fault.None))
+              && scenario.group(key.client()).stream()
+                  .anyMatch(it -> dependsOnCommits(it, key.metric()));
     };
+  }
+
+  private static int silentSeconds(Fault fault) {
+    return switch (fault) {
+      case Fault.Pause pause -> pause.seconds();
+      case Fault.Cut cut -> cut.seconds();
+      default -> 0;
+    };
+  }
+
+  /// Any failed commit causes replays. A manual one also blocks the application while it retries.
+  private static boolean dependsOnCommits(GroupSpec group, Metric metric) {
+    return group.library() == Library.KAFKAJS
+        && group.commits() != Commits.NEVER
+        && (metric == Metric.REPLAYED
+            || (metric == Metric.STALLED_SECONDS && group.commits() != Commits.AUTOMATIC));
   }
 }

@@ -121,7 +121,8 @@ final class Counting {
       if (hasOutcome(record.value(), Kind.ACKED) && passedMs.containsKey(record.partition())) {
         long passed = passedMs.get(record.partition());
         long untilMs = passed == NEVER ? history.endMs() : passed;
-        stall(group.name(), outcomes.get(record.value()).timeMs(), untilMs);
+        long ackedMs = outcomes.get(record.value()).timeMs();
+        stall(group.name(), ackedMs + group.processingDelayMs(), untilMs);
       }
     }
     // A record without an outcome can have been stored after the final read.

@@ -99,6 +99,17 @@ class CountingTest {
   }
 
   @Test
+  void theBatchTimeOfASlowGroupIsNoStall() {
+    var slow =
+        new GroupSpec(
+            "g", Library.JAVA, 1, false, Commits.NEVER, Restarts.NEVER, false, false, false, true);
+    String reads = "3100 g READ t 0 0 p:0\n%d g READ t 0 1 p:1\n";
+    assertThat(count(TWO_RECORDS + reads.formatted(5100), "p:0 p:1", slow)).isEmpty();
+    assertThat(count(TWO_RECORDS + reads.formatted(8100), "p:0 p:1", slow))
+        .containsExactly("1 g STALLED_SECONDS 2");
+  }
+
+  @Test
   void aRestartingStaticMemberMayOverlookOnlyAnAddedPartition() {
     var stored = List.of(new StoredRecord("t 2", 0, "p:0"), new StoredRecord("t 3", 0, "p:1"));
     var history = new History(List.of(1_000L), 20_000, Observation.parse(TWO_RECORDS), stored);

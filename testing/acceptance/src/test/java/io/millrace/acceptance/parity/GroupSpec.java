@@ -20,6 +20,8 @@ record GroupSpec(
     boolean staticMembers,
     boolean slow) {
 
+  static final int SLOW_BATCH_MS = 2_000;
+
   enum Commits {
     AUTOMATIC,
     EACH_BATCH,
@@ -34,6 +36,12 @@ record GroupSpec(
     ROLLING,
     /// The same, and a member has another assignor after its first restart.
     NEW_ASSIGNOR
+  }
+
+  /// How long a record may wait for the application itself: for the current batch, and for the one
+  /// that the client has already fetched.
+  int processingDelayMs() {
+    return slow ? 2 * SLOW_BATCH_MS : 0;
   }
 
   boolean commitsEverything() {

@@ -37,7 +37,8 @@ record JavaMember(Workload workload, GroupSpec spec, int index) implements Runna
         while (restartsDue() <= restarts) {
           poll(consumer);
         }
-      } catch (KafkaException e) {
+      } catch (KafkaException | IllegalStateException e) {
+        // An assignor that fails throws the latter.
         print(spec.name(), Kind.ERROR, e);
         pause(1_000);
       }
@@ -84,7 +85,7 @@ record JavaMember(Workload workload, GroupSpec spec, int index) implements Runna
       return;
     }
     records.forEach(record -> print(spec.name(), Kind.READ, stored(record)));
-    pause(spec.slow() ? 2_000 : 200);
+    pause(spec.slow() ? GroupSpec.SLOW_BATCH_MS : 200);
     var offsets = new HashMap<>(records.nextOffsets());
     switch (spec.commits()) {
       case AUTOMATIC, NEVER -> offsets.clear();

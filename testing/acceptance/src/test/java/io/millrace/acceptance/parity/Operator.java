@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Changes topics with an unconfigured admin client, and inspects the cluster. Its connections
@@ -61,13 +62,23 @@ final class Operator implements AutoCloseable {
 
   /// Waits for the result, and records a failure.
   void call(AdminCall call) {
+    if (!Deadline.await(() -> tryCall(call))) {
+      error(call + ": too few brokers");
+    }
+  }
+
+  /// @return false if the call must be repeated, because a broker that is shutting down gets no new
+  ///   replicas
+  private boolean tryCall(AdminCall call) throws InterruptedException {
     try {
       send(call).get();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof InvalidReplicationFactorException) {
+        return false;
+      }
       error(call + ": " + e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
+    return true;
   }
 
   private KafkaFuture<Void> send(AdminCall call) {

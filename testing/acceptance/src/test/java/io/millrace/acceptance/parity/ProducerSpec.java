@@ -10,7 +10,7 @@ import io.millrace.acceptance.parity.Scenario.Library;
 record ProducerSpec(
     String name, Library library, Delivery delivery, boolean synchronous, boolean shortLived) {
 
-  static final int RECORDS_PER_SECOND = 10;
+  static final int RECORDS_PER_SECOND = 5;
 
   enum Delivery {
     /// The library's defaults: `acks=all`, with idempotence only in Java.

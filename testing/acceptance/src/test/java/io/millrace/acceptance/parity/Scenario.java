@@ -3,6 +3,7 @@ package io.millrace.acceptance.parity;
 import io.millrace.acceptance.chaos.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Everything that a seed decides.
@@ -37,8 +38,16 @@ record Scenario(
   /// @param replicas the brokers of each partition, so that both clusters have the same leaders
   record Topic(String name, List<List<Integer>> replicas, int minInSync) {}
 
-  /// @param calls made one after another, from the start of the fault on
+  /// @param calls made one after another, starting one second into the fault
   record Event(Fault fault, List<AdminCall> calls) {}
+
+  Optional<ProducerSpec> producer(String name) {
+    return producers.stream().filter(it -> it.name().equals(name)).findAny();
+  }
+
+  Optional<GroupSpec> group(String name) {
+    return groups.stream().filter(it -> it.name().equals(name)).findAny();
+  }
 
   /// A line for each part.
   String describe() {

@@ -83,9 +83,7 @@ final class ScenarioRun {
       eventStartsMs.add(System.currentTimeMillis());
       log("event " + (i + 1) + ": " + event.fault());
       clients.enterPhase(2 * i + 1);
-      var calls =
-          CompletableFuture.runAsync(
-              () -> event.calls().forEach(operator::call), Thread::startVirtualThread);
+      var calls = CompletableFuture.runAsync(() -> call(event), Thread::startVirtualThread);
       injector.inject(event.fault());
       log("the fault is over");
       calls.join();
@@ -95,6 +93,12 @@ final class ScenarioRun {
       healthy = healthy && awaitRecovery();
     }
     return finish(healthy);
+  }
+
+  /// Without the delay, the first call would race with the start of the fault.
+  private void call(Scenario.Event event) {
+    FaultInjector.pass(1);
+    event.calls().forEach(operator::call);
   }
 
   private void awaitWarmUp() {
@@ -130,9 +134,8 @@ final class ScenarioRun {
   private History finish(boolean healthy) throws IOException {
     log(healthy ? "the producers finish" : "no recovery: the remaining events are left out");
     clients.enterPhase(Workload.LAST_PHASE);
-    if (healthy) {
-      Deadline.await(() -> progress().producersAreDone());
-    }
+    // A record that is acknowledged after the final read would count as lost.
+    Deadline.await(() -> progress().producersAreDone());
     long endMs = System.currentTimeMillis();
     var stored = operator.readAll(scenario.topics().stream().map(Scenario.Topic::name).toList());
     if (healthy) {

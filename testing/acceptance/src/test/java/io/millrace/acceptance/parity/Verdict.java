@@ -7,7 +7,6 @@ import io.millrace.acceptance.parity.Counts.Metric;
 import io.millrace.acceptance.parity.Scenario.Library;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -58,7 +57,8 @@ record Verdict(Scenario scenario, boolean judgesTime) {
 
   private List<Key> brokenGuarantees(List<Counts> runs) {
     return runs.getLast().keys().stream()
-        .filter(key -> producer(key).filter(it -> it.library() == Library.JAVA).isPresent())
+        .filter(key ->
+            scenario.producer(key.client()).filter(it -> it.library() == Library.JAVA).isPresent())
         .filter(key -> slack(key) == 0)
         .toList();
   }
@@ -76,9 +76,10 @@ record Verdict(Scenario scenario, boolean judgesTime) {
 
   /// How much two runs on the same broker may differ.
   private int slack(Key key) {
-    return producer(key)
+    return scenario
+        .producer(key.client())
         .map(producer -> slack(producer, key.metric()))
-        .or(() -> group(key).map(group -> slack(group, key.metric())))
+        .or(() -> scenario.group(key.client()).map(group -> slack(group, key.metric())))
         .orElse(0);
   }
 
@@ -112,19 +113,6 @@ record Verdict(Scenario scenario, boolean judgesTime) {
   }
 
   private boolean isAccepted(Key key) {
-    if (key.event() == 0 || producer(key).isEmpty()) {
-      return false;
-    }
-    Fault fault = scenario.events().get(key.event() - 1).fault();
-    return Stream.of(AcceptedDifference.values())
-        .anyMatch(it -> it.explains(fault, producer(key).orElseThrow(), key.metric()));
-  }
-
-  private Optional<ProducerSpec> producer(Key key) {
-    return scenario.producers().stream().filter(it -> it.name().equals(key.client())).findAny();
-  }
-
-  private Optional<GroupSpec> group(Key key) {
-    return scenario.groups().stream().filter(it -> it.name().equals(key.client())).findAny();
+    return Stream.of(AcceptedDifference.values()).anyMatch(it -> it.explains(scenario, key));
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.chaos.Topology;
 import io.millrace.acceptance.harness.Smoke;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.parity.GroupSpec.Commits;
+import io.millrace.acceptance.parity.GroupSpec.Restarts;
 import io.millrace.acceptance.parity.ProducerSpec.Delivery;
 import io.millrace.acceptance.parity.Scenario.Event;
 import io.millrace.acceptance.parity.Scenario.Library;
@@ -13,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each list has the counts of the runs on one broker. A verdict that asks for more runs fails.
 @Smoke
@@ -28,21 +32,24 @@ class VerdictTest {
               new ProducerSpec("java", Library.JAVA, Delivery.DEFAULT, false, false),
               new ProducerSpec("python", Library.LIBRDKAFKA, Delivery.DEFAULT, false, false),
               new ProducerSpec("acks-1", Library.JAVA, Delivery.ACKS_1, false, false)),
-          List.of(),
+          List.of(
+              group("java-manual", Library.JAVA, Commits.EACH_BATCH),
+              group("js-manual", Library.KAFKAJS, Commits.EACH_BATCH),
+              group("js-automatic", Library.KAFKAJS, Commits.AUTOMATIC)),
           List.of(
               new Event(new Fault.Pause(List.of(2, 3), 8), List.of()),
               new Event(new Fault.NewAddress(1), List.of())));
 
   @Test
   void aCountWithinTheSlackNeedsNoRunOnKafka() {
-    assertThat(judge(List.of(), List.of("1 python DUPLICATED 10"))).isEmpty();
-    assertThat(judge(List.of("", ""), List.of("1 python DUPLICATED 11", "1 python DUPLICATED 11")))
+    assertThat(judge(List.of(), List.of("1 python DUPLICATED 5"))).isEmpty();
+    assertThat(judge(List.of("", ""), List.of("1 python DUPLICATED 6", "1 python DUPLICATED 6")))
         .hasSize(1);
   }
 
   @Test
   void aCountWithinTheToleranceNeedsNoSecondRun() {
-    assertThat(judge(List.of("1 python DUPLICATED 20"), List.of("1 python DUPLICATED 40")))
+    assertThat(judge(List.of("1 python DUPLICATED 20"), List.of("1 python DUPLICATED 35")))
         .isEmpty();
   }
 
@@ -51,8 +58,8 @@ class VerdictTest {
     assertThat(
             judge(
                 List.of("1 python DUPLICATED 20", ""),
-                List.of("1 python DUPLICATED 41", "1 python DUPLICATED 508")))
-        .containsExactly("event 1, python, DUPLICATED: Millrace [41, 508], Kafka [20, 0]");
+                List.of("1 python DUPLICATED 36", "1 python DUPLICATED 508")))
+        .containsExactly("event 1, python, DUPLICATED: Millrace [36, 508], Kafka [20, 0]");
   }
 
   @Test
@@ -91,14 +98,33 @@ class VerdictTest {
         .isEmpty();
   }
 
-  @Test
-  void anAcceptedDifferenceCoversOnlyItsOwnFaultClientAndMetric() {
-    assertThat(judge(List.of(""), List.of("1 acks-1 STALLED_SECONDS 8"))).isEmpty();
-    for (String other :
-        List.of(
-            "2 acks-1 STALLED_SECONDS 8", "1 java STALLED_SECONDS 8", "1 acks-1 DUPLICATED 80")) {
-      assertThat(judge(List.of("", ""), List.of(other, other))).hasSize(1);
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "1 acks-1 STALLED_SECONDS",
+        "1 python REORDERED",
+        "2 js-manual STALLED_SECONDS",
+        "2 js-automatic REPLAYED"
+      })
+  void anAcceptedDifferenceIsNoExcess(String key) {
+    assertThat(judge(List.of(), List.of(key + " 999"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2 acks-1 STALLED_SECONDS",
+        "1 java STALLED_SECONDS",
+        "1 acks-1 DUPLICATED",
+        "2 python REORDERED",
+        "1 java REORDERED",
+        "0 js-manual REPLAYED",
+        "2 js-manual SKIPPED",
+        "2 js-automatic STALLED_SECONDS",
+        "2 java-manual REPLAYED"
+      })
+  void anAcceptedDifferenceCoversOnlyItsOwnFaultClientAndMetric(String key) {
+    assertThat(judge(List.of("", ""), List.of(key + " 999", key + " 999"))).hasSize(1);
   }
 
   @Test
@@ -107,6 +133,11 @@ class VerdictTest {
     for (AcceptedDifference difference : AcceptedDifference.values()) {
       assertThat(page).as("docs/differences.md").contains("\n| " + difference.row + " |");
     }
+  }
+
+  private static GroupSpec group(String name, Library library, Commits commits) {
+    return new GroupSpec(
+        name, library, 1, false, commits, Restarts.NEVER, false, false, false, false);
   }
 
   private static List<String> judge(List<String> kafka, List<String> millrace) {
