@@ -3,9 +3,12 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
@@ -17,15 +20,19 @@ public final class ForwardingScenes {
   private ForwardingScenes() {}
 
   /// The restarted broker has no connection for forwarding yet, and its first attempts time out.
+  /// The pause outlasts `request.timeout.ms`.
   public static void aChangeWaitsForPausedControllers() {
     var c = new TrashCluster(6, Map.of(), Map.of());
     List<SimulatedNode> nodes = c.site.cluster.nodes();
     SimulatedNode broker = nodes.getLast();
     c.stop(broker.id());
     c.startStoppedNodes();
-    nodes.subList(0, 5).forEach(voter -> voter.machine().pause(8 * SECOND));
+    nodes.subList(0, 5).forEach(voter -> voter.machine().pause(40 * SECOND));
+    VirtualNode machine = c.clusters.world.node("admin");
+    var address = List.of(broker.name() + ":" + SimulatedCluster.BROKER_PORT);
+    var client = new ClusterClient(machine, machine.loops().getFirst(), "admin", address, 60_000);
 
-    var response = c.site.send(broker, AdminRequests.delete("orders"));
+    var response = client.any().call(AdminRequests.delete("orders"), c.clusters::await);
 
     assertThat(Requests.error(response)).isEqualTo(Errors.NONE);
   }

@@ -15,16 +15,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards to the active controller, in this process or another. While none is known, or the one
-/// that was asked is not active (any more), it is asked again until `request.timeout.ms` have
-/// passed, as a forwarding broker of Kafka's does. Where an attempt has ended without an answer, a
-/// refusal of the next one is told as such only if it cannot be the first one's doing
-/// ([Repetition]).
+/// that was asked is not active (any more), it is asked again for a minute, as in Kafka. Where an
+/// attempt has ended without an answer, a refusal of the next one is told as such only if it cannot
+/// be the first one's doing ([Repetition]).
 ///
 /// An answer is given when this broker's own image shows the change, so that a client that asks on
 /// finds what it was told.
 public final class ControllerForwarder implements Forwarder {
 
   private static final long RETRY_NANOS = 20_000_000;
+
+  /// The admin client's default timeout. It does not retry a call that the broker has timed out.
+  private static final long RETRY_TIMEOUT_NANOS = 60_000_000_000L;
 
   /// A change is answered after so long even where the image is late.
   private static final long VISIBLE_WITHIN_NANOS = 1_000_000_000;
@@ -44,21 +46,21 @@ public final class ControllerForwarder implements Forwarder {
 
   private final Routes routes;
   private final Clock clock;
-  private final long timeoutNanos;
+  private final int attemptTimeoutMs;
   private final Visibility visibility;
 
-  /// @param timeoutMs `request.timeout.ms`
+  /// @param timeoutMs of each attempt: `request.timeout.ms`
   public ControllerForwarder(Routes routes, Clock clock, int timeoutMs, Visibility visibility) {
     this.routes = routes;
     this.visibility = visibility;
     this.clock = clock;
-    this.timeoutNanos = timeoutMs * 1_000_000L;
+    this.attemptTimeoutMs = timeoutMs;
   }
 
   @Override
   public CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {
     CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    attempt(request, body, clock.nanos() + timeoutNanos, false, answer);
+    attempt(request, body, clock.nanos() + RETRY_TIMEOUT_NANOS, false, answer);
     return answer;
   }
 
@@ -69,8 +71,8 @@ public final class ControllerForwarder implements Forwarder {
       long deadlineNanos,
       boolean doubted,
       CompletableFuture<ApiMessage> answer) {
-    int leftMs = (int) Math.max(1, Math.ceilDiv(deadlineNanos - clock.nanos(), 1_000_000));
-    ask(request, body, leftMs)
+    long leftMs = Math.ceilDiv(deadlineNanos - clock.nanos(), 1_000_000);
+    ask(request, body, Math.clamp(leftMs, 1, Math.max(1, attemptTimeoutMs)))
         .whenComplete((done, failure) -> {
           if (failure == null) {
             if (doubted) {
