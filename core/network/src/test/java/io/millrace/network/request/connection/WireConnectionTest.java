@@ -195,6 +195,7 @@ class WireConnectionTest {
 
     stage.until(served()::isClosed);
     assertThat(apis.discarded).isEqualTo(1);
+    assertThat(served().responses().size()).isZero();
   }
 
   @ParameterizedTest
