@@ -200,7 +200,7 @@ final class Dispatcher {
   /// once all their connections are closed (KIP-899).
   private void requireRebootstrap(ApiTable.Row row, short version) {
     if (row.api() != ApiKeys.METADATA || version < FIRST_METADATA_WITH_ERROR) {
-      connection.close();
+      connection.closeAfterWrites();
       return;
     }
     MessageAnswer answer = enqueueUndecoded(row, version);

@@ -34,6 +34,11 @@ public interface RequestChannel extends ClientConnection {
   /// This broker is isolated, and has responded to a write with an error.
   void onIsolatedWrite();
 
+  /// Refuses the current request by a disconnect. Earlier writes get their responses first, or the
+  /// client would repeat them: Kafka does not read a request until it has responded to the last
+  /// one.
+  void closeAfterWrites();
+
   /// Closes a connection whose client does not follow the protocol.
   void closeMalformed(@Nullable String problem);
 

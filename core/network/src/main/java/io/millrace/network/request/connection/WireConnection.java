@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 ///  SUSPENDED  --its turn, after the awaited event if any: again----+
 ///                                                                  +-- DONE -->         RECEIVING
 ///                                                                  +-- YIELD or WAIT --> SUSPENDED
-///  any        --a bad request, or an expired session, behind writes--> CLOSING
+///  any        --a request that a disconnect refuses, behind writes-->  CLOSING
 ///  CLOSING    --the responses to those writes are sent-->              CLOSED
 ///  any        --an error, a limit, or the client's disconnect-->       CLOSED
 /// ```
@@ -177,7 +177,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   /// Any call of a handler or a budget may have closed the connection.
   private void transitionTo(State next) {
-    if (state != State.CLOSED) {
+    if (next == State.CLOSED || (state != State.CLOSING && state != State.CLOSED)) {
       state = next;
     }
   }
@@ -201,7 +201,8 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
       }
       return needed;
     } catch (MalformedRequestException e) {
-      reject(e.getMessage());
+      logMalformed(e.getMessage());
+      closeAfterWrites();
       return step(in);
     } finally {
       if (turns.endReceive(in.readableBytes())) {
@@ -421,10 +422,8 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     close();
   }
 
-  /// Earlier writes get their responses first, or the client would repeat them. Kafka does not read
-  /// a request until it has responded to the previous one.
-  private void reject(@Nullable String problem) {
-    logMalformed(problem);
+  @Override
+  public void closeAfterWrites() {
     if (responses.hasWrites()) {
       transitionTo(State.CLOSING);
     } else {

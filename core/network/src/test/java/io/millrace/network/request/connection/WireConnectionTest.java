@@ -3,11 +3,13 @@ package io.millrace.network.request.connection;
 import static io.millrace.network.request.connection.WireStage.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.network.request.gate.ConnectionGate;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -183,6 +185,22 @@ class WireConnectionTest {
     assertThat(client.answered()).containsExactly(1, 2);
     assertThat(apis.produces).hasSize(2);
     assertThat(stage.path.counters().malformed()).isEqualTo(1);
+  }
+
+  @Test
+  void respondsToEarlierWritesBeforeForcingARebootstrap() {
+    Client client = stage.connect();
+    client.send(produce(1));
+    stage.until(() -> apis.produces.size() == 1);
+    stage.path.setRebootstrapRule(new RebootstrapRule(Set.of(), Set.of("User:ANONYMOUS")));
+    client.send(produce(2), produce(3));
+    stage.pass(100);
+
+    apis.produces.getFirst().release();
+
+    stage.until(() -> client.closed);
+    assertThat(client.answered()).containsExactly(1);
+    assertThat(apis.produces).hasSize(1);
   }
 
   @Test

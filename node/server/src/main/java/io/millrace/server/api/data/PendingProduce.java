@@ -189,7 +189,7 @@ final class PendingProduce extends Answer {
     if (acks == 0) {
       // Without a response, only a disconnect can report an error.
       if (takeOutcomes()) {
-        connection.close();
+        connection.closeAfterWrites();
       } else {
         owner().acksZero().onWrite();
       }
