@@ -1,7 +1,9 @@
 package io.millrace.simulation.audit;
 
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -26,6 +28,14 @@ public final class EveryRequestAnswered {
   private static final long SLACK_NANOS = 900_000_000L;
 
   private static final long NANOS_PER_MS = 1_000_000L;
+
+  private static final Set<ApiKeys> CHANGES =
+      EnumSet.of(
+          ApiKeys.CREATE_TOPICS,
+          ApiKeys.DELETE_TOPICS,
+          ApiKeys.CREATE_PARTITIONS,
+          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+          ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
 
   /// What the world knows of its nodes.
   @FunctionalInterface
@@ -147,6 +157,9 @@ public final class EveryRequestAnswered {
     private long lastAnswerNanos;
     private boolean mayBeClosed;
 
+    /// The responses that are due before the node refuses an invalid request, or -1 without one.
+    private int dueBeforeClose = -1;
+
     /// The lag of the node's clock at its last answer, if that had a throttle time.
     private OptionalLong throttledAtLagNanos = OptionalLong.empty();
 
@@ -165,12 +178,20 @@ public final class EveryRequestAnswered {
     public void called() {
       calledNanos = nanos.getAsLong();
       mayBeClosed = false;
+      dueBeforeClose = -1;
       throttledAtLagNanos = OptionalLong.empty();
     }
 
     /// What is never answered (acks=0) was sent: a node that refuses it can only hang up.
     public void sentUnanswered() {
       mayBeClosed = true;
+    }
+
+    /// An invalid request was sent behind the open ones, which must still get their responses.
+    public void sentInvalid() {
+      if (dueBeforeClose < 0) {
+        dueBeforeClose = open.size();
+      }
     }
 
     /// The request is on its way.
@@ -183,6 +204,9 @@ public final class EveryRequestAnswered {
     /// @return for how many nanoseconds it was that request's turn
     public long answered() {
       Asked asked = open.remove();
+      if (dueBeforeClose > 0) {
+        dueBeforeClose--;
+      }
       long waited = waitedNanos(asked);
       lastAnswerNanos = nanos.getAsLong();
       throttledAtLagNanos = OptionalLong.empty();
@@ -236,13 +260,19 @@ public final class EveryRequestAnswered {
     public boolean closed() {
       Asked first = open.peek();
       open.clear();
-      if (first == null || mayBeClosed) {
+      if (first == null || mayBeClosed || dueBeforeClose == 0) {
         return false;
       }
-      if (!reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
+      if (isChangeInProgress(first) || !reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
         judge(first, calledNanos, "has closed the connection instead of answering");
       }
       return isUndisturbed(first, calledNanos);
+    }
+
+    /// The retry of such a request can fail because the first attempt has succeeded. An isolated
+    /// node may close the connection only when the request arrives.
+    private boolean isChangeInProgress(Asked asked) {
+      return CHANGES.contains(asked.api) && waitedNanos(asked) > SLACK_NANOS;
     }
 
     private boolean isUndisturbed(Asked first, long sinceNanos) {

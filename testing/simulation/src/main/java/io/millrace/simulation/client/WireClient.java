@@ -152,6 +152,18 @@ public final class WireClient implements ConnectionHandler {
     return true;
   }
 
+  /// Sends a Produce request that the node can only refuse by a disconnect, like one whose SASL
+  /// session has expired. Does nothing without a connection, or while the client is throttled.
+  public void sendInvalid() {
+    Connection open = connection;
+    if (open != null && held.isEmpty()) {
+      var header = new RequestHeader(ApiKeys.PRODUCE, Short.MAX_VALUE, clientId, ++correlation);
+      write(open, header, new ProduceRequestData());
+      open.flush();
+      conversation.sentInvalid();
+    }
+  }
+
   /// How long the node had the last request that it has answered before it: it answers one after
   /// the other.
   public long waitedNanos() {

@@ -60,6 +60,17 @@ final class ControlMutants {
                 "nodes=3 seconds=20 workloads=at-least-once,unsafe faults=pause,cut",
                 in("server.api.data.ProduceCursor", "traffic").says("IDEMPOTENT", "PLAIN_WRITES"))
             .caught(1, Set.of("DuplicatesAreExplained")),
+        Mutant.of(
+                "an invalid request closes its connection before the responses to earlier writes",
+                "nodes=3 seconds=8 workloads=at-least-once faults=none",
+                in("network.request.connection.ResponseQueue", "hasWrites").returns(false))
+            .caught(1, Mutant.SILENT),
+        Mutant.of(
+                "a fenced broker disconnects an administrative change in flight",
+                "nodes=5 seconds=30 workloads=admin,operator faults=cut,cut-pair",
+                in("network.request.connection.IsolationDisconnect", "trafficOf")
+                    .says("SHARE_SESSION", "ADMIN_CHANGES"))
+            .caught(1, Mutant.SILENT),
         SceneMutants.of(
             "a leader takes a firewall for stopped followers",
             "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",

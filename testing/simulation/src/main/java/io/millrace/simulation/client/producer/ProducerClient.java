@@ -25,6 +25,9 @@ public final class ProducerClient {
   private static final long REFRESH_NANOS = 1_000_000_000L;
   private static final short ALL = -1;
 
+  /// Older librdkafka clients do not renew a SASL session, and lose their connection when it ends.
+  private static final int REQUESTS_PER_SESSION = 50;
+
   private final ClusterClient cluster;
   private final String topic;
   private final BatchWriter.Identity identity;
@@ -33,6 +36,7 @@ public final class ProducerClient {
   private final Runnable onFailure;
   private final List<PartitionQueue> queues = new ArrayList<>();
   private final Map<Integer, Integer> inFlight = new TreeMap<>();
+  private int requests;
   private boolean refreshing;
   private boolean retrying;
   private String last = "nothing";
@@ -175,6 +179,9 @@ public final class ProducerClient {
           }
           onAnswer(broker, batches, answer instanceof ProduceResponseData data ? data : null);
         });
+    if (!isIdempotent() && acks == ALL && ++requests % REQUESTS_PER_SESSION == 0) {
+      connection.sendInvalid();
+    }
   }
 
   private PartitionQueue queue(ProducerBatch batch) {
