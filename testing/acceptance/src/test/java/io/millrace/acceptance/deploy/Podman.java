@@ -31,9 +31,15 @@ final class Podman implements AutoCloseable {
   private final Program.Running namespaces;
   private Program.Running service;
 
+  /// Podman records its leased addresses below `/run`, where those of an interrupted run would
+  /// block the next.
   Podman() throws IOException {
     String hold =
-        "ip link set lo up; ip address add %s dev lo; echo up; exec tail -f /dev/null --pid=$PPID";
+        """
+        mkdir -p /run/containers; mount -t tmpfs tmpfs /run/containers
+        ip link set lo up; ip address add %s dev lo
+        echo up; exec tail -f /dev/null --pid=$PPID
+        """;
     namespaces =
         Program.ofSystem("unshare", "util-linux", "-mn", "sh", "-ec", hold.formatted(HOST)).start();
   }
