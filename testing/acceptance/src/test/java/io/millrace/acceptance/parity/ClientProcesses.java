@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.parity.Scenario.Security;
 import io.millrace.acceptance.secure.Authority;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -91,14 +92,18 @@ final class ClientProcesses implements AutoCloseable {
         .with("NSS_WRAPPER_HOSTS", hosts.toString());
   }
 
-  void start() throws IOException {
+  void start() {
     enterPhase(0);
     programs.forEach(program -> running.add(program.start()));
   }
 
-  void enterPhase(int phase) throws IOException {
-    Path next = Files.writeString(directory.resolve("phase.next"), Integer.toString(phase));
-    Files.move(next, directory.resolve("phase"), StandardCopyOption.ATOMIC_MOVE);
+  void enterPhase(int phase) {
+    try {
+      Path next = Files.writeString(directory.resolve("phase.next"), Integer.toString(phase));
+      Files.move(next, directory.resolve("phase"), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   List<Observation> observations() {

@@ -32,7 +32,7 @@ record GroupSpec(
 
   enum Restarts {
     NEVER,
-    /// The members take turns to restart, one at the start and one at the end of each event.
+    /// The members take turns to restart, one around the start and one at the end of each event.
     ROLLING,
     /// The same, and a member has another assignor after its first restart.
     NEW_ASSIGNOR

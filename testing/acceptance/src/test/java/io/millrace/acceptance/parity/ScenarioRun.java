@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 /// clients have recovered from the last one, so a slower cluster has a longer run.
 final class ScenarioRun {
   private static final int CALM_SECONDS = 5;
+
+  /// Longer than a slow batch, and than the heartbeat interval of the classic protocol.
+  private static final int RESTART_MARGIN_SECONDS = 4;
 
   private final Scenario scenario;
   private final ProxiedCluster cluster;
@@ -70,7 +74,7 @@ final class ScenarioRun {
     }
   }
 
-  private History run() throws IOException {
+  private History run() {
     var injector = new FaultInjector(scenario.topology(), cluster, operator);
     injector.start(scenario.topology().nodes());
     operator.create(scenario.topics());
@@ -81,12 +85,13 @@ final class ScenarioRun {
     for (int i = 0; healthy && i < scenario.events().size(); i++) {
       Scenario.Event event = scenario.events().get(i);
       eventStartsMs.add(System.currentTimeMillis());
+      var restarts = restartMembers(2 * i + 1, (scenario.seed() + i) % 2 == 0);
       log("event " + (i + 1) + ": " + event.fault());
-      clients.enterPhase(2 * i + 1);
-      var calls = CompletableFuture.runAsync(() -> call(event), Thread::startVirtualThread);
+      var calls = after(1, () -> event.calls().forEach(operator::call));
       injector.inject(event.fault());
       log("the fault is over");
       calls.join();
+      restarts.join();
       healthy = operator.awaitInSync();
       FaultInjector.pass(CALM_SECONDS);
       clients.enterPhase(2 * i + 2);
@@ -95,10 +100,22 @@ final class ScenarioRun {
     return finish(healthy);
   }
 
-  /// Without the delay, the first call would race with the start of the fault.
-  private void call(Scenario.Event event) {
-    FaultInjector.pass(1);
-    event.calls().forEach(operator::call);
+  /// A LeaveGroup request that reaches a former coordinator costs its group a session timeout. At
+  /// the start of a fault, the broker that stops sooner would always lose that race.
+  private CompletableFuture<?> restartMembers(int phase, boolean beforeFault) {
+    if (!beforeFault) {
+      return after(RESTART_MARGIN_SECONDS, () -> clients.enterPhase(phase));
+    }
+    clients.enterPhase(phase);
+    FaultInjector.pass(RESTART_MARGIN_SECONDS);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /// The delay keeps the step from racing with the start of the fault.
+  private static CompletableFuture<?> after(int seconds, Runnable step) {
+    return CompletableFuture.runAsync(
+        step,
+        CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, Thread::startVirtualThread));
   }
 
   private void awaitWarmUp() {
@@ -131,7 +148,7 @@ final class ScenarioRun {
     return new Progress(scenario, clients.observations());
   }
 
-  private History finish(boolean healthy) throws IOException {
+  private History finish(boolean healthy) {
     log(healthy ? "the producers finish" : "no recovery: the remaining events are left out");
     clients.enterPhase(Workload.LAST_PHASE);
     // A record that is acknowledged after the final read would count as lost.
