@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// (KIP-664), tells partitions how it ended.
 record WriteTxnMarkersHandler(Transactions transactions)
     implements ApiHandler<WriteTxnMarkersRequestData> {
+
+  /// The last marker is acknowledged on a connection loop. A response for more partitions is
+  /// encoded on the service loop that has handled its request.
+  private static final int MAX_PARTITIONS_ON_LOOP = 256;
 
   @Override
   public void handle(Request request, WriteTxnMarkersRequestData body, Responder out) {
@@ -50,8 +55,10 @@ record WriteTxnMarkersHandler(Transactions transactions)
         }
       }
     }
+    Executor encoder =
+        written.size() > MAX_PARTITIONS_ON_LOOP ? request.connection().loop() : Runnable::run;
     CompletableFuture.allOf(written.toArray(CompletableFuture[]::new))
-        .thenRun(() -> out.respond(response));
+        .thenRunAsync(() -> out.respond(response), encoder);
   }
 
   private CompletableFuture<?> write(
