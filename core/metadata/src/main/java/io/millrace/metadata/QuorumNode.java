@@ -249,7 +249,7 @@ public final class QuorumNode {
                 unstable(config)),
             config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG),
             () -> hasRegion && isControllerSilent());
-    raft.reportAcksZeroWrites(lifecycle.acksZeroWrites()::areRecent);
+    raft.reportPlainWrites(lifecycle.plainWrites()::areRecent);
     // Before all other listeners, so that a broker that fails the check loads no partition.
     images.add(
         new RegionStartCheck(

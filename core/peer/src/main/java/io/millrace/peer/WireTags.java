@@ -31,7 +31,7 @@ public final class WireTags {
   public static final int DIRECTORY_CONDITION = 10_004;
   public static final int LEADERSHIP_CLAIMS = 10_009;
   public static final int PREFERRED_LEADERSHIP_CLAIMS = 10_010;
-  public static final int ACKS_ZERO_WRITES = 10_011;
+  public static final int PLAIN_WRITES = 10_011;
 
   /// IncrementalAlterConfigs requests.
   public static final int LINK_UPDATE = 10_001;

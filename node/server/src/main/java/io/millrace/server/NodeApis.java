@@ -262,7 +262,7 @@ final class NodeApis {
     apis.serveWire(
             ApiKeys.PRODUCE,
             new ProduceHandler(
-                topics, authorization, verification, slowLane, quorum.lifecycle().acksZeroWrites()))
+                topics, authorization, verification, slowLane, quorum.lifecycle().plainWrites()))
         .serveWire(
             ApiKeys.FETCH,
             new FetchHandler(

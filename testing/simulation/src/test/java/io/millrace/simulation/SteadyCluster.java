@@ -69,6 +69,7 @@ public final class SteadyCluster {
     VirtualNode machine = makeTopic(partitions);
     for (int i = 0; i < partitions; i++) {
       SteadyClient client = new SteadyClient(machine, cluster.bootstrap(), TOPIC, i, patienceMs);
+      client.idempotent();
       clients.add(client);
       client.start();
     }

@@ -1,8 +1,8 @@
 package io.millrace.metadata.broker;
 
-import io.millrace.metadata.controller.AcksZeroWrites;
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
+import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
@@ -90,7 +90,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private final List<Runnable> onShutDown = new ArrayList<>();
 
   private final Set<Uuid> failedDirs = new LinkedHashSet<>();
-  private final AcksZeroWrites acksZeroWrites = new AcksZeroWrites();
+  private final PlainWrites plainWrites = new PlainWrites();
   private List<Uuid> cordonedDirs;
   private boolean cordonsSupported;
   private List<DirectoryCondition> conditions = List.of();
@@ -259,8 +259,8 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     update(urgent, () -> preferredClaims = partitions);
   }
 
-  public AcksZeroWrites acksZeroWrites() {
-    return acksZeroWrites;
+  public PlainWrites plainWrites() {
+    return plainWrites;
   }
 
   /// Replaces the set of directories that take no new replicas.
@@ -418,7 +418,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     DirectoryCondition.attach(conditions, request);
     LeadershipClaims.AFTER_IMPAIRMENT.attach(claims, request);
     LeadershipClaims.AFTER_RESTART.attach(preferredClaims, request);
-    acksZeroWrites.attach(request, clock.nanos());
+    plainWrites.attach(request, clock.nanos());
     // Null leaves the cordons as they are; an empty list lifts them.
     if (caughtUp && cordonsSupported) {
       request.setCordonedLogDirs(cordonedDirs);

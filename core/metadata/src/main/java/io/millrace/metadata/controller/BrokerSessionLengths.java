@@ -24,7 +24,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// - The only broker has the longest session where it lives in the controller's process. No other
 ///   broker could take its partitions over.
 /// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
-///   interval is as long as the shortest one. So has one that reports [AcksZeroWrites].
+///   interval is as long as the shortest one. So has one that reports [PlainWrites].
 /// - A silent broker has the longest session if a partition would otherwise commit records that one
 ///   more failure can destroy, or elect a replica outside its ISR. So has one whose partitions have
 ///   no other replica, and every silent broker while the controller is slow ([QueueDelays]).
@@ -119,7 +119,7 @@ final class BrokerSessionLengths {
     contacts.put(brokerId, now);
     Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
     long longest = known == null ? MOST_NANOS : known.heard(now);
-    if (isAlone() || mayRunKafka.test(brokerId) || AcksZeroWrites.areReported(request)) {
+    if (isAlone() || mayRunKafka.test(brokerId) || PlainWrites.areReported(request)) {
       longest = MOST_NANOS;
     }
     if (longest > sessionNanos) {

@@ -429,10 +429,10 @@ public final class ControllerHost implements AutoCloseable {
   /// it knows of it.
   ///
   /// @param formerId of that controller, negative where nobody was
-  /// @param acksZeroWrites whether that node had reported [AcksZeroWrites]
+  /// @param plainWrites whether that node had reported [PlainWrites]
   /// @param image the latest, which tells the brokers' epochs
   public void beginSessions(
-      ControllerLinks links, int formerId, boolean acksZeroWrites, MetadataImage image) {
+      ControllerLinks links, int formerId, boolean plainWrites, MetadataImage image) {
     sessions.onElected();
     restarts.onElected();
     conditions.clear();
@@ -457,7 +457,7 @@ public final class ControllerHost implements AutoCloseable {
           sessions.begin(links, image);
           if (former != null && inherits) {
             sessions.inherit(former, ago);
-            if (acksZeroWrites) {
+            if (plainWrites) {
               sessions.extendToLongest(former);
             }
             extendNeededSessions();

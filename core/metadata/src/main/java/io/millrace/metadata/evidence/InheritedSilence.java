@@ -42,7 +42,7 @@ public final class InheritedSilence implements ImageListener {
     if (leaderId == nodeId) {
       raft.links(links ->
           controller.beginSessions(
-              links, former == nodeId ? -1 : former, raft.hasAcksZeroWrites(former), image));
+              links, former == nodeId ? -1 : former, raft.hasPlainWrites(former), image));
     }
   }
 }

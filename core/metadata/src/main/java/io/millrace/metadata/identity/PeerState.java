@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param joined see [NodeHistory#hasJoined]
 /// @param behind whether the sender's log may lack records that it once acknowledged
 /// @param refusal in a response, the reason why the request was not handled
-/// @param acksZeroWrites whether the sender's broker has recently stored records with `acks=0`
+/// @param plainWrites whether the sender's broker has recent writes without idempotence
 public record PeerState(
     NodeProcess process,
     long uptimeMs,
@@ -34,7 +34,7 @@ public record PeerState(
     boolean joined,
     boolean behind,
     Refusal refusal,
-    boolean acksZeroWrites) {
+    boolean plainWrites) {
 
   /// @param diverged the two nodes have committed different metadata
   /// @param duplicateOf the address of the running process that the requester is a copy of, or
@@ -68,7 +68,7 @@ public record PeerState(
       out.writeBoolean(behind);
       out.writeBoolean(refusal.diverged());
       out.writeUTF(refusal.duplicateOf());
-      out.writeBoolean(acksZeroWrites);
+      out.writeBoolean(plainWrites);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

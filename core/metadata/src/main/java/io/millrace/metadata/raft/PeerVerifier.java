@@ -53,8 +53,8 @@ final class PeerVerifier implements RaftQueue.Gate {
   /// This node, and the nodes to which a request has completed or failed.
   private final Set<Integer> contacted = new TreeSet<>();
 
-  private final Set<Integer> peersWithAcksZeroWrites = new TreeSet<>();
-  private volatile BooleanSupplier acksZeroWrites = () -> false;
+  private final Set<Integer> peersWithPlainWrites = new TreeSet<>();
+  private volatile BooleanSupplier plainWrites = () -> false;
   private long nextWarningMs = Long.MIN_VALUE;
 
   /// @param clock stands still while this process is paused, so that peers do not seem silent
@@ -95,15 +95,15 @@ final class PeerVerifier implements RaftQueue.Gate {
         history.hasJoined(),
         committed.isBehind(),
         refusal,
-        acksZeroWrites.getAsBoolean());
+        plainWrites.getAsBoolean());
   }
 
-  void reportAcksZeroWrites(BooleanSupplier recent) {
-    acksZeroWrites = recent;
+  void reportPlainWrites(BooleanSupplier recent) {
+    plainWrites = recent;
   }
 
-  boolean hasAcksZeroWrites(int nodeId) {
-    return peersWithAcksZeroWrites.contains(nodeId);
+  boolean hasPlainWrites(int nodeId) {
+    return peersWithPlainWrites.contains(nodeId);
   }
 
   @Override
@@ -152,10 +152,10 @@ final class PeerVerifier implements RaftQueue.Gate {
       return Refusal.NONE;
     }
     elections.onState(peer, nowMs());
-    if (peer.acksZeroWrites()) {
-      peersWithAcksZeroWrites.add(sender.nodeId());
+    if (peer.plainWrites()) {
+      peersWithPlainWrites.add(sender.nodeId());
     } else {
-      peersWithAcksZeroWrites.remove(sender.nodeId());
+      peersWithPlainWrites.remove(sender.nodeId());
     }
     return null;
   }

@@ -402,15 +402,15 @@ public final class RaftHost {
     });
   }
 
-  /// Tells the other controllers whether this node's broker has recent writes with `acks=0`, since
-  /// its heartbeats do not reach them. Any thread.
-  public void reportAcksZeroWrites(BooleanSupplier recent) {
-    verifier.reportAcksZeroWrites(recent);
+  /// Tells the other controllers whether this node's broker has recent writes without idempotence,
+  /// since its heartbeats do not reach them. Any thread.
+  public void reportPlainWrites(BooleanSupplier recent) {
+    verifier.reportPlainWrites(recent);
   }
 
   /// As that node last reported it. Loop `raft`.
-  public boolean hasAcksZeroWrites(int nodeId) {
-    return verifier.hasAcksZeroWrites(nodeId);
+  public boolean hasPlainWrites(int nodeId) {
+    return verifier.hasPlainWrites(nodeId);
   }
 
   /// Shows what this node knows of its links to other controllers. Any thread.

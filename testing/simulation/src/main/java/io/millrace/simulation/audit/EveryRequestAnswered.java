@@ -196,6 +196,8 @@ public final class EveryRequestAnswered {
 
     /// The request is on its way.
     public void sent(ApiKeys api, ApiMessage request) {
+      // Bytes that reach a closed socket reset it, which can destroy the last responses.
+      mayBeClosed |= dueBeforeClose >= 0;
       open.add(new Asked(api, request, nanos.getAsLong(), interruptions.getAsInt()));
     }
 

@@ -127,14 +127,17 @@ public final class RemovedRecordsReturn {
     return expected.isEmpty();
   }
 
-  /// Whether a fault may have left entries that cannot be restored.
+  /// Whether a fault may have left entries that cannot be restored. A follower whose clock is
+  /// behind takes routine retention for a trim, and its leader does not keep those remote segments.
   public boolean mayHaveDamagedEntries() {
     return state instanceof FinalState end
         && end.faults
             .all()
             .anyMatch(it ->
                 it.kind().destroysCluster()
-                    || it.kind().destroysFiles(end.program.scenario().durability()));
+                    || it.kind().destroysFiles(end.program.scenario().durability())
+                    || (it.kind() == FaultKind.CLOCK_JUMP
+                        && end.program.topics().stream().anyMatch(Program.SharedTopic::isTiered)));
   }
 
   /// @param restored the partitions of all restored topics

@@ -12,10 +12,12 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /// A producer writes 100 records a second with `acks=1`, to a cluster with default timers and
-/// without racks.
+/// without racks. Its leader therefore has Kafka's session of 9 s, unless a scene makes the
+/// producer idempotent.
 public final class LeaderLeaseScenes {
 
   private final SteadyCluster stage;
@@ -24,13 +26,13 @@ public final class LeaderLeaseScenes {
   private final List<SimulatedNode> others;
 
   private LeaderLeaseScenes(Map<String, String> settings) {
-    this(3, settings);
+    this(3, settings, SteadyClient::acksOne);
   }
 
-  private LeaderLeaseScenes(int nodes, Map<String, String> settings) {
+  private LeaderLeaseScenes(int nodes, Map<String, String> settings, Consumer<SteadyClient> mode) {
     stage = new SteadyCluster(2, nodes, settings).start();
     producer = new SteadyClient(stage.makeTopic(1), stage.cluster.bootstrap(), TOPIC, 0, 30_000);
-    producer.acksOne();
+    mode.accept(producer);
     producer.timeoutMs(30_000);
     producer.start();
     run(5);
@@ -41,9 +43,9 @@ public final class LeaderLeaseScenes {
 
   public static void aPausedLeaderLosesOnlyRecordsInFlight() {
     var scene = new LeaderLeaseScenes(Map.of());
-    scene.leader.machine().pause(4 * SECOND);
-    scene.run(6);
-    scene.expect(true, 1, 4_500);
+    scene.leader.machine().pause(11 * SECOND);
+    scene.run(13);
+    scene.expect(true, 1, 11_500);
   }
 
   /// Until its lease ends, it cannot tell the cut from slow followers. It can never tell it from a
@@ -51,30 +53,30 @@ public final class LeaderLeaseScenes {
   public static void anIsolatedLeaderStopsAcknowledging() {
     var scene = new LeaderLeaseScenes(Map.of());
     scene.others.forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
-    scene.run(8);
+    scene.run(15);
     scene.stage.world.network().heal();
     scene.run(9);
-    scene.expect(true, 100, 10_000);
+    scene.expect(true, 100, 17_000);
   }
 
   public static void aLeaderThatLearnsOfItsSuccessorFromAPeerSendsItsProducerThere() {
-    var scene = new LeaderLeaseScenes(5, Map.of());
+    var scene = new LeaderLeaseScenes(5, Map.of(), SteadyClient::acksOne);
     List<SimulatedNode> voters = scene.stage.cluster.nodes().subList(0, 3);
     scene.others.stream()
         .filter(voters::contains)
         .forEach(it -> scene.stage.world.network().cut(scene.leader.name(), it.name()));
-    scene.run(9);
-    scene.expect(true, 100, 5_000);
+    scene.run(16);
+    scene.expect(true, 100, 12_000);
   }
 
   public static void aFirewallThatRejectsConnectionsIsNotTakenForACrash() {
     var scene = new LeaderLeaseScenes(Map.of());
     scene.others.forEach(
         it -> scene.stage.world.network().link(scene.leader.name(), it.name()).reject());
-    scene.run(8);
+    scene.run(10);
     scene.stage.world.network().heal();
     scene.run(9);
-    scene.expect(true, 120, 10_000);
+    scene.expect(true, 120, 12_000);
   }
 
   public static void theLastBrokerAcceptsWritesWhenTheOthersCrash() {
@@ -92,7 +94,7 @@ public final class LeaderLeaseScenes {
   }
 
   public static void aSilentFollowerDelaysWritesOnceWhileTheQuorumIsDown() {
-    var scene = new LeaderLeaseScenes(5, Map.of());
+    var scene = new LeaderLeaseScenes(5, Map.of(), SteadyClient::acksOne);
     int survivor = scene.partition().replicas[1];
     scene.others.stream().filter(it -> it.id() != survivor).forEach(SimulatedNode::powerOff);
     scene.run(12);
@@ -122,12 +124,21 @@ public final class LeaderLeaseScenes {
   public static void aShortPauseCausesNoUncleanElection() {
     var scene =
         new LeaderLeaseScenes(
-            Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
+            3,
+            Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"),
+            LeaderLeaseScenes::withShortSession);
     scene.pauseTheOnlyInSyncReplica();
   }
 
   public static void aShortPauseElectsNoEligibleReplica() {
-    new LeaderLeaseScenes(Map.of()).pauseTheOnlyInSyncReplica();
+    new LeaderLeaseScenes(3, Map.of(), LeaderLeaseScenes::withShortSession)
+        .pauseTheOnlyInSyncReplica();
+  }
+
+  /// With `acks=all`, it could not write to a single replica.
+  private static void withShortSession(SteadyClient producer) {
+    producer.acksOne();
+    producer.idempotent();
   }
 
   private void pauseTheOnlyInSyncReplica() {

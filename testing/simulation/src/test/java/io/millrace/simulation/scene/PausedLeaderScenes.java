@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// The cost of the short session: a leader pauses for 4 s and is replaced, where Kafka would keep
-/// it and store each record once. A producer without idempotence writes 100 records a second.
+/// A leader pauses for less than Kafka's session. It is replaced only if its producer, which writes
+/// 100 records a second, is idempotent. In either case each record is stored once.
 public final class PausedLeaderScenes {
 
   private final SteadyCluster stage = new SteadyCluster(2, 3, Map.of()).start();
@@ -42,7 +42,15 @@ public final class PausedLeaderScenes {
     assertThat(scene.leader()).isSameAs(leader);
   }
 
-  public static void theShortSessionReturnsFiveMinutesAfterTheLastAcksZeroWrite() {
+  public static void aLeaderWithAcksOneWritesIsKeptAsInKafka() {
+    new PausedLeaderScenes(SteadyClient::acksOne).assertLeaderIsKept();
+  }
+
+  public static void aLeaderWithPlainAcksAllWritesIsKeptAsInKafka() {
+    new PausedLeaderScenes(_ -> {}).assertLeaderIsKept();
+  }
+
+  public static void theShortSessionReturnsFiveMinutesAfterTheLastPlainWrite() {
     var scene = new PausedLeaderScenes(SteadyClient::acksZero);
     scene.producer.stop();
     scene.stage.world.runFor(310 * SECOND);
@@ -50,24 +58,32 @@ public final class PausedLeaderScenes {
   }
 
   /// On waking, the leader reads the followers' acknowledgements before the new metadata.
-  public static void aBatchThatAllReplicasHaveIsNotRepeated() {
+  public static void aBatchThatAllReplicasHaveIsNotRepeatedAfterALongPause() {
     var scene = new PausedLeaderScenes(_ -> {});
-    Partition leader = scene.replica(scene.leader());
+    SimulatedNode paused = scene.leader();
+    Partition leader = scene.replica(paused);
     long end = leader.logEndOffset() + 1;
     List<SimulatedNode> nodes = scene.stage.cluster.nodes();
     scene.stage.world.runUntil(
         () -> nodes.stream().allMatch(it -> scene.replica(it).logEndOffset() == end), SECOND);
     assertThat(leader.highWatermark()).isLessThan(end);
-    assertThat(scene.surplusAfterReplacement()).isZero();
+    assertThat(scene.surplusAfterPause(12)).isZero();
+    assertThat(scene.leader()).isNotSameAs(paused);
   }
 
-  /// The producer has five requests in flight.
-  public static void batchesThatOnlyTheSuccessorHasAreRepeated() {
-    var scene = new PausedLeaderScenes(_ -> {});
+  /// The successor has batches that the third replica had not acknowledged.
+  public static void aLeaderWithOnlyIdempotentWritesIsReplaced() {
+    var scene = new PausedLeaderScenes(SteadyClient::idempotent);
     int last = scene.stage.cluster.image().topics().getTopic(TOPIC).partitions().get(0).replicas[2];
     scene.stage.cluster.nodes().get(last - 1).machine().pause(SECOND / 5);
     scene.stage.world.runFor(SECOND / 10);
-    assertThat(scene.surplusAfterReplacement()).isBetween(1L, 5L);
+    assertThat(scene.surplusAfterReplacement()).isZero();
+  }
+
+  private void assertLeaderIsKept() {
+    SimulatedNode paused = leader();
+    assertThat(surplusAfterPause(8)).isZero();
+    assertThat(leader()).isSameAs(paused);
   }
 
   private long surplusAfterReplacement() {

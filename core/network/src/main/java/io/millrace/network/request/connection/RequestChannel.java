@@ -11,6 +11,9 @@ public interface RequestChannel extends ClientConnection {
 
   boolean isClosed();
 
+  /// Whether the client is another node.
+  boolean isNode();
+
   /// Gives the response to the current request the next place. It waits there for [#wake].
   void enqueue(Answer answer);
 

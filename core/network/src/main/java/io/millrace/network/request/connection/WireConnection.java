@@ -532,6 +532,11 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   @Override
+  public boolean isNode() {
+    return account.isNode();
+  }
+
+  @Override
   public boolean isIdle() {
     return !hasRequests() && transport.queuedBytes() == 0 && transport.heldBytes() == 0;
   }

@@ -1,6 +1,6 @@
 package io.millrace.server.api.data;
 
-import io.millrace.metadata.controller.AcksZeroWrites;
+import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayDeque;
@@ -22,17 +22,17 @@ final class ConnectionProduces {
   private final RequestChannel connection;
   private final ClusterTopics topics;
   private final LoopState loop;
-  private final AcksZeroWrites acksZero;
+  private final PlainWrites plainWrites;
   private final ProduceEncoder encoder;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>(5);
   private final Deadline deadline;
 
   ConnectionProduces(
-      RequestChannel connection, ClusterTopics topics, LoopState loop, AcksZeroWrites acksZero) {
+      RequestChannel connection, ClusterTopics topics, LoopState loop, PlainWrites plainWrites) {
     this.connection = connection;
     this.topics = topics;
     this.loop = loop;
-    this.acksZero = acksZero;
+    this.plainWrites = plainWrites;
     this.encoder = new ProduceEncoder(connection, topics);
     this.deadline = new Deadline(connection.context(), this::expire);
     connection.whenClosed(this, deadline::close);
@@ -46,8 +46,8 @@ final class ConnectionProduces {
     return topics;
   }
 
-  AcksZeroWrites acksZero() {
-    return acksZero;
+  PlainWrites plainWrites() {
+    return plainWrites;
   }
 
   ProduceEncoder encoder() {

@@ -183,6 +183,14 @@ final class PendingProduce extends Answer {
     }
   }
 
+  /// The request has a batch without idempotence.
+  void onPlainWrite() {
+    // The nodes' own writers expect changes of leaders.
+    if (!owner().connection().isNode()) {
+      owner().plainWrites().onWrite();
+    }
+  }
+
   /// All partitions have their results. Responds now, or after the acknowledgements.
   void finish() {
     RequestChannel connection = owner().connection();
@@ -190,8 +198,6 @@ final class PendingProduce extends Answer {
       // Without a response, only a disconnect can report an error.
       if (takeOutcomes()) {
         connection.closeAfterWrites();
-      } else {
-        owner().acksZero().onWrite();
       }
       release();
       return;

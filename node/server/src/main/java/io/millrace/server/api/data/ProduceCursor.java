@@ -132,7 +132,11 @@ final class ProduceCursor {
         continue;
       }
       int length = entry.length();
-      connection.onTraffic(traffic(request, bytes, body + entry.position(), length));
+      Traffic traffic = traffic(request, bytes, body + entry.position(), length);
+      connection.onTraffic(traffic);
+      if (traffic != Traffic.IDEMPOTENT) {
+        request.onPlainWrite();
+      }
       Progress progress =
           appender.append(
               partition,

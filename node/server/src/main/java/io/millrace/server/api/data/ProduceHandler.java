@@ -1,6 +1,6 @@
 package io.millrace.server.api.data;
 
-import io.millrace.metadata.controller.AcksZeroWrites;
+import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.network.request.connection.Progress;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHandler;
@@ -24,7 +24,7 @@ public final class ProduceHandler implements WireHandler {
   private final Authorization authorization;
   private final ProduceVerification verification;
   private final Workers workers;
-  private final AcksZeroWrites acksZero;
+  private final PlainWrites plainWrites;
   private final Map<Mailbox, LoopState> loops = new ConcurrentHashMap<>();
 
   /// @param verification for requests with a transactional id
@@ -34,12 +34,12 @@ public final class ProduceHandler implements WireHandler {
       Authorization authorization,
       ProduceVerification verification,
       Workers workers,
-      AcksZeroWrites acksZero) {
+      PlainWrites plainWrites) {
     this.topics = topics;
     this.authorization = authorization;
     this.verification = verification;
     this.workers = workers;
-    this.acksZero = acksZero;
+    this.plainWrites = plainWrites;
   }
 
   @Override
@@ -47,7 +47,7 @@ public final class ProduceHandler implements WireHandler {
     ConnectionData data = ConnectionData.of(connection);
     if (data.produce == null) {
       LoopState loop = loops.computeIfAbsent(connection.context().mailbox(), LoopState::new);
-      var produces = new ConnectionProduces(connection, topics, loop, acksZero);
+      var produces = new ConnectionProduces(connection, topics, loop, plainWrites);
       data.produce =
           new ProduceCursor(
               connection,

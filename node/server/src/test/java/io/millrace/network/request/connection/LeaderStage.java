@@ -1,6 +1,6 @@
 package io.millrace.network.request.connection;
 
-import io.millrace.metadata.controller.AcksZeroWrites;
+import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.metadata.image.TestImages;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.replication.Partitions;
@@ -73,7 +73,7 @@ abstract class LeaderStage {
                 () -> true,
                 _ -> {}),
             stage.server.workers(),
-            new AcksZeroWrites());
+            new PlainWrites());
     stage.listen(
         new ListenerName("RECORDS"),
         PORT,

@@ -2,7 +2,7 @@ package io.millrace.network.request.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.controller.AcksZeroWrites;
+import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.network.limits.HeapShares;
 import io.millrace.network.request.connection.WireStage.Client;
 import io.millrace.peer.WireTags;
@@ -102,7 +102,7 @@ class RecordRightsTest {
         .serveWire(
             ApiKeys.PRODUCE,
             new ProduceHandler(
-                topics, authorization, verification, node.workers(), new AcksZeroWrites()))
+                topics, authorization, verification, node.workers(), new PlainWrites()))
         .serveWire(ApiKeys.FETCH, new FetchHandler(topics, authorization, sessions, () -> 1 << 20))
         .serve(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(topics, authorization, Runnable::run))
         .serve(

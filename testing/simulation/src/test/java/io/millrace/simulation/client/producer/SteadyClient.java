@@ -6,10 +6,13 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -17,6 +20,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +39,10 @@ public final class SteadyClient {
   private final Clock clock;
   private final ClusterClient cluster;
   private final TopicPartition partition;
-  private final ArrayDeque<Integer> waiting = new ArrayDeque<>();
+  private final Queue<Integer> waiting = new PriorityQueue<>();
+  private final NavigableSet<Integer> unacknowledged = new TreeSet<>();
+  private boolean idempotent;
+  private long producerId = RecordBatch.NO_PRODUCER_ID;
   private int timeoutMs = TIMEOUT_MS;
   private int valueBytes = Integer.BYTES;
   private short acks = -1;
@@ -69,6 +76,11 @@ public final class SteadyClient {
     valueBytes = bytes;
   }
 
+  /// Numbers its batches, and so lets its leader keep the short session.
+  public void idempotent() {
+    idempotent = true;
+  }
+
   public void acksOne() {
     acks = 1;
   }
@@ -87,7 +99,7 @@ public final class SteadyClient {
 
   public void start() {
     lastAckNanos = clock.nanos();
-    loop.execute(this::tick);
+    loop.execute(idempotent ? this::requestProducerId : this::tick);
   }
 
   /// The longest gap since the last [#forgetGaps], the open one included, in nanoseconds.
@@ -120,6 +132,15 @@ public final class SteadyClient {
     return partition + " " + atLongest;
   }
 
+  private void requestProducerId() {
+    BatchWriter.identify(
+        cluster,
+        identity -> {
+          producerId = identity.producerId();
+          tick();
+        });
+  }
+
   private void tick() {
     if (!stopped) {
       waiting.add(made++);
@@ -134,7 +155,7 @@ public final class SteadyClient {
       refresh();
       return;
     }
-    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty() && isInWindow(waiting.element())) {
       if (acks != 0) {
         send(leader, waiting.remove());
       } else if (cluster
@@ -152,6 +173,13 @@ public final class SteadyClient {
     }
   }
 
+  /// A broker recognizes only the last five batches of a producer.
+  private boolean isInWindow(int number) {
+    return !idempotent
+        || unacknowledged.isEmpty()
+        || number < unacknowledged.first() + MAX_IN_FLIGHT;
+  }
+
   private ProduceRequestData request(int number) {
     return Requests.produce(cluster, partition, record(number))
         .setAcks(acks)
@@ -160,6 +188,7 @@ public final class SteadyClient {
 
   private void send(int leader, int number) {
     inFlight++;
+    unacknowledged.add(number);
     cluster
         .broker(leader)
         .send(
@@ -172,10 +201,12 @@ public final class SteadyClient {
   }
 
   private MemoryRecords record(int number) {
-    return MemoryRecords.withRecords(
-        Compression.NONE,
-        new SimpleRecord(
-            clock.wallMs(), ByteBuffer.allocate(valueBytes).putInt(0, number).array()));
+    var record =
+        new SimpleRecord(clock.wallMs(), ByteBuffer.allocate(valueBytes).putInt(0, number).array());
+    return idempotent
+        ? MemoryRecords.withIdempotentRecords(
+            Compression.NONE, producerId, (short) 0, number, record)
+        : MemoryRecords.withRecords(Compression.NONE, record);
   }
 
   private void onAnswer(int leader, int number, @Nullable ProduceResponseData answer) {
@@ -188,6 +219,7 @@ public final class SteadyClient {
       if (acks == 1 && !offsets.add(result.baseOffset())) {
         reusedOffsets++;
       }
+      unacknowledged.remove(number);
       onAcknowledged();
       drain();
       return;

@@ -5,10 +5,11 @@ import java.time.Duration;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/// Reports in a broker's heartbeats that it has recently stored records with `acks=0`, as an empty
-/// tagged field. The controller then gives it Kafka's session. Those producers never retry, so
-/// fencing a paused leader would lose all that they send during the pause.
-public final class AcksZeroWrites {
+/// Reports in a broker's heartbeats that it has recently received writes without idempotence, as an
+/// empty tagged field. The controller then gives it Kafka's session. Replacing a leader that is
+/// only paused can lose, duplicate, reorder or fail such writes, where Kafka would merely delay
+/// them.
+public final class PlainWrites {
   private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
   private volatile boolean written;
@@ -39,12 +40,12 @@ public final class AcksZeroWrites {
       recent = false;
     }
     if (recent) {
-      request.unknownTaggedFields().add(new RawTaggedField(WireTags.ACKS_ZERO_WRITES, new byte[0]));
+      request.unknownTaggedFields().add(new RawTaggedField(WireTags.PLAIN_WRITES, new byte[0]));
     }
   }
 
   static boolean areReported(BrokerHeartbeatRequestData request) {
     return request.unknownTaggedFields().stream()
-        .anyMatch(field -> field.tag() == WireTags.ACKS_ZERO_WRITES);
+        .anyMatch(field -> field.tag() == WireTags.PLAIN_WRITES);
   }
 }
