@@ -8,6 +8,7 @@ import io.millrace.admin.api.KafkaTransport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.change.ClientConsent;
 import io.millrace.admin.link.LinkPlan;
+import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
@@ -22,6 +23,7 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,12 +53,24 @@ public final class Call {
           Errors.PREFERRED_LEADER_NOT_AVAILABLE,
           Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
 
+  /// The errors of a command that a broker has forwarded again after its first attempt succeeded.
+  private static final Map<String, Set<Errors>> AFTER_RETRY =
+      Map.of(
+          "create-topics", EnumSet.of(Errors.TOPIC_ALREADY_EXISTS),
+          "delete-topics", EnumSet.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_ID),
+          "create-partitions", EnumSet.of(Errors.INVALID_PARTITIONS),
+          "alter-partition-reassignments", EnumSet.of(Errors.NO_REASSIGNMENT_IN_PROGRESS));
+
+  /// A quicker response has not been through the forwarder's backoff.
+  private static final long MIN_RETRY_NANOS = 20 * MS;
+
   final Program program;
   final Step step;
   final Options options;
   final ClusterClient client;
   private final OperatorHistory history;
   private final Timeline timeline;
+  private final Clock clock;
   private int lookups;
   private boolean done;
 
@@ -67,6 +81,7 @@ public final class Call {
     this.history = history;
     this.timeline = cluster.timeline;
     World machine = cluster.machine;
+    this.clock = machine.clock();
     EventLoop loop = machine.loops().getFirst();
     this.client =
         Operator.needsPrincipal(step)
@@ -193,18 +208,27 @@ public final class Call {
 
   private Consumer<@Nullable ApiMessage> track(@Nullable LinkPlan plan) {
     Attempt attempt = history.sent(step, plan);
+    long sentNanos = clock.nanos();
     return response -> {
       Errors error = error(response);
       history.ended(attempt, response != null);
       if (response != null && error == Errors.NONE) {
         history.accepted(attempt, response);
-      } else if (DEFINITE.contains(error)
-          || !(error.exception() instanceof RetriableException
-              || error == Errors.UNKNOWN_SERVER_ERROR)) {
+      } else if (changedNothing(error, clock.nanos() - sentNanos)) {
         history.refused(attempt);
       }
       finish(error == Errors.NONE ? "accepted" : error.name());
     };
+  }
+
+  private boolean changedNothing(Errors error, long elapsedNanos) {
+    if (elapsedNanos >= MIN_RETRY_NANOS
+        && AFTER_RETRY.getOrDefault(step.action(), Set.of()).contains(error)) {
+      return false;
+    }
+    return DEFINITE.contains(error)
+        || !(error.exception() instanceof RetriableException
+            || error == Errors.UNKNOWN_SERVER_ERROR);
   }
 
   private void retryLookup(Runnable lookup, String failure) {

@@ -319,8 +319,7 @@ public final class ControllerCalls {
     return Collections.unmodifiableSet(calls.keySet());
   }
 
-  /// Does `body` for `request`; fails the stage instead of throwing: with [OutcomeUnknownException]
-  /// where a forwarded change may have been made although this controller has ceased to be active.
+  /// Does `body` for `request`; fails the stage instead of throwing.
   CompletionStage<? extends ApiMessage> apply(Request request, ApiMessage body, boolean forwarded) {
     ControllerCall<ApiMessage> call = calls.get(request.api());
     if (call == null) {
@@ -329,9 +328,7 @@ public final class ControllerCalls {
     }
     try {
       ConfigSizes.requireFit(body);
-      return forwarded && Repetition.leavesTraces(request.api())
-          ? applyOnce(call, request, body)
-          : call.apply(request, body, forwarded);
+      return call.apply(request, body, forwarded);
     } catch (AuthorizerNotReadyException e) {
       // It has just started, and leads before it has read the ACLs: the broker asks again.
       return CompletableFuture.failedFuture(
@@ -339,29 +336,5 @@ public final class ControllerCalls {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  /// Kafka's controller says NOT_CONTROLLER of a call that came when it was not active, and of one
-  /// whose records it had written when it ceased to be: the next one may have them. So who is not
-  /// active is not asked.
-  private CompletionStage<ApiMessage> applyOnce(
-      ControllerCall<ApiMessage> call, Request request, ApiMessage body) {
-    if (!controller.isActive()) {
-      return CompletableFuture.failedFuture(new NotControllerException("Not active."));
-    }
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    call.apply(request, body, true)
-        .whenComplete((response, failure) -> {
-          if (failure == null) {
-            answer.complete(response);
-            return;
-          }
-          Throwable cause = ErrorResponses.unwrap(failure);
-          answer.completeExceptionally(
-              cause instanceof NotControllerException
-                  ? new OutcomeUnknownException("The controller is no longer active: " + cause)
-                  : cause);
-        });
-    return answer;
   }
 }

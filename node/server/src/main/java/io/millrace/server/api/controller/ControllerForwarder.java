@@ -2,10 +2,12 @@ package io.millrace.server.api.controller;
 
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.network.request.Request;
+import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import io.millrace.server.api.Forwarder;
+import io.millrace.server.api.controller.RetryQueue.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.NotControllerException;
@@ -15,15 +17,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards to the active controller, in this process or another. While none is known, or the one
-/// that was asked is not active (any more), it is asked again for a minute, as in Kafka. Where an
-/// attempt has ended without an answer, a refusal of the next one is told as such only if it cannot
-/// be the first one's doing ([Repetition]).
+/// that was asked is not active (any more), it is asked again for a minute, as in Kafka. As there,
+/// a retry can be refused because an attempt whose response was lost has succeeded.
 ///
 /// An answer is given when this broker's own image shows the change, so that a client that asks on
 /// finds what it was told.
 public final class ControllerForwarder implements Forwarder {
-
-  private static final long RETRY_NANOS = 20_000_000;
 
   /// The admin client's default timeout. It does not retry a call that the broker has timed out.
   private static final long RETRY_TIMEOUT_NANOS = 60_000_000_000L;
@@ -48,6 +47,10 @@ public final class ControllerForwarder implements Forwarder {
   private final Clock clock;
   private final int attemptTimeoutMs;
   private final Visibility visibility;
+  private final RetryQueue changes = new RetryQueue();
+
+  /// The quorum can be described while its leader accepts no change.
+  private final RetryQueue reads = new RetryQueue();
 
   /// @param timeoutMs of each attempt: `request.timeout.ms`
   public ControllerForwarder(Routes routes, Clock clock, int timeoutMs, Visibility visibility) {
@@ -60,42 +63,30 @@ public final class ControllerForwarder implements Forwarder {
   @Override
   public CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {
     CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    attempt(request, body, clock.nanos() + RETRY_TIMEOUT_NANOS, false, answer);
+    long deadlineNanos = clock.nanos() + RETRY_TIMEOUT_NANOS;
+    RetryQueue queue = ApiDescriptor.of(request.api()).readOnly() ? reads : changes;
+    queue.submit(request.connection().loop(), () -> attempt(request, body, deadlineNanos, answer));
     return answer;
   }
 
-  /// @param doubted whether an attempt before this one may have taken effect
-  private void attempt(
-      Request request,
-      ApiMessage body,
-      long deadlineNanos,
-      boolean doubted,
-      CompletableFuture<ApiMessage> answer) {
+  private CompletionStage<Outcome> attempt(
+      Request request, ApiMessage body, long deadlineNanos, CompletableFuture<ApiMessage> answer) {
     long leftMs = Math.ceilDiv(deadlineNanos - clock.nanos(), 1_000_000);
-    ask(request, body, Math.clamp(leftMs, 1, Math.max(1, attemptTimeoutMs)))
-        .whenComplete((done, failure) -> {
-          if (failure == null) {
-            if (doubted) {
-              Repetition.soften(request.api(), done.response());
+    if (leftMs <= 0) {
+      answer.completeExceptionally(new TimeoutException("No active controller responded in time."));
+      return CompletableFuture.completedFuture(Outcome.DONE);
+    }
+    return ask(request, body, Math.clamp(leftMs, 1, Math.max(1, attemptTimeoutMs)))
+        .thenAccept(done -> complete(request, done, answer))
+        .handle((_, failure) -> {
+          if (failure != null) {
+            Throwable cause = ErrorResponses.unwrap(failure);
+            if (cause instanceof NotControllerException) {
+              return Outcome.RETRY;
             }
-            complete(request, done, answer);
-            return;
+            answer.completeExceptionally(cause);
           }
-          Throwable cause = ErrorResponses.unwrap(failure);
-          if (!(cause instanceof NotControllerException)) {
-            answer.completeExceptionally(
-                doubted ? Repetition.failure(request.api(), cause) : cause);
-          } else if (clock.nanos() - deadlineNanos >= 0) {
-            answer.completeExceptionally(
-                new TimeoutException("No active controller responded in time.", cause));
-          } else {
-            boolean stillDoubted = doubted || cause instanceof OutcomeUnknownException;
-            request
-                .connection()
-                .loop()
-                .schedule(
-                    RETRY_NANOS, () -> attempt(request, body, deadlineNanos, stillDoubted, answer));
-          }
+          return Outcome.DONE;
         });
   }
 

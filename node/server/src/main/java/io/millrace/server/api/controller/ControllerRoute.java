@@ -7,8 +7,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// One way to a controller, taken once. Does not wait; its stage completes on any thread,
 /// exceptionally where the whole request failed: with
 /// [org.apache.kafka.common.errors.NotControllerException] where another should be asked, or the
-/// same again soon; with its subclass [OutcomeUnknownException] where the change may have been made
-/// nevertheless.
+/// same again soon. The change may have been made nevertheless.
 @FunctionalInterface
 public interface ControllerRoute {
 

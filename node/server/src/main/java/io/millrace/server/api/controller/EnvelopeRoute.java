@@ -86,10 +86,8 @@ public record EnvelopeRoute(
         case NONE ->
             answer.complete(
                 new Done(Envelopes.unwrap(request, envelope), Envelopes.committedOffset(envelope)));
-        case REQUEST_TIMED_OUT ->
-            answer.completeExceptionally(
-                new OutcomeUnknownException(
-                    "The controller lost leadership while it handled the request."));
+        // A controller of release 0.6 or earlier has lost its leadership during the request.
+        case REQUEST_TIMED_OUT -> answer.completeExceptionally(Errors.NOT_CONTROLLER.exception());
         case NOT_CONTROLLER, UNSUPPORTED_VERSION -> answer.completeExceptionally(error.exception());
         default ->
             // Errors between brokers and controllers, such as CLUSTER_AUTHORIZATION_FAILED, are
@@ -104,9 +102,9 @@ public record EnvelopeRoute(
 
   private static RuntimeException exception(PeerFailure failure) {
     return switch (failure.kind()) {
-      case REFUSED, UNREACHABLE -> new NotControllerException(failure.toString());
       // The timeout can be that of the connection or of another request, long before this one's.
-      case CLOSED, TIMED_OUT -> new OutcomeUnknownException(failure.toString());
+      case REFUSED, UNREACHABLE, CLOSED, TIMED_OUT ->
+          new NotControllerException(failure.toString());
       case UNSUPPORTED -> new UnsupportedVersionException(failure.reason());
       case MALFORMED -> new UnknownServerException(failure.reason());
     };

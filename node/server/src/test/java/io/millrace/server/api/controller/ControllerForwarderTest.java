@@ -7,6 +7,7 @@ import io.millrace.config.NodeConfig;
 import io.millrace.metadata.controller.ControllerHost;
 import io.millrace.metadata.controller.Reassignments;
 import io.millrace.network.quota.ClientQuotas;
+import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.security.Authorization;
 import io.millrace.security.PrincipalBuilders;
@@ -21,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.common.Uuid;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -102,38 +103,49 @@ class ControllerForwarderTest {
   }
 
   @Test
-  void whatARequestMayHaveDoneItselfDoesNotRefuseIt() {
+  void aRetryFindsTheTopicThatADeposedControllerHasCreatedAsInKafka() {
     controller.deposedFor = 1;
 
-    assertThat(createdWith(forwarder)).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    assertThat(createdWith(forwarder)).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
     assertThat(controller.asked).hasSize(2);
   }
 
   @Test
-  void aConnectionThatEndsLeavesTheOutcomeOpen() {
-    ControllerRoute local = new LocalRoute(calls, () -> 1);
-    boolean[] lost = {false};
-    ControllerRoute losing =
-        (request, body, timeoutMs) -> {
-          CompletionStage<ControllerRoute.Done> done = local.ask(request, body, timeoutMs);
-          if (lost[0]) {
-            return done;
+  void aNewChangeDoesNotOvertakeThoseThatAwaitARetry() {
+    List<ApiMessage> applied = new ArrayList<>();
+    List<CompletableFuture<ControllerRoute.Done>> inFlight = new ArrayList<>();
+    Forwarder ordered =
+        forwarder((_, body, _) -> {
+          if (inFlight.size() < 2) {
+            inFlight.add(new CompletableFuture<>());
+            return inFlight.getLast();
           }
-          lost[0] = true;
-          return done.thenCompose(
-              _ -> CompletableFuture.failedFuture(new OutcomeUnknownException("closed")));
-        };
+          applied.add(body);
+          return CompletableFuture.completedFuture(new ControllerRoute.Done(body, -1));
+        });
+    Request request = client.request(ApiKeys.CREATE_TOPICS, (short) 7);
+    List<CreateTopicsRequestData> changes =
+        Stream.of(1, 2, 3).map(it -> new CreateTopicsRequestData().setTimeoutMs(it)).toList();
 
-    assertThat(createdWith(forwarder(losing))).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    ordered.forward(request, changes.get(0));
+    ordered.forward(request, changes.get(1));
+    inFlight.reversed().forEach(it -> it.completeExceptionally(Errors.NOT_CONTROLLER.exception()));
+    ordered.forward(request, changes.get(2));
+    client.runSteps();
+
+    assertThat(applied).containsExactlyElementsOf(changes);
   }
 
   @Test
-  void aControllerThatWasNotActiveHasDoneNothing() {
-    controller.inactiveFor = 2;
-    controller.has("a", new Uuid(1, 1));
+  void aReadDoesNotWaitBehindAChange() {
+    controller.notActiveFor = 1;
+    create();
 
-    assertThat(createdWith(forwarder)).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
-    assertThat(controller.asked).hasSize(1);
+    CompletionStage<ApiMessage> answer =
+        forwarder.forward(
+            client.request(ApiKeys.DESCRIBE_QUORUM, (short) 2), new DescribeQuorumRequestData());
+
+    assertThat(answer.toCompletableFuture()).isCompleted();
   }
 
   @Test
@@ -144,7 +156,7 @@ class ControllerForwarderTest {
   }
 
   @Test
-  void aBrokerIsToldThatTheOutcomeIsUnknown() {
+  void aDeposedControllerTellsTheBrokerToRetry() {
     controller.deposedFor = 1;
     CreateTopicsRequestData body = new CreateTopicsRequestData();
     body.topics().mustAdd(new CreatableTopic().setName("a"));
@@ -162,7 +174,7 @@ class ControllerForwarderTest {
                     PrincipalBuilders.serde(Map.of())));
 
     assertThat(answer)
-        .isEqualTo(new EnvelopeResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+        .isEqualTo(new EnvelopeResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
   }
 
   @Test

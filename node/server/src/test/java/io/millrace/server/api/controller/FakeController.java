@@ -54,9 +54,6 @@ public class FakeController extends SilentController {
   /// So many calls of createTopics fail with NOT_CONTROLLER before one succeeds.
   public int notActiveFor;
 
-  /// So often it says that it is not active before it is.
-  public int inactiveFor;
-
   /// So many calls of createTopics make the topics and fail with NOT_CONTROLLER, as when a
   /// controller is deposed before it sees its records committed.
   public int deposedFor;
@@ -102,7 +99,7 @@ public class FakeController extends SilentController {
 
   @Override
   public int curClaimEpoch() {
-    return inactiveFor-- > 0 ? -1 : 1;
+    return 1;
   }
 
   @Override
