@@ -13,15 +13,12 @@ enum AcceptedDifference {
   /// Kafka acknowledges these records at once, and loses them if the leader is replaced.
   ACKS_1_WAITS("a broker is paused, or cut off from the active controller"),
 
-  /// Each change of a leader can reorder the writes in flight, unless the producer is idempotent.
-  EARLY_FENCING("a broker is silent for 2 to 9 s"),
-
   /// kafkajs can keep committing to the former coordinator. It does so on Kafka too, where the
   /// coordinator moves at other times, and mostly after a run has ended.
   KAFKAJS_COORDINATOR("a group's coordinator moves");
 
-  /// Kafka's session timeout and one heartbeat interval.
-  private static final int KAFKA_FENCING_SECONDS = 11;
+  /// How long after a fault its leaders may take to replicate again.
+  private static final int RECOVERY_SECONDS = 4;
 
   /// The first cell of the row.
   final String row;
@@ -30,7 +27,7 @@ enum AcceptedDifference {
     this.row = row;
   }
 
-  boolean explains(Scenario scenario, Key key) {
+  boolean explains(Scenario scenario, Key key, long count) {
     if (key.event() == 0) {
       return false;
     }
@@ -40,15 +37,10 @@ enum AcceptedDifference {
     return switch (this) {
       case ACKS_1_WAITS ->
           silence > 0
+              && count <= silence + RECOVERY_SECONDS
               && key.metric() == Metric.STALLED_SECONDS
               && scenario.producer(key.client()).stream()
                   .anyMatch(it -> it.delivery() == Delivery.ACKS_1);
-      case EARLY_FENCING ->
-          failsOver
-              && silence > 1
-              && silence < KAFKA_FENCING_SECONDS
-              && key.metric() == Metric.REORDERED
-              && scenario.producer(key.client()).stream().anyMatch(it -> !it.deduplicates());
       case KAFKAJS_COORDINATOR ->
           failsOver
               && events.stream().anyMatch(it -> !(it.fault() instanceof Fault.None))

@@ -43,7 +43,7 @@ final class Counting {
     counting.countStoredRecords();
     counting.sent.values().forEach(counting::countOutcome);
     groups.forEach(counting::countDeliveries);
-    return counting.counts;
+    return counting.counts.endingAfter(history.eventStartsMs().size());
   }
 
   private void index(Observation it) {

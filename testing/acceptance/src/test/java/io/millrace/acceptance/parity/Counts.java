@@ -37,6 +37,8 @@ final class Counts {
               .thenComparing(Key::client)
               .thenComparing(Key::metric));
 
+  private int lastEvent = Integer.MAX_VALUE;
+
   /// The inverse of [#toString].
   static Counts parse(String text) {
     var counts = new Counts();
@@ -47,6 +49,16 @@ final class Counts {
                 new Key(Integer.parseInt(it[0]), it[1], Metric.valueOf(it[2])),
                 Long.parseLong(it[3])));
     return counts;
+  }
+
+  /// The run has left out the later events, so their counts are unknown.
+  Counts endingAfter(int event) {
+    lastEvent = event;
+    return this;
+  }
+
+  boolean covers(Key key) {
+    return key.event <= lastEvent;
   }
 
   void add(Key key, long count) {

@@ -24,6 +24,12 @@ record ProducerSpec(
     TRANSACTIONAL
   }
 
+  ProducerSpec withIdempotence() {
+    return deduplicates()
+        ? this
+        : new ProducerSpec(name, library, Delivery.IDEMPOTENT, synchronous, shortLived);
+  }
+
   /// Whether an acknowledged record must survive every fault.
   boolean waitsForAllReplicas() {
     return delivery != Delivery.ACKS_0 && delivery != Delivery.ACKS_1;

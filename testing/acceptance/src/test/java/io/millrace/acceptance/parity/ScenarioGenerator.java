@@ -64,6 +64,10 @@ final class ScenarioGenerator {
       groups.add(group(name + "-group", library));
     }
     groups.add(group("java-group-2", Library.JAVA));
+    // Only without other writes does Millrace fence a silent broker sooner than Kafka.
+    if (seed % 5 == 1) {
+      producers.replaceAll(ProducerSpec::withIdempotence);
+    }
     List<Event> events = IntStream.range(0, oneOf(2, 3)).mapToObj(_ -> event()).toList();
     String pattern =
         names.stream().map(it -> it.replace(".", "[.]")).collect(joining("|", "^(", ")$"));

@@ -7,6 +7,8 @@ import io.millrace.acceptance.parity.Counts.Metric;
 import io.millrace.acceptance.parity.Scenario.Library;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -14,10 +16,14 @@ import java.util.stream.Stream;
 ///
 /// A count is too high if it exceeds one and a half times Kafka's by more than its [#slack]. It
 /// fails the scenario if it is too high in two runs on Millrace, compared with each of two runs on
-/// Kafka. A broken guarantee of the Java producer fails at once, whatever Kafka does.
+/// Kafka. A run that has ended before an event does not refute the other run's count. A broken
+/// guarantee fails at once, whatever Kafka does, unless the client is kafkajs, which breaks them
+/// itself.
 ///
 /// @param judgesTime false on a machine that may be busy
 record Verdict(Scenario scenario, boolean judgesTime) {
+  private static final Set<Metric> GUARANTEES =
+      Set.of(Metric.LOST, Metric.DUPLICATED, Metric.REORDERED);
 
   record Excess(Key key, List<Long> kafka, List<Long> millrace) {
     @Override
@@ -57,21 +63,37 @@ record Verdict(Scenario scenario, boolean judgesTime) {
 
   private List<Key> brokenGuarantees(List<Counts> runs) {
     return runs.getLast().keys().stream()
-        .filter(key ->
-            scenario.producer(key.client()).filter(it -> it.library() == Library.JAVA).isPresent())
-        .filter(key -> slack(key) == 0)
+        .filter(key -> GUARANTEES.contains(key.metric()) && slack(key) == 0)
+        .filter(key -> !isKafkajs(key.client()))
         .toList();
   }
 
+  private boolean isKafkajs(String client) {
+    return scenario
+        .producer(client)
+        .map(ProducerSpec::library)
+        .or(() -> scenario.group(client).map(GroupSpec::library))
+        .equals(Optional.of(Library.KAFKAJS));
+  }
+
   private List<Key> tooHigh(List<Counts> kafka, List<Counts> millrace) {
-    return millrace.getFirst().keys().stream()
+    return millrace.stream()
+        .flatMap(run -> run.keys().stream())
+        .distinct()
         .filter(key -> judgesTime || key.metric() != Metric.STALLED_SECONDS)
-        .filter(key -> !isAccepted(key))
-        .filter(key -> {
-          long reference = kafka.stream().mapToLong(it -> it.get(key)).max().orElse(0);
-          return millrace.stream().allMatch(it -> it.get(key) > reference * 3 / 2 + slack(key));
-        })
+        .filter(key -> kafka.isEmpty() || kafka.stream().anyMatch(run -> run.covers(key)))
+        .filter(key ->
+            millrace.stream()
+                .filter(run -> run.covers(key))
+                .allMatch(run -> isTooHigh(key, run.get(key), kafka)))
         .toList();
+  }
+
+  private boolean isTooHigh(Key key, long count, List<Counts> kafka) {
+    long reference = kafka.stream().mapToLong(run -> run.get(key)).max().orElse(0);
+    return count > reference * 3 / 2 + slack(key)
+        && Stream.of(AcceptedDifference.values())
+            .noneMatch(it -> it.explains(scenario, key, count));
   }
 
   /// How much two runs on the same broker may differ.
@@ -110,9 +132,5 @@ record Verdict(Scenario scenario, boolean judgesTime) {
       case STALLED_SECONDS -> 8;
       case LOST, DUPLICATED, REORDERED -> 0;
     };
-  }
-
-  private boolean isAccepted(Key key) {
-    return Stream.of(AcceptedDifference.values()).anyMatch(it -> it.explains(scenario, key));
   }
 }

@@ -71,11 +71,27 @@ class VerdictTest {
 
   @Test
   void aBrokenGuaranteeFailsWithoutARepeatEvenIfKafkaBreaksItToo() {
-    for (String count : List.of("1 java LOST 1", "1 java DUPLICATED 1", "1 java REORDERED 1")) {
+    for (String count :
+        List.of(
+            "1 java LOST 1",
+            "1 java DUPLICATED 1",
+            "1 java REORDERED 1",
+            "1 python LOST 1",
+            "1 java-manual LOST 1")) {
       assertThat(judge(List.of(count), List.of(count))).hasSize(1);
     }
     assertThat(judge(List.of(""), List.of("1 java ERRORS 9", "2 java LOST 1"))).hasSize(1);
     assertThat(judge(List.of(""), List.of("1 acks-1 LOST 1"))).isEmpty();
+    assertThat(judge(List.of(""), List.of("1 js-manual LOST 1", ""))).isEmpty();
+  }
+
+  @Test
+  void aRunThatEndedEarlyRefutesNothing() {
+    Counts excess = Counts.parse("2 python DUPLICATED 508");
+    Counts early = new Counts().endingAfter(1);
+    var verdict = new Verdict(SCENARIO, true);
+    assertThat(verdict.excesses(_ -> new Counts(), run -> run == 1 ? excess : early)).hasSize(1);
+    assertThat(verdict.excesses(_ -> early, _ -> excess)).as("without a reference").isEmpty();
   }
 
   @Test
@@ -101,29 +117,29 @@ class VerdictTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "1 acks-1 STALLED_SECONDS",
-        "1 python REORDERED",
-        "2 js-manual STALLED_SECONDS",
-        "2 js-automatic REPLAYED"
+        "1 acks-1 STALLED_SECONDS 12",
+        "2 js-manual STALLED_SECONDS 999",
+        "2 js-automatic REPLAYED 999"
       })
-  void anAcceptedDifferenceIsNoExcess(String key) {
-    assertThat(judge(List.of(), List.of(key + " 999"))).isEmpty();
+  void anAcceptedDifferenceIsNoExcess(String count) {
+    assertThat(judge(List.of(), List.of(count))).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "1 acks-1 STALLED_SECONDS",
         "2 acks-1 STALLED_SECONDS",
         "1 java STALLED_SECONDS",
         "1 acks-1 DUPLICATED",
-        "2 python REORDERED",
+        "1 python REORDERED",
         "1 java REORDERED",
         "0 js-manual REPLAYED",
         "2 js-manual SKIPPED",
         "2 js-automatic STALLED_SECONDS",
         "2 java-manual REPLAYED"
       })
-  void anAcceptedDifferenceCoversOnlyItsOwnFaultClientAndMetric(String key) {
+  void anAcceptedDifferenceCoversOnlyItsOwnFaultClientMetricAndSize(String key) {
     assertThat(judge(List.of("", ""), List.of(key + " 999", key + " 999"))).hasSize(1);
   }
 
