@@ -90,6 +90,7 @@ final class ClusterRun {
   private final CommittedInRegions regions;
   private final MetadataStalls stalls = new MetadataStalls();
   final WallClocks clocks;
+  private final NobodyStarves quotas;
   private final ImagesAgree images = new ImagesAgree();
   private final SlowIsNotDead slow = new SlowIsNotDead();
   private final SyncedSurvives synced;
@@ -158,7 +159,7 @@ final class ClusterRun {
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
-    NobodyStarves quotas = new NobodyStarves(world::nanos);
+    this.quotas = new NobodyStarves(world::nanos);
     var observed =
         new ClientMachine(clientMachine, first ? answers : EveryRequestAnswered.unjudged(), quotas);
     World audited = first ? observed : clientMachine;
@@ -332,7 +333,10 @@ final class ClusterRun {
     within(HEALING_NANOS, () -> injector.corrupt() == null, "corrupt batches are repaired");
     within(HEALING_NANOS + clocks.apartNanos(), clients::haveCommitted, "transactions commit");
     clients.stop();
-    within(HEALING_NANOS, clients::areIdle, "everything sent is acknowledged");
+    within(
+        HEALING_NANOS + quotas.remainingWaitNanos(),
+        clients::areIdle,
+        "everything sent is acknowledged");
   }
 
   void checkContent() {

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.image.TopicsImage;
 
 /// `LeaderCompletenessProperty`: the log of a leader reaches every high watermark that an earlier
 /// one had. Whether it has the same records there is for
@@ -31,6 +32,11 @@ final class LeaderCompleteness {
       Predicate<TopicPartition> isTruncating, ToLongFunction<TopicPartition> uncleanElections) {
     this.isTruncating = isTruncating;
     this.uncleanElections = uncleanElections;
+  }
+
+  /// A link can create a deleted topic again under its id, and copies it from the start.
+  void forgetDeleted(TopicsImage topics) {
+    highest.keySet().removeIf(partition -> topics.getTopic(partition.topicId()) == null);
   }
 
   void at(Reign reign, Object process, long highWatermark, long logEndOffset) {

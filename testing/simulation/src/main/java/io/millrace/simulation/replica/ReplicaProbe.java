@@ -133,6 +133,7 @@ public final class ReplicaProbe {
   /// @param image the newest of any node
   /// @param nanos virtual time
   public void look(List<SimulatedNode> nodes, MetadataImage image, long nanos) {
+    leaderCompleteness.forgetDeleted(image.topics());
     for (SimulatedNode node : nodes) {
       if (node.assembly() instanceof NodeAssembly assembly) {
         glance(node, assembly.hosted());

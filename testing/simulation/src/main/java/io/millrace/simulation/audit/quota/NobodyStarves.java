@@ -30,6 +30,7 @@ public final class NobodyStarves {
   }
 
   private long waits;
+  private long lastWaitEndNanos;
 
   /// @param nanos the world's virtual time
   public NobodyStarves(LongSupplier nanos) {
@@ -58,6 +59,7 @@ public final class NobodyStarves {
   /// A broker says for how long the client is to send nothing.
   public void told(String client, int throttleMs) {
     waits++;
+    lastWaitEndNanos = Math.max(lastWaitEndNanos, after(throttleMs));
     Account account = accounts.get(client);
     long allowedMs =
         account == null || account.lowestRate == 0
@@ -75,6 +77,11 @@ public final class NobodyStarves {
   /// How often clients were told to wait.
   public long waits() {
     return waits;
+  }
+
+  /// Until no client waits any more. Removing its quota does not end a client's wait.
+  public long remainingWaitNanos() {
+    return Math.max(0, lastWaitEndNanos - nanos.getAsLong());
   }
 
   /// When a client that was just told may send again.
