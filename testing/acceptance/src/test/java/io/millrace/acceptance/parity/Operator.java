@@ -39,6 +39,7 @@ final class Operator implements AutoCloseable {
   private final int brokers;
   private final Admin admin;
   private final Admin inspector;
+  private final AcknowledgedChanges changes = new AcknowledgedChanges();
   private final List<Observation> errors = new CopyOnWriteArrayList<>();
 
   Operator(String bootstrap, int brokers) {
@@ -70,8 +71,10 @@ final class Operator implements AutoCloseable {
   /// @return false if the call must be repeated, because a broker that is shutting down gets no new
   ///   replicas
   private boolean tryCall(AdminCall call) throws InterruptedException {
+    changes.sent(call);
     try {
       send(call).get();
+      changes.acknowledged(call);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof InvalidReplicationFactorException) {
         return false;
@@ -109,6 +112,12 @@ final class Operator implements AutoCloseable {
       error("the replicas did not get in sync");
     }
     return inSync;
+  }
+
+  /// Fails the run unless all acknowledged changes are in effect.
+  void requireChanges() {
+    Await.until(
+        "no acknowledged change is missing", () -> changes.missing(inspector), List::isEmpty);
   }
 
   private boolean isInSync() {

@@ -157,6 +157,7 @@ final class ScenarioRun {
     var stored = operator.readAll(scenario.topics().stream().map(Scenario.Topic::name).toList());
     if (healthy) {
       Deadline.await(() -> progress().groupsHaveRead(stored));
+      operator.requireChanges();
     }
     clients.requireAlive();
     scenario.topology().nodes().forEach(cluster::requireAlive);
