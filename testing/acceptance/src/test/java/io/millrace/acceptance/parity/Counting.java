@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class Counting {
   private static final long NEVER = Long.MAX_VALUE;
 
+  /// A rebalance can last until the next heartbeat of each member.
+  private static final long HEARTBEAT_INTERVAL_MS = 3_000;
+
   private record StalledSecond(String client, long second) {}
 
   private final History history;
   private final List<Observation> observations;
   private final Counts counts = new Counts();
   private final Set<StalledSecond> stalled = new HashSet<>();
+  private final Map<String, Long> lastRebalanceErrorMs = new HashMap<>();
 
   // By the value of a record.
   private final Map<String, Observation> sent = new HashMap<>();
@@ -50,9 +54,22 @@ final class Counting {
     switch (it.kind()) {
       case SENT -> sent.put(it.detail(), it);
       case ACKED, ABORTED, FAILED -> outcomes.putIfAbsent(it.detail(), it);
-      case ERROR -> add(it.timeMs(), it.client(), Metric.ERRORS);
+      case ERROR -> countError(it);
       case READ, DONE -> {}
     }
+  }
+
+  /// Each commit of a cooperative Java consumer fails during a rebalance, so their number only
+  /// shows when the other member's heartbeat was due.
+  private void countError(Observation error) {
+    if (error.detail().contains("RebalanceInProgressException")) {
+      Long lastMs = lastRebalanceErrorMs.get(error.client());
+      if (lastMs != null && error.timeMs() - lastMs < HEARTBEAT_INTERVAL_MS) {
+        return;
+      }
+      lastRebalanceErrorMs.put(error.client(), error.timeMs());
+    }
+    add(error.timeMs(), error.client(), Metric.ERRORS);
   }
 
   private void countStoredRecords() {

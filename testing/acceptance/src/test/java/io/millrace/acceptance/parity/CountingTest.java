@@ -47,6 +47,15 @@ class CountingTest {
   }
 
   @Test
+  void commitsThatFailDuringARebalanceCountOncePerHeartbeatInterval() {
+    String errors = "1000 g ERROR %1$s\n2000 g ERROR %1$s\n3999 g ERROR %1$s\n4000 g ERROR %1$s\n";
+    assertThat(count(errors.formatted("RebalanceInProgressException"), ""))
+        .containsExactly("1 g ERRORS 2");
+    assertThat(count(errors.formatted("CommitFailedException"), ""))
+        .containsExactly("1 g ERRORS 4");
+  }
+
+  @Test
   void aRecordThatNoProducerSentFailsTheRun() {
     assertThatThrownBy(() -> count(TWO_RECORDS, "p:0 p:1 p:2")).hasMessageContaining("p:2");
   }
