@@ -5,12 +5,20 @@
 import { readFileSync, writeSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
+import Runner from 'kafkajs/src/consumer/runner.js'
 import RequestQueue from 'kafkajs/src/network/requestQueue/index.js'
 
 // kafkajs 2.2.4 checks each connection's empty queue every millisecond, which only costs CPU.
 const scheduleCheck = RequestQueue.prototype.scheduleCheckPendingRequests
 RequestQueue.prototype.scheduleCheckPendingRequests = function () {
   if (this.pending.length > 0) scheduleCheck.call(this)
+}
+
+// It also restarts a disconnecting consumer's fetchers if the list of brokers has changed, and they
+// then block the whole process. Only that member may hang, as if it had a process of its own.
+const fetchBatches = Runner.prototype.fetch
+Runner.prototype.fetch = function (nodeId) {
+  return this.running ? fetchBatches.call(this, nodeId) : new Promise(() => {})
 }
 
 const LAST_PHASE = -1
