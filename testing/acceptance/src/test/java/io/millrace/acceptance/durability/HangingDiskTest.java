@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreloadLibrary;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -39,18 +40,7 @@ class HangingDiskTest {
 
   @BeforeAll
   static void start() throws IOException {
-    String library = HOME.resolve("faulty-disk.so").toString();
-    Program.ofSystem(
-            "cc",
-            "gcc",
-            "-O",
-            "-shared",
-            "-fPIC",
-            "-o",
-            library,
-            Suite.basedir().resolve(SHIM).toString())
-        .run()
-        .expectSuccess();
+    String library = PreloadLibrary.compile(SHIM, HOME);
     String started =
         Millrace.command(
                 "cluster",

@@ -3,6 +3,7 @@ package io.millrace.acceptance.parity;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.chaos.LinkProxies;
 import io.millrace.acceptance.chaos.ProxiedCluster;
+import io.millrace.acceptance.harness.PreloadLibrary;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.parity.Scenario.Security;
@@ -18,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /// One process for each client library. Java's is not the test's JVM, because the hosts file and
-/// the limit of TLS keys apply to a whole JVM. The others read the hosts file through nss_wrapper.
+/// the limit of TLS keys apply to a whole JVM. The others read the hosts file through a preloaded
+/// library.
 final class ClientProcesses implements AutoCloseable {
   private static final String SASL =
       """
@@ -27,6 +29,10 @@ final class ClientProcesses implements AutoCloseable {
       org.apache.kafka.common.security.plain.PlainLoginModule required user_app="secret";
       connections.max.reauth.ms=20000
       """;
+
+  private static final String RESOLVER =
+      PreloadLibrary.compile(
+          "src/test/resources/parity/hosts-file.c", Suite.scratchDirectory("resolver"));
 
   private final Path directory;
   private final List<Program> programs;
@@ -87,9 +93,7 @@ final class ClientProcesses implements AutoCloseable {
   }
 
   private static Program resolving(Program program, Path hosts) {
-    return program
-        .with("LD_PRELOAD", "libnss_wrapper.so")
-        .with("NSS_WRAPPER_HOSTS", hosts.toString());
+    return program.with("LD_PRELOAD", RESOLVER).with("HOSTS_FILE", hosts.toString());
   }
 
   void start() {
@@ -115,12 +119,9 @@ final class ClientProcesses implements AutoCloseable {
     return List.copyOf(observations);
   }
 
-  /// Fails if a program has exited, or cannot resolve the brokers' names.
+  /// Fails if a program has exited.
   void requireAlive() {
     for (Program.Running program : running) {
-      if (program.err().contains("from LD_PRELOAD cannot be preloaded")) {
-        throw new AssertionError("install the package 'libnss-wrapper'");
-      }
       if (!program.isAlive()) {
         throw new AssertionError("a client program has exited:\n" + program.err());
       }

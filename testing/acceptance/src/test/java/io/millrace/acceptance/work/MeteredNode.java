@@ -49,7 +49,7 @@ final class MeteredNode implements AutoCloseable {
   private final long[] loopIds;
   private final List<Path> loopTasks;
 
-  static void start(NodeProcess node, int loops, Path library) throws IOException {
+  static void start(NodeProcess node, int loops, String library) throws IOException {
     Path counters = Files.createDirectories(node.directory()).resolve(COUNTERS);
     Files.write(counters, new byte[4 * Long.BYTES]);
     // Without escape analysis, allocations do not depend on what is compiled.
@@ -57,10 +57,7 @@ final class MeteredNode implements AutoCloseable {
         "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms64m -Xmx1200m"
             + " -Djava.rmi.server.hostname=127.0.0.1 -XX:ActiveProcessorCount="
             + (loops + 1));
-    node.start(
-        node.command()
-            .with("LD_PRELOAD", library.toString())
-            .with("CALL_COUNTS", counters.toString()));
+    node.start(node.command().with("LD_PRELOAD", library).with("CALL_COUNTS", counters.toString()));
   }
 
   @SuppressWarnings("BanJNDI") // The address is that of the test's own node.

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.PreloadLibrary;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.harness.TestCluster;
@@ -45,12 +46,8 @@ class RuntimeCountsTest {
 
   @BeforeAll
   static void start() throws IOException {
-    Path library = CLUSTER.directory().resolve("count-calls.so");
-    Path source = Suite.basedir().resolve("src/test/resources/work/count-calls.c");
-    Program.ofSystem(
-            "cc", "gcc", "-O", "-shared", "-fPIC", "-o", library.toString(), source.toString())
-        .run()
-        .expectSuccess();
+    String library =
+        PreloadLibrary.compile("src/test/resources/work/count-calls.c", CLUSTER.directory());
     Program.of(
             Path.of(System.getProperty("java.home"), "bin", "keytool"),
             "-genkeypair -keyalg EC -dname CN=node -ext san=ip:127.0.0.1 -storepass %s -keystore %s"
