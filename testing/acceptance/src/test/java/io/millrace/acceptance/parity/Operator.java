@@ -49,10 +49,10 @@ final class Operator implements AutoCloseable {
     inspector = Millrace.admin(bootstrap);
   }
 
-  void create(List<Scenario.Topic> topics) {
+  void createTopics(Scenario scenario) {
     Await.untilTrue("all brokers are registered", this::isInSync);
-    List<NewTopic> requests = new ArrayList<>();
-    for (Scenario.Topic topic : topics) {
+    List<NewTopic> requests = new ArrayList<>(CoordinatorTopics.of(scenario));
+    for (Scenario.Topic topic : scenario.topics()) {
       Map<Integer, List<Integer>> replicas = new HashMap<>();
       topic.replicas().forEach(it -> replicas.put(replicas.size(), it));
       var settings = Map.of("min.insync.replicas", Integer.toString(topic.minInSync()));

@@ -77,7 +77,7 @@ final class ScenarioRun {
   private History run() {
     var injector = new FaultInjector(scenario.topology(), cluster, operator);
     injector.start(scenario.topology().nodes());
-    operator.create(scenario.topics());
+    operator.createTopics(scenario);
     clients.start();
     log("the clients start");
     awaitWarmUp();
