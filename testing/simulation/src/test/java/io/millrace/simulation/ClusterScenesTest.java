@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
+import io.millrace.simulation.scene.IsolatedCoordinatorScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
 import io.millrace.simulation.scene.MemberRecordScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
@@ -104,6 +105,7 @@ class ClusterScenesTest {
         LeaderLeaseScenes.class,
         PausedLeaderScenes.class,
         SilentPeerScenes.class,
+        IsolatedCoordinatorScenes.class,
         BusyLoopScenes.class);
   }
 

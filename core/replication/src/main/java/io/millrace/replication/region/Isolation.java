@@ -32,11 +32,12 @@ public final class Isolation {
   @FunctionalInterface
   public interface Clients {
     /// @param stillNeeded for the disconnects that are deferred
-    void disconnect(BooleanSupplier stillNeeded, boolean fenced);
+    /// @param isolatedMs the time since the last change of the state
+    void disconnect(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs);
   }
 
   private volatile State state = State.NONE;
-  private volatile Clients clients = (_, _) -> {};
+  private volatile Clients clients = (_, _, _) -> {};
   private long ticksInState;
 
   /// Any thread.
@@ -59,7 +60,7 @@ public final class Isolation {
       ticksInState = 0;
     }
     if (observed != State.NONE && ticksInState % intervalTicks() == 0) {
-      clients.disconnect(this::isIsolated, observed == State.FENCED);
+      clients.disconnect(this::isIsolated, observed == State.FENCED, ticksInState * TICK_MS);
     }
     ticksInState++;
   }

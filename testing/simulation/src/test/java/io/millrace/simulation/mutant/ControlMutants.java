@@ -72,6 +72,16 @@ final class ControlMutants {
                     .says("SHARE_SESSION", "ADMIN_CHANGES"))
             .caught(1, Mutant.SILENT),
         SceneMutants.of(
+            "an isolated coordinator disconnects its members at once",
+            "IsolatedCoordinatorScenes.aMemberLeavesWhileTheOtherNodesPause",
+            in("network.request.connection.IsolationDisconnect", "trafficOf")
+                .says("IDEMPOTENT", "GROUP_MEMBER")),
+        SceneMutants.of(
+            "an isolated coordinator keeps its members",
+            "IsolatedCoordinatorScenes.aMemberFindsTheNewCoordinatorBeforeItsSessionExpires",
+            in("network.request.connection.IsolationDisconnect", "trafficOf")
+                .says("SHARE_SESSION", "GROUP_MEMBER")),
+        SceneMutants.of(
             "a leader takes a firewall for stopped followers",
             "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",
             in("replication.lease.FirewallCheck", "explains").returns(false)),

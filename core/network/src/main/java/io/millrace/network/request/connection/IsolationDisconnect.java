@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// looks for another broker. The broker may still be the leader, so the client's retries must be
 /// harmless. Belongs to the connection's loop.
 public final class IsolationDisconnect {
+  /// Longer than an ordinary pause of the other nodes. If they have a new coordinator instead, the
+  /// member still reaches it within the default `session.timeout.ms` of 45 s.
+  private static final long GROUP_MEMBER_DELAY_MS = 30_000;
 
   /// What a connection has carried. The last one that applies counts.
   public enum Traffic {
@@ -16,6 +19,9 @@ public final class IsolationDisconnect {
     UNKNOWN,
     /// Requests whose repetition has no further effect.
     IDEMPOTENT,
+    /// The requests of a group member. Clients do not retry LeaveGroup, and omit it while they have
+    /// no coordinator, so a disconnect can cost the group a session timeout.
+    GROUP_MEMBER,
     /// The requests of a share session, whose locks a disconnect releases.
     SHARE_SESSION,
     /// Administrative changes. A retry can fail because the first attempt has succeeded.
@@ -54,13 +60,6 @@ public final class IsolationDisconnect {
           Traffic.UNKNOWN;
       case FETCH,
           FIND_COORDINATOR,
-          JOIN_GROUP,
-          SYNC_GROUP,
-          HEARTBEAT,
-          LEAVE_GROUP,
-          CONSUMER_GROUP_HEARTBEAT,
-          SHARE_GROUP_HEARTBEAT,
-          STREAMS_GROUP_HEARTBEAT,
           OFFSET_COMMIT,
           INIT_PRODUCER_ID,
           ADD_PARTITIONS_TO_TXN,
@@ -69,6 +68,14 @@ public final class IsolationDisconnect {
           END_TXN,
           WRITE_TXN_MARKERS ->
           Traffic.IDEMPOTENT;
+      case JOIN_GROUP,
+          SYNC_GROUP,
+          HEARTBEAT,
+          LEAVE_GROUP,
+          CONSUMER_GROUP_HEARTBEAT,
+          SHARE_GROUP_HEARTBEAT,
+          STREAMS_GROUP_HEARTBEAT ->
+          Traffic.GROUP_MEMBER;
       case SHARE_FETCH, SHARE_ACKNOWLEDGE -> Traffic.SHARE_SESSION;
       default -> ApiDescriptor.of(api).readOnly() ? Traffic.UNKNOWN : Traffic.ADMIN_CHANGES;
     };
@@ -77,10 +84,12 @@ public final class IsolationDisconnect {
   /// Has the connection closed at its next request, if that is harmless and still needed then.
   ///
   /// @return whether it should be closed now
-  boolean tryRequest(BooleanSupplier stillNeeded, boolean fenced, boolean hasRequests) {
+  boolean tryRequest(
+      BooleanSupplier stillNeeded, boolean fenced, long isolatedMs, boolean hasRequests) {
     boolean harmless =
         switch (traffic) {
           case IDEMPOTENT -> true;
+          case GROUP_MEMBER -> fenced || isolatedMs >= GROUP_MEMBER_DELAY_MS;
           case SHARE_SESSION -> fenced;
           case ADMIN_CHANGES -> fenced && !hasRequests;
           case UNKNOWN, PLAIN_WRITES, EXEMPT -> false;

@@ -130,8 +130,8 @@ public final class RequestPath implements NodeContext.Loops {
   ///
   /// @param stillNeeded checked when an idle connection receives its next request
   /// @param fenced whether the broker knows that it is fenced
-  public void disconnectClients(BooleanSupplier stillNeeded, boolean fenced) {
-    forEachConnection(connection -> connection.onIsolation(stillNeeded, fenced));
+  public void disconnectClients(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs) {
+    forEachConnection(connection -> connection.onIsolation(stillNeeded, fenced, isolatedMs));
   }
 
   /// Takes effect with each connection's next request. Any thread.

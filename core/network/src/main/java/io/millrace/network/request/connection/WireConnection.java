@@ -449,9 +449,9 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   /// The broker is isolated: closes the connection if that is harmless.
-  void onIsolation(BooleanSupplier stillNeeded, boolean fenced) {
+  void onIsolation(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs) {
     if (listener.role() == ListenerRole.BROKER
-        && isolation.tryRequest(stillNeeded, fenced, hasRequests())) {
+        && isolation.tryRequest(stillNeeded, fenced, isolatedMs, hasRequests())) {
       close();
     }
   }
