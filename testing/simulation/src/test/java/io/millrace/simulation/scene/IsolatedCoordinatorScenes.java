@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /// A group's coordinator loses contact with all other nodes, while the only member still reaches
 /// it. The member commits nothing. The timers are the defaults.
-public final class IsolatedCoordinatorScenes implements GroupMember.Listener {
+public final class IsolatedCoordinatorScenes {
   private static final String GROUP = "readers";
   private static final int SESSION_MS = 45_000;
 
@@ -37,7 +37,9 @@ public final class IsolatedCoordinatorScenes implements GroupMember.Listener {
             .map(node -> node.name() + ":" + SimulatedCluster.BROKER_PORT)
             .toList();
     var client = new ClusterClient(machine, machine.loops().getFirst(), "consumer", bootstrap);
-    member = new GroupMember(client, GROUP, TrashCluster.ORDERS.topic(), true, SESSION_MS, this);
+    member =
+        new GroupMember(
+            client, GROUP, TrashCluster.ORDERS.topic(), true, SESSION_MS, new Memberships());
     member.join();
     c.clusters.await("the assignment", () -> !memberships.isEmpty());
   }
@@ -70,18 +72,6 @@ public final class IsolatedCoordinatorScenes implements GroupMember.Listener {
     assertThat(scene.memberships).hasSize(1);
   }
 
-  @Override
-  public void onAssignment(Membership membership, Set<Integer> partitions) {
-    if (!partitions.isEmpty()) {
-      memberships.add(membership);
-    }
-  }
-
-  @Override
-  public boolean isRevoking() {
-    return false;
-  }
-
   private SimulatedNode coordinator() {
     var topics = Objects.requireNonNull(c.site.cluster.image()).topics();
     int partitions = topics.getTopic(GROUP_METADATA_TOPIC_NAME).partitions().size();
@@ -97,5 +87,19 @@ public final class IsolatedCoordinatorScenes implements GroupMember.Listener {
   private String groupState() {
     var listed = (ListGroupsResponseData) c.site.send(coordinator(), new ListGroupsRequestData());
     return listed.groups().getFirst().groupState();
+  }
+
+  private final class Memberships implements GroupMember.Listener {
+    @Override
+    public void onAssignment(Membership membership, Set<Integer> partitions) {
+      if (!partitions.isEmpty()) {
+        memberships.add(membership);
+      }
+    }
+
+    @Override
+    public boolean isRevoking() {
+      return false;
+    }
   }
 }
