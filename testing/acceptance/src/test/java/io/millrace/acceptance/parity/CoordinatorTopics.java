@@ -3,6 +3,7 @@ package io.millrace.acceptance.parity;
 import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 import static org.apache.kafka.common.internals.Topic.TRANSACTION_STATE_TOPIC_NAME;
 
+import io.millrace.acceptance.parity.ProducerSpec.Delivery;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -38,8 +39,11 @@ final class CoordinatorTopics {
             "segment.bytes", SEGMENT_BYTES,
             "min.insync.replicas", brokers.size() < 3 ? "1" : "2",
             "unclean.leader.election.enable", "false");
-    return List.of(
-        new NewTopic(GROUP_METADATA_TOPIC_NAME, replicas).configs(offsets),
-        new NewTopic(TRANSACTION_STATE_TOPIC_NAME, replicas).configs(transactions));
+    List<NewTopic> topics = new ArrayList<>();
+    topics.add(new NewTopic(GROUP_METADATA_TOPIC_NAME, replicas).configs(offsets));
+    if (scenario.producers().stream().anyMatch(it -> it.delivery() == Delivery.TRANSACTIONAL)) {
+      topics.add(new NewTopic(TRANSACTION_STATE_TOPIC_NAME, replicas).configs(transactions));
+    }
+    return topics;
   }
 }

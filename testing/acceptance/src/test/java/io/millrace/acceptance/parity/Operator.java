@@ -59,6 +59,12 @@ final class Operator implements AutoCloseable {
       requests.add(new NewTopic(topic.name(), replicas).configs(settings));
     }
     get(admin.createTopics(requests).all());
+    // kafkajs resolves a pattern only once, so each broker must know the topics first.
+    List<String> names = requests.stream().map(NewTopic::name).toList();
+    Await.until(
+        "all leaders serve",
+        () -> get(inspector.listOffsets(latestOffsets(names)).all()),
+        _ -> true);
   }
 
   /// Waits for the result, and records a failure.
@@ -132,8 +138,7 @@ final class Operator implements AutoCloseable {
     return get(inspector.describeTopics(topics).allTopicNames()).values();
   }
 
-  /// The committed records of these topics, without those that cannot be read in time.
-  List<StoredRecord> readAll(List<String> topics) {
+  private Map<TopicPartition, OffsetSpec> latestOffsets(List<String> topics) {
     Map<TopicPartition, OffsetSpec> partitions = new HashMap<>();
     for (var topic : Await.until("topics are described", () -> describe(topics), _ -> true)) {
       topic
@@ -142,6 +147,12 @@ final class Operator implements AutoCloseable {
               partitions.put(
                   new TopicPartition(topic.name(), it.partition()), OffsetSpec.latest()));
     }
+    return partitions;
+  }
+
+  /// The committed records of these topics, without those that cannot be read in time.
+  List<StoredRecord> readAll(List<String> topics) {
+    Map<TopicPartition, OffsetSpec> partitions = latestOffsets(topics);
     var ends = admin.listOffsets(partitions).all();
     Map<String, Object> settings =
         Map.of(
