@@ -41,7 +41,10 @@ final class AcknowledgedChanges {
   private static boolean isApplied(AdminCall call, Admin admin) {
     return switch (call) {
       case AdminCall.Create it -> get(admin.listTopics().names()).contains(it.topic());
-      case AdminCall.Delete it -> !get(admin.listTopics().names()).contains(it.topic());
+      // A consumer's metadata request can create the topic again, with only one partition.
+      case AdminCall.Delete it ->
+          !get(admin.listTopics().names()).contains(it.topic())
+              || partitions(it.topic(), admin).size() == 1;
       case AdminCall.Grow it -> partitions(it.topic(), admin).size() == it.partitions();
       case AdminCall.Configure it -> {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, it.topic());
