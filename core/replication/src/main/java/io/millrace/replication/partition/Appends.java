@@ -9,6 +9,7 @@ import io.millrace.replication.policy.AppendRules.Refusal;
 import io.millrace.replication.policy.PartitionPolicy;
 import io.millrace.replication.waiting.PendingAck;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -225,12 +226,17 @@ public final class Appends implements AppendOutcome.Cases<AppendResult, Errors> 
     if (leader == null) {
       return false;
     }
-    if (replica.underMinInSync() || leader.isCutOff()) {
+    if (replica.underMinInSync() || (leader.isCutOff() && !storesGroups())) {
       leader.refusedProducers().add(bytes, position, length, replica.host().nanos());
       return true;
     }
     return !leader.refusedProducers().isEmpty()
         && leader.refusedProducers().isAheadOf(bytes, position, length, replica.host().nanos());
+  }
+
+  /// The coordinator undoes a change that it cannot write, but a member that leaves does not retry.
+  private boolean storesGroups() {
+    return replica.id().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
   /// The log lets an unknown producer begin at any sequence, since its state may have expired. But

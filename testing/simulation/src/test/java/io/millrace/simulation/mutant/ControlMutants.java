@@ -77,6 +77,10 @@ final class ControlMutants {
             in("network.request.connection.IsolationDisconnect", "trafficOf")
                 .says("IDEMPOTENT", "GROUP_MEMBER")),
         SceneMutants.of(
+            "an isolated coordinator cannot store that a member has left",
+            "IsolatedCoordinatorScenes.aMemberLeavesWhileTheOtherNodesPause",
+            in("replication.partition.Appends", "storesGroups").returns(false)),
+        SceneMutants.of(
             "an isolated coordinator keeps its members",
             "IsolatedCoordinatorScenes.aMemberFindsTheNewCoordinatorBeforeItsSessionExpires",
             in("network.request.connection.IsolationDisconnect", "trafficOf")

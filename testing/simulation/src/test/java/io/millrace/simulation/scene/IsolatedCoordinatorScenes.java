@@ -1,13 +1,14 @@
 package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.SteadyCluster.SECOND;
+import static io.millrace.simulation.SteadyCluster.TOPIC;
 import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.group.GroupMember;
 import io.millrace.simulation.client.group.Membership;
-import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualNode;
 import java.util.HashSet;
@@ -15,57 +16,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.utils.Utils;
 
-/// A group's coordinator loses contact with all other nodes, while the only member still reaches
-/// it. The member commits nothing. The timers are the defaults.
+/// A group's coordinator loses contact with the other two regions, while the only member still
+/// reaches it. The member commits nothing. The timers are the defaults.
 public final class IsolatedCoordinatorScenes {
   private static final String GROUP = "readers";
   private static final int SESSION_MS = 45_000;
 
-  private final TrashCluster c = new TrashCluster(3, Map.of(), Map.of());
+  private final SteadyCluster stage =
+      new SteadyCluster(1, "nodes=3 regions=3 workloads=background", Map.of()).start();
   private final Set<Membership> memberships = new HashSet<>();
+  private final ClusterClient client;
   private final GroupMember member;
 
-  private IsolatedCoordinatorScenes() {
-    VirtualNode machine = c.clusters.world.node("consumer");
-    List<String> bootstrap =
-        c.site.cluster.nodes().stream()
-            .map(node -> node.name() + ":" + SimulatedCluster.BROKER_PORT)
-            .toList();
-    var client = new ClusterClient(machine, machine.loops().getFirst(), "consumer", bootstrap);
-    member =
-        new GroupMember(
-            client, GROUP, TrashCluster.ORDERS.topic(), true, SESSION_MS, new Memberships());
+  private IsolatedCoordinatorScenes(boolean classic) {
+    VirtualNode machine = stage.makeTopic(1);
+    client =
+        new ClusterClient(
+            machine, machine.loops().getFirst(), "consumer", stage.cluster.bootstrap());
+    member = new GroupMember(client, GROUP, TOPIC, classic, SESSION_MS, new Memberships());
     member.join();
-    c.clusters.await("the assignment", () -> !memberships.isEmpty());
+    stage.await("the assignment", () -> !memberships.isEmpty());
+    run(10);
   }
 
-  /// Clients do not retry LeaveGroup, so a disconnect would cost the group a session timeout.
+  /// Clients do not retry when they leave, so a disconnect or a refused write would cost the group
+  /// a session timeout.
   public static void aMemberLeavesWhileTheOtherNodesPause() {
-    for (int leaveAfter : new int[] {4, 18}) {
-      var scene = new IsolatedCoordinatorScenes();
-      scene.otherNodes().forEach(node -> node.machine().pause(20 * SECOND));
-      scene.c.run(leaveAfter);
+    for (boolean classic : List.of(true, false)) {
+      for (int leaveAfter : new int[] {6, 18}) {
+        var scene = new IsolatedCoordinatorScenes(classic);
+        scene.otherNodes().forEach(node -> node.machine().pause(20 * SECOND));
+        scene.run(leaveAfter);
 
-      scene.member.leave(() -> {});
-      scene.c.run(25 - leaveAfter);
+        scene.member.leave(() -> {});
+        scene.run(25 - leaveAfter);
 
-      assertThat(scene.groupState()).isEqualTo("Empty");
+        assertThat(scene.groupState()).isEqualTo("Empty");
+      }
     }
   }
 
   public static void aMemberFindsTheNewCoordinatorBeforeItsSessionExpires() {
-    var scene = new IsolatedCoordinatorScenes();
+    var scene = new IsolatedCoordinatorScenes(true);
     SimulatedNode isolated = scene.coordinator();
     scene
         .otherNodes()
-        .forEach(node -> scene.c.clusters.world.network().cut(isolated.name(), node.name()));
+        .forEach(node -> scene.stage.world.network().cut(isolated.name(), node.name()));
 
-    scene.c.run(90);
+    scene.run(90);
 
     assertThat(scene.coordinator()).isNotSameAs(isolated);
     assertThat(scene.groupState()).isEqualTo("Stable");
@@ -73,20 +75,25 @@ public final class IsolatedCoordinatorScenes {
   }
 
   private SimulatedNode coordinator() {
-    var topics = Objects.requireNonNull(c.site.cluster.image()).topics();
-    int partitions = topics.getTopic(GROUP_METADATA_TOPIC_NAME).partitions().size();
-    return c.site.leader(
-        new TopicPartition(GROUP_METADATA_TOPIC_NAME, Utils.abs(GROUP.hashCode()) % partitions));
+    var topics = Objects.requireNonNull(stage.cluster.image()).topics();
+    var partitions = topics.getTopic(GROUP_METADATA_TOPIC_NAME).partitions();
+    int leader = partitions.get(Utils.abs(GROUP.hashCode()) % partitions.size()).leader;
+    return stage.cluster.nodes().get(leader - 1);
   }
 
   private List<SimulatedNode> otherNodes() {
     SimulatedNode coordinator = coordinator();
-    return c.site.cluster.nodes().stream().filter(node -> node != coordinator).toList();
+    return stage.cluster.nodes().stream().filter(node -> node != coordinator).toList();
   }
 
   private String groupState() {
-    var listed = (ListGroupsResponseData) c.site.send(coordinator(), new ListGroupsRequestData());
-    return listed.groups().getFirst().groupState();
+    var response =
+        client.broker(coordinator().id()).call(new ListGroupsRequestData(), stage::await);
+    return ((ListGroupsResponseData) response).groups().getFirst().groupState();
+  }
+
+  private void run(int seconds) {
+    stage.world.runFor(seconds * SECOND);
   }
 
   private final class Memberships implements GroupMember.Listener {
