@@ -13,6 +13,7 @@ import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
+import io.millrace.simulation.scene.InterventionCostScenes;
 import io.millrace.simulation.scene.IsolatedCoordinatorScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
 import io.millrace.simulation.scene.MemberRecordScenes;
@@ -112,6 +113,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> crashedReplicas() {
     return SharedLoader.scenes(CrashedReplicaScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> interventionCosts() {
+    return SharedLoader.scenes(InterventionCostScenes.class);
   }
 
   @TestFactory

@@ -3,7 +3,9 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.ReplicaPair.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.link.LinkedClusters;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -32,6 +34,27 @@ public final class CrashedReplicaScenes {
       ReplicaPair pair = endBoth(1, how);
       pair.run(1);
       assertThat(replica(pair.first).isLeader()).as(how).isTrue();
+    }
+  }
+
+  /// The stop is clean, but the folder of another topic is lost.
+  public static void itAlsoWaitsIfAnotherLogIsMissing() {
+    for (boolean missing : List.of(false, true)) {
+      var pair = new ReplicaPair(2, new LinkedClusters(2, 1, Map.of(), "east"));
+      pair.site.send(AdminRequests.create("other", 1, 3));
+      pair.write(10);
+      pair.run(11);
+      pair.end(pair.second, "stop");
+      pair.end(pair.first, "stop");
+      if (missing) {
+        pair.first.beforeNextStart(disk -> disk.deleteTree(Path.of("/data/other-0")));
+      }
+      pair.start(pair.first);
+      pair.run(30);
+      assertThat(replica(pair.first).isLeader()).isEqualTo(!missing);
+
+      pair.start(pair.second);
+      pair.expect(pair.written);
     }
   }
 
