@@ -17,17 +17,27 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.network.ListenerName;
 
-/// A node's listening sockets. Bound before anything else is opened, because a quorum's members are
-/// known by their ports.
+/// A node's listening sockets. All are bound before anything else is opened, so that a port in use
+/// fails the start at once. A broker's fixed ports are then closed until [#openToClients], as in
+/// Kafka (KAFKA-14658): a client that is refused refreshes its metadata and tries another broker,
+/// whereas a client that is kept waiting does neither.
 final class BoundListeners {
 
+  @FunctionalInterface
+  private interface Binding {
+    Network.Acceptor bind() throws IOException;
+  }
+
+  private final Map<Listener, Binding> deferred = new LinkedHashMap<>();
   private final Map<Listener, Network.Acceptor> acceptors = new LinkedHashMap<>();
   private final Map<ListenerName, Integer> ports = new LinkedHashMap<>();
 
   private final ListenerSecurity security;
+  private final RequestPath path;
 
-  private BoundListeners(ListenerSecurity security) {
+  private BoundListeners(ListenerSecurity security, RequestPath path) {
     this.security = security;
+    this.path = path;
   }
 
   /// @param signIns hears who signs in
@@ -40,7 +50,7 @@ final class BoundListeners {
       RequestPath path,
       Function<ListenerRole, ApiTable> tables)
       throws NodeStartException {
-    BoundListeners bound = new BoundListeners(security);
+    BoundListeners bound = new BoundListeners(security, path);
     for (Listener listener : config.listeners().all()) {
       if (!isOurs(config, listener)) {
         continue;
@@ -59,41 +69,71 @@ final class BoundListeners {
         var tls = security.tls(listener.name());
         Supplier<ConnectionHandler> handlers =
             () -> path.accept(settings, () -> tables.apply(listener.role()));
-        Network.Acceptor acceptor =
-            switch (listener.role()) {
-              case BROKER ->
-                  network.listen(listener.host(), listener.port(), backlog(config), tls, handlers);
-              case CONTROLLER ->
-                  network.listenOn(
-                      world.controlLoop(),
-                      listener.host(),
-                      listener.port(),
-                      backlog(config),
-                      tls,
-                      handlers);
-            };
-        path.gate(listener.role()).attach(listener.name(), acceptor);
-        bound.acceptors.put(listener, acceptor);
-        bound.ports.put(listener.name(), acceptor.port());
+        bound.add(
+            listener,
+            () ->
+                switch (listener.role()) {
+                  case BROKER ->
+                      network.listen(
+                          listener.host(), listener.port(), backlog(config), tls, handlers);
+                  case CONTROLLER ->
+                      network.listenOn(
+                          world.controlLoop(),
+                          listener.host(),
+                          listener.port(),
+                          backlog(config),
+                          tls,
+                          handlers);
+                });
       } catch (NodeStartException e) {
         bound.close();
         throw e;
-      } catch (IOException e) {
-        bound.close();
-        throw new NodeStartException(
-            "Listener "
-                + listener.name().value()
-                + " cannot listen on "
-                + (listener.host().isEmpty() ? "all addresses" : listener.host())
-                + " port "
-                + listener.port()
-                + ": "
-                + e.getMessage()
-                + ". Free the port, or name another in 'listeners'.",
-            e);
       }
     }
     return bound;
+  }
+
+  private void add(Listener listener, Binding binding) throws NodeStartException {
+    Network.Acceptor acceptor = listen(listener, binding);
+    ports.put(listener.name(), acceptor.port());
+    if (listener.role() == ListenerRole.BROKER && listener.port() != 0) {
+      acceptor.close();
+      deferred.put(listener, binding);
+    } else {
+      attach(listener, acceptor);
+    }
+  }
+
+  /// Binds the broker's fixed ports, unless they are open already.
+  void openToClients() throws NodeStartException {
+    for (var entry : deferred.entrySet()) {
+      attach(entry.getKey(), listen(entry.getKey(), entry.getValue()));
+    }
+    deferred.clear();
+  }
+
+  private void attach(Listener listener, Network.Acceptor acceptor) {
+    path.gate(listener.role()).attach(listener.name(), acceptor);
+    acceptors.put(listener, acceptor);
+  }
+
+  private static Network.Acceptor listen(Listener listener, Binding binding)
+      throws NodeStartException {
+    try {
+      return binding.bind();
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "Listener "
+              + listener.name().value()
+              + " cannot listen on "
+              + (listener.host().isEmpty() ? "all addresses" : listener.host())
+              + " port "
+              + listener.port()
+              + ": "
+              + e.getMessage()
+              + ". Free the port, or name another in 'listeners'.",
+          e);
+    }
   }
 
   /// Kafka's default of 50 is for a thread that does nothing but accept.

@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
@@ -64,6 +65,7 @@ final class BrokerAssembly {
   private final World world;
   private final ClockCheck clocks;
   private final BiConsumer<String, Throwable> onFault;
+  private final BooleanSupplier openListeners;
   private final Partitions partitions;
   private final Coordinators coordinators;
   private final CoordinatorFollower coordinatorImages = new CoordinatorFollower();
@@ -86,6 +88,8 @@ final class BrokerAssembly {
   private volatile boolean opened;
 
   /// @param extensions run after the built-in features
+  /// @param openListeners runs on the duty loop before the broker asks to be unfenced; returns
+  ///   whether it succeeded
   /// @param onServing runs on the `metadata` loop with the image that shows this broker unfenced
   BrokerAssembly(
       World world,
@@ -101,6 +105,7 @@ final class BrokerAssembly {
       ClockCheck clocks,
       EventLoop dutyLoop,
       BiConsumer<String, Throwable> onFault,
+      BooleanSupplier openListeners,
       Runnable onServing) {
     this.directories = directories;
     this.quorum = quorum;
@@ -108,6 +113,7 @@ final class BrokerAssembly {
     this.world = world;
     this.clocks = clocks;
     this.onFault = onFault;
+    this.openListeners = openListeners;
     int nodeId = configs.node().nodeId();
     ControllerReports reports =
         new ControllerReports(
@@ -368,7 +374,7 @@ final class BrokerAssembly {
   }
 
   private void maybeReady() {
-    if (loaded && verified && caughtUp && !stopping) {
+    if (loaded && verified && caughtUp && !stopping && openListeners.getAsBoolean()) {
       world.workers().execute(this::getReady);
     }
   }

@@ -227,6 +227,8 @@ public final class Node implements AutoCloseable {
       LOG.error("the node must stop: {}", refused.getMessage());
     } else if (causeOfType(cause, RegionStartCheck.Failure.class) instanceof Exception refused) {
       LOG.error("the node cannot start: {}", refused.getMessage());
+    } else if (cause instanceof NodeStartException) {
+      LOG.error("the node cannot start: {}", cause.getMessage());
     } else {
       LOG.error("the node must stop: {}", what, cause);
     }

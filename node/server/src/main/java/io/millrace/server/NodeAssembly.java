@@ -70,7 +70,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 ///  bind listeners → check or format directories → open the quorum
-///     → what a broker does then: BrokerAssembly → serving
+///     → what a broker does then: BrokerAssembly → brokers' listeners open → serving
 ///  serving → leadership handed over → brokers' listeners closed → coordinator, quorum closed
 ///     → controllers' listeners, logs closed → stopped
 /// ```
@@ -363,6 +363,7 @@ public final class NodeAssembly {
               clocks,
               dutyLoop,
               onFault,
+              this::openToClients,
               () -> serveClients(rights, onReady));
       broker = assembled;
       assembled.isolation().disconnectClientsWith(path::disconnectClients);
@@ -403,6 +404,16 @@ public final class NodeAssembly {
         source.write(out);
       }
     });
+  }
+
+  private boolean openToClients() {
+    try {
+      Invariant.present(listeners, "listeners").openToClients();
+      return true;
+    } catch (NodeStartException e) {
+      onFault.accept("A listener cannot be opened", e);
+      return false;
+    }
   }
 
   private void serveClients(NodeAuthorizer rights, Runnable onReady) {

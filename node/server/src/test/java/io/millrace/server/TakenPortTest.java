@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
+import io.millrace.spi.FeatureInstance;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -24,23 +28,59 @@ final class TakenPortTest {
   void aNodeStartsOnceTheMetricsPortIsFree()
       throws IOException, InvalidConfiguration, NodeStartException, InterruptedException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      NodeConfig taken = config(other.getLocalPort());
+      NodeConfig taken = config(0, other.getLocalPort());
       assertThatThrownBy(() -> Node.start(taken, FormatOptions.NONE))
           .isInstanceOf(NodeStartException.class)
           .hasMessageContaining("cannot serve metrics")
           .hasMessageContaining(String.valueOf(other.getLocalPort()));
     }
-    try (Node node = Node.start(config(0), FormatOptions.NONE)) {
+    try (Node node = Node.start(config(0, 0), FormatOptions.NONE)) {
       assertThat(node.awaitReady()).isTrue();
       assertThat(node.metricsPort()).isPositive();
     }
   }
 
-  private NodeConfig config(int metricsPort) throws InvalidConfiguration {
+  @Test
+  void aClientPortInUseFailsTheStartAtOnce() throws Exception {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      NodeConfig taken = config(other.getLocalPort(), 0);
+      assertThatThrownBy(() -> Node.start(taken, FormatOptions.NONE))
+          .isInstanceOf(NodeStartException.class)
+          .hasMessageContaining("Listener PLAINTEXT cannot listen");
+    }
+  }
+
+  @Test
+  void aNodeStopsIfItsClientPortIsTakenDuringTheStart() throws Exception {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      port = free.getLocalPort();
+    }
+    try (ServerSocket other = new ServerSocket()) {
+      var takesPort =
+          new FeatureInstance() {
+            @Override
+            public void start() {
+              try {
+                other.bind(new InetSocketAddress("127.0.0.1", port));
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            }
+          };
+      try (Node node = Node.start(config(port, 0), FormatOptions.NONE, List.of(takesPort))) {
+        assertThat(node.awaitReady()).isFalse();
+        assertThat(other.isBound()).isTrue();
+      }
+    }
+  }
+
+  private NodeConfig config(int clientPort, int metricsPort) throws InvalidConfiguration {
     Map<String, String> properties = new HashMap<>();
     properties.put("process.roles", "broker,controller");
     properties.put("node.id", "1");
-    properties.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+    properties.put(
+        "listeners", "PLAINTEXT://127.0.0.1:" + clientPort + ",CONTROLLER://127.0.0.1:0");
     properties.put("controller.listener.names", "CONTROLLER");
     properties.put("log.dirs", data.toString());
     properties.put("metrics.listener", "127.0.0.1:" + metricsPort);

@@ -2,6 +2,7 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.SteadyCluster.SECOND;
 
+import io.millrace.metadata.evidence.ProcessWatch;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -63,6 +65,20 @@ public final class RejoinScenes {
 
     Stage.check(scene.inSync() == PARTITIONS, "it has not joined");
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
+  /// A client that is kept waiting neither refreshes its metadata nor tries another broker.
+  public static void aBrokerRefusesConnectionsUntilItCanJoin() {
+    var scene = idle();
+    var network = scene.stage.world.network();
+    scene.cluster.nodes().subList(0, 2).forEach(it -> network.cut(scene.node.name(), it.name()));
+    scene.node.start();
+    scene.run(5);
+
+    Stage.check(scene.refusesClients(), "it accepts connections without a quorum");
+    network.heal();
+    scene.stage.await("the start", scene.node::isReady);
+    Stage.check(!scene.refusesClients(), "it refuses connections");
   }
 
   public static void aBusyBrokerReturnsInSteps() {
@@ -198,6 +214,19 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == 0, "it leads before the check");
     scene.run(20);
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
+  private boolean refusesClients() {
+    VirtualNode clients = stage.world.node(SimulatedCluster.CLIENTS);
+    var refused = new AtomicBoolean();
+    var loop = clients.loops().getFirst();
+    var watch =
+        new ProcessWatch(
+            clients, loop, node.name(), SimulatedCluster.BROKER_PORT, _ -> refused.set(true));
+    loop.execute(watch::start);
+    run(1);
+    loop.execute(watch::stop);
+    return refused.get();
   }
 
   private void start() {
