@@ -1,6 +1,8 @@
 package io.millrace.server.api;
 
 import io.millrace.metadata.config.QueueSettings;
+import io.millrace.network.request.Request;
+import java.util.SplittableRandom;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.server.common.FinalizedFeatures;
@@ -36,16 +38,17 @@ public interface ClusterView {
         : FinalizedFeatures.fromMetadataVersion(MetadataVersion.MINIMUM_VERSION);
   }
 
-  /// A broker that a client may ask for what only the controller does (any broker forwards it):
-  /// spread over the unfenced brokers by `seed`, -1 without any.
-  default int someBroker(int seed) {
+  /// The broker that a response names as the controller, or -1 if all are fenced. As in Kafka, it
+  /// is a random one, so that a client that cannot reach it gets another with its next attempt.
+  default int someBroker(Request request) {
     int[] alive =
         image().cluster().brokers().values().stream()
             .filter(broker -> !broker.fenced())
             .mapToInt(broker -> broker.id())
             .sorted()
             .toArray();
-    return alive.length == 0 ? -1 : alive[Math.floorMod(seed, alive.length)];
+    var random = new SplittableRandom(request.receivedMs() + request.header().correlationId());
+    return alive.length == 0 ? -1 : alive[random.nextInt(alive.length)];
   }
 
   /// @throws UnsupportedVersionException if the cluster's `share.version` is 0

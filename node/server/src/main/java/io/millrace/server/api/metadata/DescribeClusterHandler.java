@@ -50,12 +50,7 @@ public record DescribeClusterHandler(ClusterView cluster, Authorization authoriz
                     .setIsFenced(node.isFenced()));
           }
         });
-    return answer(
-        request,
-        body,
-        EndpointType.BROKER,
-        nodes,
-        () -> cluster.someBroker(request.header().correlationId()));
+    return answer(request, body, EndpointType.BROKER, nodes, () -> cluster.someBroker(request));
   }
 
   /// Needs more of the caller than on a broker: who may reach controllers directly administers.

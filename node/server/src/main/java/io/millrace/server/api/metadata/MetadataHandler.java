@@ -100,7 +100,7 @@ public final class MetadataHandler implements ApiHandler<MetadataQuestion> {
         new MetadataAnswer(
             cluster.cache().getAliveBrokerNodes(request.listenerName()),
             cluster.clusterId(),
-            cluster.someBroker(request.header().correlationId()),
+            cluster.someBroker(request),
             operations ? clusterOperations(request) : EncodedTopics.NO_OPERATIONS,
             topics));
   }

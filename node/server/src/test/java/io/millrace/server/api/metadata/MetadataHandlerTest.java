@@ -2,6 +2,7 @@ package io.millrace.server.api.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.network.request.Request;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.security.Authorization;
@@ -66,6 +67,25 @@ class MetadataHandlerTest {
           assertThat(partition.isrNodes()).containsExactly(1);
           assertThat(partition.offlineReplicas()).isEmpty();
         });
+  }
+
+  /// The first request of each new client has the same correlation id.
+  @Test
+  void newClientsGetDifferentControllers() {
+    cluster.withBroker(3, false);
+    Request first = ApiCaller.ofBroker().request(ApiKeys.METADATA, (short) 13);
+
+    assertThat(
+            IntStream.range(0, 20)
+                .mapToObj(second ->
+                    new Request(
+                        first.caller(),
+                        first.context(),
+                        first.connection(),
+                        first.listener(),
+                        second * 1_000L))
+                .map(cluster.view::someBroker))
+        .containsOnly(1, 3);
   }
 
   @Test
