@@ -13,6 +13,10 @@ enum AcceptedDifference {
   /// Kafka acknowledges these records at once, and loses them if the leader is replaced.
   ACKS_1_WAITS("a broker is paused, or cut off from the active controller"),
 
+  /// A restarted broker can lead again when it falls silent, while Kafka's next election is still
+  /// minutes away. The silence of a leader reorders librdkafka's writes on Kafka too.
+  LEADERS_RETURN("a broker restarts"),
+
   /// kafkajs can keep committing to the former coordinator. It does so on Kafka too, where the
   /// coordinator moves at other times, and mostly after a run has ended.
   KAFKAJS_COORDINATOR("a group's coordinator moves");
@@ -41,6 +45,13 @@ enum AcceptedDifference {
               && key.metric() == Metric.STALLED_SECONDS
               && scenario.producer(key.client()).stream()
                   .anyMatch(it -> it.delivery() == Delivery.ACKS_1);
+      case LEADERS_RETURN ->
+          key.metric() == Metric.REORDERED
+              && count <= silence * ProducerSpec.RECORDS_PER_SECOND
+              && scenario.producer(key.client()).stream()
+                  .anyMatch(it -> it.library() == Library.LIBRDKAFKA && !it.deduplicates())
+              && silentNodes(events.getLast().fault()).stream()
+                  .anyMatch(node -> events.stream().anyMatch(it -> it.fault().restarts(node)));
       case KAFKAJS_COORDINATOR ->
           failsOver
               && events.stream().anyMatch(it -> !(it.fault() instanceof Fault.None))
@@ -54,6 +65,14 @@ enum AcceptedDifference {
       case Fault.Pause pause -> pause.seconds();
       case Fault.Cut cut -> cut.seconds();
       default -> 0;
+    };
+  }
+
+  private static List<Integer> silentNodes(Fault fault) {
+    return switch (fault) {
+      case Fault.Pause pause -> pause.nodes();
+      case Fault.Cut cut -> cut.nodes();
+      default -> List.of();
     };
   }
 

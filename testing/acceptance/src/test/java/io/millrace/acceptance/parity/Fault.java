@@ -5,6 +5,18 @@ import java.util.List;
 /// What happens to the nodes in one event. [FaultInjector] carries it out.
 sealed interface Fault {
 
+  /// Whether this node's process ends and starts again.
+  default boolean restarts(int node) {
+    return switch (this) {
+      case None _, Pause _, Cut _ -> false;
+      case Kill it -> it.nodes().contains(node);
+      case RollingRestart it -> it.nodes().contains(node);
+      case FullRestart _ -> true;
+      case NewAddress it -> it.broker() == node;
+      case LateLoadBalancer it -> it.broker() == node;
+    };
+  }
+
   record None() implements Fault {}
 
   record Pause(List<Integer> nodes, int seconds) implements Fault {}

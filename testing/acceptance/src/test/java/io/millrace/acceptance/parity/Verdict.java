@@ -81,12 +81,27 @@ record Verdict(Scenario scenario, boolean judgesTime) {
         .flatMap(run -> run.keys().stream())
         .distinct()
         .filter(key -> judgesTime || key.metric() != Metric.STALLED_SECONDS)
+        .filter(key -> !followsStaleMetadata(key))
         .filter(key -> kafka.isEmpty() || kafka.stream().anyMatch(run -> run.covers(key)))
         .filter(key ->
             millrace.stream()
                 .filter(run -> run.covers(key))
                 .allMatch(run -> isTooHigh(key, run.get(key), kafka)))
         .toList();
+  }
+
+  /// A Java 4.4 consumer with the new protocol and a pattern requests metadata by topic id. Once
+  /// one of those topics is deleted, it fails to apply any response, from Kafka too.
+  private boolean followsStaleMetadata(Key key) {
+    return (key.metric() == Metric.STALLED_SECONDS || key.metric() == Metric.SKIPPED)
+        && scenario
+            .group(key.client())
+            .filter(it -> it.consumerProtocol() && it.pattern())
+            .isPresent()
+        && scenario.events().stream()
+            .limit(key.event())
+            .flatMap(event -> event.calls().stream())
+            .anyMatch(AdminCall.Delete.class::isInstance);
   }
 
   private boolean isTooHigh(Key key, long count, List<Counts> kafka) {
@@ -117,14 +132,16 @@ record Verdict(Scenario scenario, boolean judgesTime) {
   }
 
   /// Automatic commits, heartbeats and metadata refreshes are up to five seconds apart. A group
-  /// that starts from the end skips its share of those seconds in a new partition.
+  /// that starts from the end skips its share of those seconds in a new partition. A rebalance
+  /// between a read and its commit replays one batch.
   private int slack(GroupSpec group, Metric metric) {
     int oneSecond = RECORDS_PER_SECOND * scenario.producers().size();
+    int slowSeconds = group.slow() ? GroupSpec.SLOW_BATCH_MS / 1_000 : 0;
     return switch (metric) {
       case REPLAYED ->
           switch (group.commits()) {
             case AUTOMATIC -> 5 * oneSecond;
-            case EACH_BATCH, FIRST_TOPIC -> oneSecond;
+            case EACH_BATCH, FIRST_TOPIC -> (1 + slowSeconds) * oneSecond;
             case NEVER -> 0;
           };
       case SKIPPED -> group.fromEnd() ? oneSecond : 0;

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each list has the counts of the runs on one broker. A verdict that asks for more runs fails.
@@ -141,6 +142,63 @@ class VerdictTest {
       })
   void anAcceptedDifferenceCoversOnlyItsOwnFaultClientMetricAndSize(String key) {
     assertThat(judge(List.of("", ""), List.of(key + " 999", key + " 999"))).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1 pattern SKIPPED 99, true",
+    "2 pattern SKIPPED 99, false",
+    "3 pattern STALLED_SECONDS 99, false",
+    "2 pattern REPLAYED 99, true",
+    "2 slow STALLED_SECONDS 99, true",
+    "1 slow REPLAYED 45, false",
+    "1 slow REPLAYED 46, true",
+    "2 python REORDERED 40, false",
+    "2 python REORDERED 41, true",
+    "2 python DUPLICATED 40, true",
+    "2 acks-1 REORDERED 40, true",
+    "3 python REORDERED 40, true"
+  })
+  void earlierEventsAndSlowBatchesExplainOnlyTheirOwnHarm(String count, boolean fails) {
+    Commits commits = Commits.EACH_BATCH;
+    var scenario =
+        new Scenario(
+            0,
+            SCENARIO.topology(),
+            Security.PLAINTEXT,
+            List.of(),
+            "",
+            SCENARIO.producers(),
+            List.of(
+                new GroupSpec(
+                    "pattern",
+                    Library.JAVA,
+                    1,
+                    true,
+                    commits,
+                    Restarts.NEVER,
+                    true,
+                    true,
+                    false,
+                    false),
+                new GroupSpec(
+                    "slow",
+                    Library.JAVA,
+                    1,
+                    false,
+                    commits,
+                    Restarts.NEVER,
+                    true,
+                    true,
+                    false,
+                    true)),
+            List.of(
+                new Event(new Fault.NewAddress(1), List.of()),
+                new Event(new Fault.Pause(List.of(1), 8), List.of(new AdminCall.Delete("empty"))),
+                new Event(new Fault.Pause(List.of(2), 8), List.of())));
+
+    assertThat(new Verdict(scenario, true).excesses(_ -> new Counts(), _ -> Counts.parse(count)))
+        .hasSize(fails ? 1 : 0);
   }
 
   @Test
