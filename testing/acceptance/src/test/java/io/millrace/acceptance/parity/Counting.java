@@ -2,6 +2,7 @@ package io.millrace.acceptance.parity;
 
 import io.millrace.acceptance.parity.Counts.Key;
 import io.millrace.acceptance.parity.Counts.Metric;
+import io.millrace.acceptance.parity.GroupSpec.Restarts;
 import io.millrace.acceptance.parity.Observation.Kind;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,13 @@ final class Counting {
   /// A rebalance can last until the next heartbeat of each member.
   private static final long HEARTBEAT_INTERVAL_MS = 3_000;
 
+  private static final Pattern OTHER_ASSIGNOR =
+      Pattern.compile("(?i)inconsistent_?group_?protocol");
+
   private record StalledSecond(String client, long second) {}
 
   private final History history;
+  private final List<GroupSpec> groups;
   private final List<Observation> observations;
   private final Counts counts = new Counts();
   private final Set<StalledSecond> stalled = new HashSet<>();
@@ -33,8 +39,9 @@ final class Counting {
   private final Map<String, Observation> outcomes = new HashMap<>();
   private final Set<String> storedValues = new HashSet<>();
 
-  private Counting(History history) {
+  private Counting(History history, List<GroupSpec> groups) {
     this.history = history;
+    this.groups = groups;
     observations =
         history.observations().stream()
             .sorted(Comparator.comparingLong(Observation::timeMs))
@@ -42,7 +49,7 @@ final class Counting {
   }
 
   static Counts count(History history, List<GroupSpec> groups) {
-    var counting = new Counting(history);
+    var counting = new Counting(history, groups);
     counting.observations.forEach(counting::index);
     counting.countStoredRecords();
     counting.sent.values().forEach(counting::countOutcome);
@@ -54,9 +61,28 @@ final class Counting {
     switch (it.kind()) {
       case SENT -> sent.put(it.detail(), it);
       case ACKED, ABORTED, FAILED -> outcomes.putIfAbsent(it.detail(), it);
-      case ERROR -> countError(it);
+      case ERROR -> {
+        if (isRefusedAssignor(it)) {
+          // The client tries again within this interval. Its wait is not counted.
+          for (long ms = 0; ms <= HEARTBEAT_INTERVAL_MS; ms += 1000) {
+            stalled.add(new StalledSecond(it.client(), (it.timeMs() + ms) / 1000));
+          }
+        } else {
+          countError(it);
+        }
+      }
       case READ, DONE -> {}
     }
+  }
+
+  /// Kafka's coordinator stores only the selected assignor. Once it has reloaded the group, it
+  /// refuses another one until the former member expires. Both brokers do so, and the length of
+  /// their shutdowns decides whether a restarting member comes before or after the reload.
+  private boolean isRefusedAssignor(Observation error) {
+    return OTHER_ASSIGNOR.matcher(error.detail()).find()
+        && groups.stream()
+            .anyMatch(
+                it -> it.name().equals(error.client()) && it.restarts() == Restarts.NEW_ASSIGNOR);
   }
 
   /// Each commit of a cooperative Java consumer fails during a rebalance, so their number only

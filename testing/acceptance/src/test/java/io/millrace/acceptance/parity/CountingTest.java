@@ -129,6 +129,16 @@ class CountingTest {
   }
 
   @Test
+  void aRefusedAssignorExcusesOnlyItsOwnSecondsInAGroupThatChangesIt() {
+    String history = TWO_RECORDS + "3000 g ERROR InconsistentGroupProtocolException\n";
+    history += "9000 g READ t 0 0 p:0\n9000 g READ t 0 1 p:1\n";
+    assertThat(count(history, "p:0 p:1", staticGroup(Restarts.NEW_ASSIGNOR)))
+        .containsExactly("1 g STALLED_SECONDS 3");
+    assertThat(count(history, "p:0 p:1", staticGroup(Restarts.ROLLING)))
+        .containsExactly("1 g ERRORS 1", "1 g STALLED_SECONDS 7");
+  }
+
+  @Test
   void ignoresALineThatIsStillBeingWritten() {
     assertThat(count(TWO_RECORDS + "1004 p SE", "p:0 p:1")).isEmpty();
   }
