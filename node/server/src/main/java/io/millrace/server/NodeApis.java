@@ -66,6 +66,7 @@ final class NodeApis {
   private final EventLoop forwardLoop;
   private final LeaderConnection forwardConnection;
   private final EnvelopeRoute envelopes;
+  private final ControllerForwarder controllerForwarder;
   private final AdminApis admin;
   private final WorkerShare slowLane;
   private final FetchSessions sessions;
@@ -93,6 +94,7 @@ final class NodeApis {
         new LeaderConnection(
             controllers, forwardLoop, quorum.controllers(), "forwarding-" + config.nodeId());
     envelopes = new EnvelopeRoute(forwardLoop, forwardConnection, config::principalSerde);
+    controllerForwarder = forwarder();
     slowLane = WorkerShare.forClients(world.workers());
     sessions =
         new FetchSessions(
@@ -143,6 +145,11 @@ final class NodeApis {
     return envelopes;
   }
 
+  /// See [ControllerForwarder#drain].
+  void drainChanges(EventLoop loop, Runnable then) {
+    controllerForwarder.drain(loop, then);
+  }
+
   /// Asks other nodes nothing any more.
   void close() {
     forwardLoop.execute(forwardConnection::close);
@@ -152,7 +159,7 @@ final class NodeApis {
     return quorum.raft().client().highWatermark().orElse(0) - 1;
   }
 
-  private Forwarder forwarder() {
+  private ControllerForwarder forwarder() {
     ControllerCalls here = calls;
     ControllerRoute local = here == null ? null : new LocalRoute(here, this::committedOffset);
     return new ControllerForwarder(
@@ -177,7 +184,7 @@ final class NodeApis {
 
     Forwarder forwarder =
         new ReplicaAdmission(
-            new GrowthForwarder(forwarder(), growth),
+            new GrowthForwarder(controllerForwarder, growth),
             config.nodeId(),
             cluster,
             authorization,

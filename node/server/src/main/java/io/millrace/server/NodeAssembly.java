@@ -543,9 +543,10 @@ public final class NodeAssembly {
         closeAll(quorumNode, onStopped);
       } else {
         brokerSide.beginStop();
-        quorumNode
-            .lifecycle()
-            .beginControlledShutdown(() -> dutyLoop.execute(() -> closeAll(quorumNode, onStopped)));
+        NodeApis nodeApis = Invariant.present(apis, "APIs");
+        Runnable drainAndClose =
+            () -> nodeApis.drainChanges(dutyLoop, () -> closeAll(quorumNode, onStopped));
+        quorumNode.lifecycle().beginControlledShutdown(() -> dutyLoop.execute(drainAndClose));
       }
     });
   }

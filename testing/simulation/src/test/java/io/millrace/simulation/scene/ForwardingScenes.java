@@ -10,6 +10,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +36,20 @@ public final class ForwardingScenes {
     var response = client.any().call(AdminRequests.delete("orders"), c.clusters::await);
 
     assertThat(Requests.error(response)).isEqualTo(Errors.NONE);
+  }
+
+  /// The response waits for the broker's metadata, which arrives after its leaderships have moved.
+  public static void aStoppingBrokerRespondsToAChangeInFlight() {
+    var pair = new ReplicaPair(1);
+    VirtualWorld world = pair.clusters.world;
+    Path metadata = SimulatedNode.METADATA_DIRECTORY.resolve("__cluster_metadata-0");
+    pair.first.machine().disk().faults().hang(metadata, world.nanos() + SECOND * 3 / 4);
+    world.after(SECOND / 50, pair.first::stop);
+
+    var response = pair.site.send(pair.first, AdminRequests.delete("orders"));
+
+    assertThat(Requests.error(response)).isEqualTo(Errors.NONE);
+    pair.clusters.await("the stop", () -> !pair.first.isUp());
   }
 
   /// A peer reports the broker as fenced. After a disconnect, the client would repeat its request,

@@ -10,6 +10,7 @@ import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.controller.RetryQueue.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -30,6 +31,11 @@ public final class ControllerForwarder implements Forwarder {
   /// A change is answered after so long even where the image is late.
   private static final long VISIBLE_WITHIN_NANOS = 1_000_000_000;
 
+  /// Kafka's heartbeat interval, by which its shutdown usually outlasts a change in flight.
+  private static final long DRAIN_TIMEOUT_NANOS = 2_000_000_000;
+
+  private static final long DRAIN_POLL_NANOS = 50_000_000;
+
   /// Chooses the way to the active controller. Any thread.
   @FunctionalInterface
   public interface Routes {
@@ -48,6 +54,7 @@ public final class ControllerForwarder implements Forwarder {
   private final int attemptTimeoutMs;
   private final Visibility visibility;
   private final RetryQueue changes = new RetryQueue();
+  private final AtomicInteger pendingChanges = new AtomicInteger();
 
   /// The quorum can be described while its leader accepts no change.
   private final RetryQueue reads = new RetryQueue();
@@ -64,9 +71,30 @@ public final class ControllerForwarder implements Forwarder {
   public CompletionStage<ApiMessage> forward(Request request, ApiMessage body) {
     CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
     long deadlineNanos = clock.nanos() + RETRY_TIMEOUT_NANOS;
-    RetryQueue queue = ApiDescriptor.of(request.api()).readOnly() ? reads : changes;
+    boolean readOnly = ApiDescriptor.of(request.api()).readOnly();
+    if (!readOnly) {
+      pendingChanges.incrementAndGet();
+      answer.whenComplete((_, _) -> pendingChanges.decrementAndGet());
+    }
+    RetryQueue queue = readOnly ? reads : changes;
     queue.submit(request.connection().loop(), () -> attempt(request, body, deadlineNanos, answer));
     return answer;
+  }
+
+  /// Runs `then` once no change awaits its response, or after 2 s. A client that is disconnected
+  /// earlier repeats its change, and is refused if the first attempt has succeeded. On that loop.
+  public void drain(EventLoop loop, Runnable then) {
+    if (pendingChanges.get() == 0) {
+      then.run();
+    } else {
+      awaitDrained(loop, clock.nanos() + DRAIN_TIMEOUT_NANOS, then);
+    }
+  }
+
+  /// Ends one interval after the last change, in which its response is written.
+  private void awaitDrained(EventLoop loop, long deadlineNanos, Runnable then) {
+    boolean last = pendingChanges.get() == 0 || clock.nanos() - deadlineNanos >= 0;
+    loop.schedule(DRAIN_POLL_NANOS, last ? then : () -> awaitDrained(loop, deadlineNanos, then));
   }
 
   private CompletionStage<Outcome> attempt(
