@@ -6,6 +6,7 @@ import io.millrace.acceptance.parity.GroupSpec.Commits;
 import io.millrace.acceptance.parity.ProducerSpec.Delivery;
 import io.millrace.acceptance.parity.Scenario.Event;
 import io.millrace.acceptance.parity.Scenario.Library;
+import java.util.Collections;
 import java.util.List;
 
 /// The rows of `docs/differences.md` by which a client may fare worse than on Kafka.
@@ -13,8 +14,9 @@ enum AcceptedDifference {
   /// Kafka acknowledges these records at once, and loses them if the leader is replaced.
   ACKS_1_WAITS("a broker is paused, or cut off from the active controller"),
 
-  /// A restarted broker can lead again when it falls silent, while Kafka's next election is still
-  /// minutes away. The silence of a leader reorders librdkafka's writes on Kafka too.
+  /// A restarted broker leads again during a later event, while Kafka's next election is still
+  /// minutes away. On Kafka too, a leader's move loses `acks=0` writes, and its silence loses those
+  /// and reorders librdkafka's.
   LEADERS_RETURN("a broker restarts"),
 
   /// kafkajs can keep committing to the former coordinator. It does so on Kafka too, where the
@@ -23,6 +25,9 @@ enum AcceptedDifference {
 
   /// How long after a fault its leaders may take to replicate again.
   private static final int RECOVERY_SECONDS = 4;
+
+  /// kafkajs sends `acks=0` writes to the former leader until it refreshes its metadata.
+  private static final int METADATA_AGE_SECONDS = 5;
 
   /// The first cell of the row.
   final String row;
@@ -46,18 +51,33 @@ enum AcceptedDifference {
               && scenario.producer(key.client()).stream()
                   .anyMatch(it -> it.delivery() == Delivery.ACKS_1);
       case LEADERS_RETURN ->
-          key.metric() == Metric.REORDERED
-              && count <= silence * ProducerSpec.RECORDS_PER_SECOND
+          failsOver
               && scenario.producer(key.client()).stream()
-                  .anyMatch(it -> it.library() == Library.LIBRDKAFKA && !it.deduplicates())
-              && silentNodes(events.getLast().fault()).stream()
-                  .anyMatch(node -> events.stream().anyMatch(it -> it.fault().restarts(node)));
+                  .anyMatch(it -> count <= harmOfReturn(scenario, events, it, key.metric()));
       case KAFKAJS_COORDINATOR ->
           failsOver
               && events.stream().anyMatch(it -> !(it.fault() instanceof Fault.None))
               && scenario.group(key.client()).stream()
                   .anyMatch(it -> dependsOnCommits(it, key.metric()));
     };
+  }
+
+  /// The records that the return of a broker from an earlier event can harm in the last one.
+  private static int harmOfReturn(
+      Scenario scenario, List<Event> events, ProducerSpec producer, Metric metric) {
+    List<Event> earlier = events.subList(0, events.size() - 1);
+    List<Integer> restarted =
+        scenario.topology().brokers().stream()
+            .filter(broker -> earlier.stream().anyMatch(it -> it.fault().restarts(broker)))
+            .toList();
+    Fault fault = events.getLast().fault();
+    int seconds = Collections.disjoint(restarted, silentNodes(fault)) ? 0 : silentSeconds(fault);
+    if (metric == Metric.LOST && producer.delivery() == Delivery.ACKS_0 && !restarted.isEmpty()) {
+      int stale = producer.library() == Library.KAFKAJS ? METADATA_AGE_SECONDS : 0;
+      return (seconds + stale) * ProducerSpec.RECORDS_PER_SECOND;
+    }
+    boolean reorders = producer.library() == Library.LIBRDKAFKA && !producer.deduplicates();
+    return metric == Metric.REORDERED && reorders ? seconds * ProducerSpec.RECORDS_PER_SECOND : 0;
   }
 
   private static int silentSeconds(Fault fault) {

@@ -32,7 +32,8 @@ class VerdictTest {
           List.of(
               new ProducerSpec("java", Library.JAVA, Delivery.DEFAULT, false, false),
               new ProducerSpec("python", Library.LIBRDKAFKA, Delivery.DEFAULT, false, false),
-              new ProducerSpec("acks-1", Library.JAVA, Delivery.ACKS_1, false, false)),
+              new ProducerSpec("acks-1", Library.JAVA, Delivery.ACKS_1, false, false),
+              new ProducerSpec("js-acks-0", Library.KAFKAJS, Delivery.ACKS_0, true, false)),
           List.of(
               group("java-manual", Library.JAVA, Commits.EACH_BATCH),
               group("js-manual", Library.KAFKAJS, Commits.EACH_BATCH),
@@ -151,13 +152,19 @@ class VerdictTest {
     "3 pattern STALLED_SECONDS 99, false",
     "2 pattern REPLAYED 99, true",
     "2 slow STALLED_SECONDS 99, true",
-    "1 slow REPLAYED 45, false",
-    "1 slow REPLAYED 46, true",
+    "1 slow REPLAYED 60, false",
+    "1 slow REPLAYED 61, true",
     "2 python REORDERED 40, false",
     "2 python REORDERED 41, true",
     "2 python DUPLICATED 40, true",
     "2 acks-1 REORDERED 40, true",
-    "3 python REORDERED 40, true"
+    "3 python REORDERED 40, true",
+    "1 js-acks-0 LOST 6, true",
+    "2 js-acks-0 LOST 65, false",
+    "2 js-acks-0 LOST 66, true",
+    "3 js-acks-0 LOST 25, false",
+    "3 js-acks-0 LOST 26, true",
+    "2 acks-1 LOST 6, true"
   })
   void earlierEventsAndSlowBatchesExplainOnlyTheirOwnHarm(String count, boolean fails) {
     Commits commits = Commits.EACH_BATCH;
