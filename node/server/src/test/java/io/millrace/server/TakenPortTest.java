@@ -5,17 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
-import io.millrace.spi.FeatureInstance;
+import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,23 +55,19 @@ final class TakenPortTest {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       port = free.getLocalPort();
     }
-    try (ServerSocket other = new ServerSocket()) {
-      var takesPort =
-          new FeatureInstance() {
-            @Override
-            public void start() {
-              try {
-                other.bind(new InetSocketAddress("127.0.0.1", port));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            }
-          };
-      try (Node node = Node.start(config(port, 0), FormatOptions.NONE, List.of(takesPort))) {
-        assertThat(node.awaitReady()).isFalse();
-        assertThat(other.isBound()).isTrue();
-      }
+    var fault = new CompletableFuture<Throwable>();
+    RealWorld world = RealWorld.builder().loops(1).build();
+    var node =
+        new NodeAssembly(
+            world, config(port, 0), FormatOptions.NONE, "localhost", (_, e) -> fault.complete(e));
+    node.open(() -> fault.complete(new AssertionError("the node serves")));
+    try (world;
+        var _ = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+      node.begin();
+      assertThat(fault.get(1, TimeUnit.MINUTES))
+          .hasMessageContaining("Listener PLAINTEXT cannot listen");
     }
+    node.abandon();
   }
 
   private NodeConfig config(int clientPort, int metricsPort) throws InvalidConfiguration {
