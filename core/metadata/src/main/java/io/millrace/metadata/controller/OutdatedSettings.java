@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.config.AddedTopicSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
@@ -43,6 +44,10 @@ public final class OutdatedSettings {
     }
     try {
       Object parsed = ConfigDef.parseType(name, value, key.type);
+      if (key.validator instanceof ConfigDef.ValidList && parsed instanceof List<?> list) {
+        // As in ConfigDef.parse. An APPEND of "compact, delete" can store such a repetition.
+        parsed = list.stream().distinct().toList();
+      }
       if (key.validator != null) {
         key.validator.ensureValid(name, parsed);
       }

@@ -116,6 +116,14 @@ class ConfigHandlersTest {
   }
 
   @Test
+  void omitsARepeatedListItemAsKafkaDoes() {
+    cluster.withConfig(Type.TOPIC, "events", "cleanup.policy", "delete,compact, delete");
+
+    assertThat(setting(describe(Type.TOPIC, "events"), "cleanup.policy").value())
+        .isEqualTo("delete,compact");
+  }
+
+  @Test
   void describesThisBroker() {
     DescribeConfigsResult broker = describe(Type.BROKER, "1");
 
