@@ -35,9 +35,13 @@ public final class RangeWrite {
     this.file = file;
   }
 
-  /// Blocks, without the guard.
+  /// Blocks, without the guard. Batches that leave a part of the range are synced here, because a
+  /// follower acknowledges them with its next fetch. The caller syncs [RepairOutcome.Whole].
   public void run() throws IOException {
     file.write(batches.duplicate(), range.position());
+    if (batches.remaining() < range.length()) {
+      file.sync();
+    }
   }
 
   /// Under the guard.

@@ -2,6 +2,7 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.segment.CorruptRange;
 import io.millrace.replication.partition.Partition;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -64,13 +65,9 @@ public final class SyncedSurvives {
     int safe = disk.safeBytes(file);
     int at = before.position <= safe ? before.position : 0;
     byte[] header = disk.peek(file, at, HEADER);
-    while (header.length == HEADER) {
+    while (header.length == HEADER && !awaitsRepair(log, base, at)) {
       ByteBuffer batch = ByteBuffer.wrap(header);
       int end = at + HEADER + batch.getInt(8);
-      if (end == at + HEADER && log.firstDamage() != null) {
-        // A hole that a corrupt journal has left. The log knows it, and its zeros are no batches.
-        break;
-      }
       if (end > safe || end <= at) {
         if (batch.getLong(0) < synced && places.remove(log.dir()) != null) {
           // The file may have been written anew since: it is read from its beginning.
@@ -90,5 +87,11 @@ public final class SyncedSurvives {
       header = disk.peek(file, at, HEADER);
     }
     places.put(log.dir(), new Place(log, base, file, at));
+  }
+
+  /// A follower acknowledges nothing from the first unrepaired offset on.
+  private static boolean awaitsRepair(PartitionLog log, long segmentOffset, int position) {
+    return log.firstDamage() instanceof CorruptRange damage
+        && (damage.segmentOffset() < segmentOffset || damage.position() <= position);
   }
 }

@@ -59,6 +59,11 @@ final class JournalMutants {
                 in("log.journal.Claim", "create").isEmpty())
             .caught(1, Mutant.LOST),
         Mutant.of(
+                "a partial repair is acknowledged before its sync",
+                THREE + "corrupt-journal",
+                in("log.RangeWrite", "run").doesNotCall("DiskFile.sync"))
+            .caught(10, Set.of("SyncedSurvives")),
+        Mutant.of(
                 "a start believes pages that a failed sync has lost",
                 THREE + "disk-error",
                 in("log.PartitionLog", "rewriteTail").isEmpty())
