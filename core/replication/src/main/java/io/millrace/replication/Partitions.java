@@ -183,6 +183,11 @@ public final class Partitions implements ImageListener {
     return fetchers.answered(broker);
   }
 
+  /// See [ReplicaFetchers#isResponding].
+  public boolean isLeaderResponding(int broker) {
+    return fetchers.isResponding(broker);
+  }
+
   /// See [ReplicaFetchers#failedPartitions].
   public int failedFollowers() {
     return fetchers.failedPartitions();

@@ -7,6 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class FetchMetrics {
   final LongAdder responses = new LongAdder();
 
+  /// When the last response arrived, if there was one.
+  volatile long lastResponseNanos;
+
   /// Partitions that could not append the last response.
   final AtomicInteger failedPartitions = new AtomicInteger();
 

@@ -213,6 +213,7 @@ final class LeaderConnection {
         hasMoreSlices = false;
         hasMoreSlices = !owner.onNextSlice(requestNumber, body);
       } else {
+        metrics.lastResponseNanos = nanos();
         metrics.responses.increment();
         requestNumber = pipeline.onResponse(body.remaining());
         hasMoreSlices = !owner.onResponse(requestNumber, body);

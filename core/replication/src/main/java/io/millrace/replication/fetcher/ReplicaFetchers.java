@@ -179,6 +179,15 @@ public final class ReplicaFetchers {
     return known == null ? 0 : known.responses.sum();
   }
 
+  /// Whether a broker has responded to a fetch within the fetch wait and one second. Any thread.
+  public boolean isResponding(int broker) {
+    FetchMetrics known = metrics.get(broker);
+    long limitNanos = (host.settings().fetchWaitMaxMs() + 1_000L) * 1_000_000;
+    return known != null
+        && known.responses.sum() > 0
+        && host.world().clock().nanos() - known.lastResponseNanos <= limitNanos;
+  }
+
   /// How many followers could not append their leader's last response. Any thread.
   public int failedPartitions() {
     return metrics.values().stream().mapToInt(it -> it.failedPartitions.get()).sum();

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Joining and leading are [Ramp]s. The broker keeps up if its loops are prompt, the replicas that
-/// it has released are in sync, and it leads the partitions that it has claimed. Elections by the
-/// controller or by an operator do not wait for this class. Owned by the loop `metadata`.
+/// it has released are in sync, and it leads the partitions that it has claimed. It claims none
+/// while a leader that it follows in sync does not respond. Elections by the controller or by an
+/// operator do not wait for this class. Owned by the loop `metadata`.
 public final class Rejoin implements FeatureInstance {
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
   private static final long MS = 1_000_000;
@@ -159,9 +160,22 @@ public final class Rejoin implements FeatureInstance {
       stop();
       return;
     }
-    wanted.claim(ramp.next(measure(), now), topics);
-    sendClaims(wanted.claims(), true);
+    if (reachesLeaders()) {
+      wanted.claim(ramp.next(measure(), now), topics);
+      sendClaims(wanted.claims(), true);
+    }
     afterStep(() -> lead(ramp, wanted));
+  }
+
+  /// A follower stays in the ISR for a while after a network cut. As the leader, it would be unable
+  /// to commit writes that the present leader may still commit.
+  private boolean reachesLeaders() {
+    return broker.partitions().table().partitions().stream()
+        .filter(Partition::isInSync)
+        .mapToInt(partition -> partition.knownLeader().id())
+        .filter(leader -> leader >= 0 && leader != broker.nodeId())
+        .distinct()
+        .allMatch(broker.partitions()::isLeaderResponding);
   }
 
   private Load measure() {

@@ -135,6 +135,10 @@ final class SceneMutants {
             "RejoinScenes.anOverloadedBrokerReturnsSlowlyButInBoundedTime",
             in("server.rejoin.Rejoin", "isPrompt").returns(true)),
         of(
+            "a restarted broker leads during a cut",
+            "RejoinScenes.aBrokerThatIsCutOffFromALeaderDoesNotLead",
+            in("server.rejoin.Rejoin", "reachesLeaders").returns(true)),
+        of(
             "a deferred join ignores that the partition needs it",
             "RejoinScenes.theFailureOfAnotherBrokerEndsTheWait",
             in("replication.DeferredJoins", "isLeaving").returns(false),

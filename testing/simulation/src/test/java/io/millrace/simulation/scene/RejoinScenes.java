@@ -175,6 +175,23 @@ public final class RejoinScenes {
     Stage.check(gap > 8 * SECOND && gap < 12 * SECOND, "no write for " + gap + " ns");
   }
 
+  /// One of the two other nodes is not the active controller, so that cut fences no broker.
+  public static void aBrokerThatIsCutOffFromALeaderDoesNotLead() {
+    for (int other = 0; other < 2; other++) {
+      var scene = withDefaultDelay("", Map.of());
+      scene.start();
+      scene.run(55);
+      var network = scene.stage.world.network();
+      network.cut(scene.node.name(), scene.cluster.nodes().get(other).name());
+
+      scene.run(14);
+      Stage.check(scene.leads() == 0, "it leads although it does not reach a replica");
+      network.heal();
+      scene.run(20);
+      Stage.check(scene.leads() == PREFERRED, "it does not lead");
+    }
+  }
+
   public static void thePeriodicElectionWaitsForTheDelayToo() {
     var scene = withDefaultDelay("", Map.of("leader.imbalance.check.interval.seconds", "5"));
     scene.start();
