@@ -26,6 +26,7 @@ import io.millrace.simulation.cluster.NothingLeaks;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.cluster.SlowIsNotDead;
+import io.millrace.simulation.cluster.StartingBrokersRefuse;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
@@ -416,6 +417,7 @@ final class ClusterRun {
     clocks.look(cluster.nodes());
     images.look(cluster.nodes());
     synced.look(cluster.nodes());
+    StartingBrokersRefuse.look(cluster.nodes());
     leaders.look(cluster.nodes());
     tiered.ifPresent(TieredWork::look);
     handlers.look(cluster.nodes(), injector::hasBadDisk);

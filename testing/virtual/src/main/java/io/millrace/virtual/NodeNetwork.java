@@ -119,6 +119,10 @@ final class NodeNetwork implements Network {
     }
   }
 
+  boolean isListening(int port) {
+    return listeners.containsKey(port);
+  }
+
   /// A connection attempt arrives at a machine: its kernel answers.
   private void knock(Machine target, int port, VirtualConnection client) {
     Wire back = cables.wire(target, node.machine());

@@ -223,6 +223,10 @@ public final class VirtualNode implements World {
     return machine;
   }
 
+  public boolean isListening(int port) {
+    return network.isListening(port);
+  }
+
   NodeNetwork sockets() {
     return network;
   }

@@ -93,6 +93,11 @@ final class LateMutants {
                     .asksItself("updatedMs", "startMs"))
             .caught(2, Set.of("CoordinatorTimes")),
         Mutant.of(
+                "a starting broker accepts connections",
+                Mutant.ANY + "blackout",
+                in("server.BoundListeners", "add").takes("Listener.port", 0))
+            .caught(1, Set.of("StartingBrokersRefuse")),
+        Mutant.of(
                 "a flush counts what came while it ran",
                 "nodes=1 durability=fsync seconds=20 " + Mutant.PLAIN + " faults=power",
                 in("log.LogFlusher", "completeFlush").asksItself("logEndOffset", "upToOffset"))
