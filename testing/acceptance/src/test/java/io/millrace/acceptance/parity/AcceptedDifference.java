@@ -29,6 +29,9 @@ enum AcceptedDifference {
   /// kafkajs sends `acks=0` writes to the former leader until it refreshes its metadata.
   private static final int METADATA_AGE_SECONDS = 5;
 
+  /// How long kafkajs may commit to the former coordinator: about a minute, and a rebalance.
+  private static final int STALE_COORDINATOR_SECONDS = 75;
+
   /// The first cell of the row.
   final String row;
 
@@ -56,9 +59,9 @@ enum AcceptedDifference {
                   .anyMatch(it -> count <= harmOfReturn(scenario, events, it, key.metric()));
       case KAFKAJS_COORDINATOR ->
           failsOver
-              && events.stream().anyMatch(it -> !(it.fault() instanceof Fault.None))
+              && events.stream().anyMatch(it -> mayMoveCoordinator(scenario, it.fault()))
               && scenario.group(key.client()).stream()
-                  .anyMatch(it -> dependsOnCommits(it, key.metric()));
+                  .anyMatch(it -> count <= harmOfFailedCommits(scenario, it, key.metric()));
     };
   }
 
@@ -96,11 +99,25 @@ enum AcceptedDifference {
     };
   }
 
+  private static boolean mayMoveCoordinator(Scenario scenario, Fault fault) {
+    List<Integer> brokers = scenario.topology().brokers();
+    return switch (fault) {
+      case Fault.Cut cut -> cut.traffic() != Fault.Traffic.REPLICATION;
+      case Fault.Pause pause -> !Collections.disjoint(brokers, pause.nodes());
+      default -> brokers.stream().anyMatch(fault::restarts);
+    };
+  }
+
   /// Any failed commit causes replays. A manual one also blocks the application while it retries.
-  private static boolean dependsOnCommits(GroupSpec group, Metric metric) {
-    return group.library() == Library.KAFKAJS
-        && group.commits() != Commits.NEVER
-        && (metric == Metric.REPLAYED
-            || (metric == Metric.STALLED_SECONDS && group.commits() != Commits.AUTOMATIC));
+  private static int harmOfFailedCommits(Scenario scenario, GroupSpec group, Metric metric) {
+    if (group.library() != Library.KAFKAJS || group.commits() == Commits.NEVER) {
+      return 0;
+    }
+    return switch (metric) {
+      case REPLAYED ->
+          STALE_COORDINATOR_SECONDS * ProducerSpec.RECORDS_PER_SECOND * scenario.producers().size();
+      case STALLED_SECONDS -> group.commits() == Commits.AUTOMATIC ? 0 : STALE_COORDINATOR_SECONDS;
+      default -> 0;
+    };
   }
 }

@@ -120,8 +120,8 @@ class VerdictTest {
   @ValueSource(
       strings = {
         "1 acks-1 STALLED_SECONDS 12",
-        "2 js-manual STALLED_SECONDS 999",
-        "2 js-automatic REPLAYED 999"
+        "2 js-manual STALLED_SECONDS 75",
+        "2 js-automatic REPLAYED 1500"
       })
   void anAcceptedDifferenceIsNoExcess(String count) {
     assertThat(judge(List.of(), List.of(count))).isEmpty();
@@ -138,11 +138,31 @@ class VerdictTest {
         "1 java REORDERED",
         "0 js-manual REPLAYED",
         "2 js-manual SKIPPED",
+        "2 js-manual STALLED_SECONDS",
+        "2 js-automatic REPLAYED",
         "2 js-automatic STALLED_SECONDS",
         "2 java-manual REPLAYED"
       })
   void anAcceptedDifferenceCoversOnlyItsOwnFaultClientMetricAndSize(String key) {
-    assertThat(judge(List.of("", ""), List.of(key + " 999", key + " 999"))).hasSize(1);
+    assertThat(judge(List.of("", ""), List.of(key + " 1501", key + " 1501"))).hasSize(1);
+  }
+
+  @Test
+  void aReplicationCutMovesNoCoordinator() {
+    var cut = new Fault.Cut(List.of(1), Fault.Traffic.REPLICATION, 8);
+    var scenario =
+        new Scenario(
+            0,
+            SCENARIO.topology(),
+            Security.PLAINTEXT,
+            List.of(),
+            "",
+            SCENARIO.producers(),
+            SCENARIO.groups(),
+            List.of(new Event(cut, List.of())));
+    Counts stalled = Counts.parse("1 js-manual STALLED_SECONDS 60");
+
+    assertThat(new Verdict(scenario, true).excesses(_ -> new Counts(), _ -> stalled)).hasSize(1);
   }
 
   @ParameterizedTest
