@@ -1,5 +1,7 @@
 package io.millrace.acceptance.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 
 /// The steps of an operator: topics, settings, trims and reassignments.
@@ -75,18 +78,37 @@ record Administration(Comparison comparison, Choices choices) {
   void trim(Partition partition) {
     long offset =
         choices.oneIn(8) ? DeleteRecordsRequest.HIGH_WATERMARK : choices.offset(partition);
+    trim(partition, offset, choices.broker(partition));
+  }
+
+  /// Trims marker by marker, until the log starts outside all transactions. None may be open.
+  void trimRestOfTransactions(Partition partition) {
+    while (partition.startsInTransaction()) {
+      var allowTrim = Requests.change(OpType.SET, "cleanup.policy", "delete");
+      change(Requests.alterConfigs(partition.topic, allowTrim), 1, partition.leader);
+      RecordBatch marker =
+          Fetch.all(partition).batches(comparison.kafka()).stream()
+              .filter(RecordBatch::isControlBatch)
+              .findFirst()
+              .orElseThrow();
+      assertThat(trim(partition, marker.nextOffset(), partition.leader)).isEqualTo(Errors.NONE);
+    }
+  }
+
+  private Errors trim(Partition partition, long offset, int broker) {
     var target = new DeleteRecordsPartition().setPartitionIndex(partition.index).setOffset(offset);
     var topic = new DeleteRecordsTopic().setName(partition.topic).setPartitions(List.of(target));
     var request =
         new DeleteRecordsRequestData().setTopics(List.of(topic)).setTimeoutMs(Requests.TIMEOUT_MS);
-    int broker = choices.broker(partition);
+    List<RecordBatch> batches = Fetch.all(partition).batches(comparison.kafka());
     JsonNode response =
         comparison.check(
             "trim at %d %s to %d".formatted(broker, partition, offset),
             cluster -> cluster.send(broker, request, 2));
     if (Normalizer.error(response) == Errors.NONE) {
-      partition.startOffset = response.findPath("lowWatermark").asLong();
+      partition.onTrimmed(response.findPath("lowWatermark").asLong(), batches);
     }
+    return Normalizer.error(response);
   }
 
   void reassign(Partition partition) {
@@ -129,7 +151,10 @@ record Administration(Comparison comparison, Choices choices) {
 
   /// Sends a request that any broker forwards to the controller, and waits for its effect.
   void change(ApiMessage request, int version) {
-    int broker = choices.of(Cluster.BROKERS);
+    change(request, version, choices.of(Cluster.BROKERS));
+  }
+
+  private void change(ApiMessage request, int version, int broker) {
     comparison.check(request.toString(), cluster -> cluster.send(broker, request, version));
     comparison.onBoth(Cluster::awaitMetadata);
   }

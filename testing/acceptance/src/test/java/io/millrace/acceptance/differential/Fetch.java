@@ -41,6 +41,11 @@ record Fetch(
     return new Fetch(partition, broker, 12, offset, isolation, 1 << 20, -1, -1);
   }
 
+  static Fetch all(Partition partition) {
+    return from(
+        partition, partition.leader, partition.startOffset, IsolationLevel.READ_UNCOMMITTED);
+  }
+
   /// @return a response whose field `records` has each record under its offset
   ObjectNode readToEnd(Cluster cluster) {
     List<FetchResponse> responses = responses(cluster);
@@ -52,11 +57,17 @@ record Fetch(
 
   List<Record> records(Cluster cluster) {
     List<Record> records = new ArrayList<>();
-    for (FetchResponse response : responses(cluster)) {
-      FetchResponse.recordsOrFail(data(response)).records().forEach(records::add);
-    }
+    batches(cluster).forEach(batch -> batch.forEach(records::add));
     records.removeIf(record -> record.offset() < offset);
     return records;
+  }
+
+  List<RecordBatch> batches(Cluster cluster) {
+    List<RecordBatch> batches = new ArrayList<>();
+    for (FetchResponse response : responses(cluster)) {
+      FetchResponse.recordsOrFail(data(response)).batches().forEach(batches::add);
+    }
+    return batches;
   }
 
   /// The last response has no batch.

@@ -18,10 +18,12 @@ enum KnownDifference {
   OLD_CLIENT_WITH_ZSTD("zstd in an old Produce version, at a broker without the partition"),
   STABLE_OFFSET_AFTER_TRIM("the last stable offset after a trim into an open transaction"),
   LOOKUP_AFTER_TRIM("a lookup by timestamp after a trim"),
+  PRODUCER_OF_EMPTY_MARKER("DescribeProducers after a replica has copied a compacted marker"),
 
   // Sequences avoid these, because the logs would differ afterwards.
   STALE_INIT("InitProducerId with a stale epoch"),
-  BATCH_AFTER_LATE_RETRY("the next batch after a late retry from an ended transaction");
+  BATCH_AFTER_LATE_RETRY("the next batch after a late retry from an ended transaction"),
+  MARKER_AFTER_TRIM("compaction of a marker whose transaction begins below the log start offset");
 
   /// The first cell of the row.
   final String row;

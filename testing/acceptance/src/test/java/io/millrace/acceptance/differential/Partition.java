@@ -1,9 +1,12 @@
 package io.millrace.acceptance.differential;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// A partition in both clusters, as of the last step.
@@ -15,6 +18,9 @@ final class Partition {
   int leaderEpoch;
   long startOffset;
   long endOffset;
+
+  /// The producers whose transaction begins below the start offset, and does not end there.
+  private final Set<Long> partlyTrimmed = new HashSet<>();
 
   Partition(String topic, int index) {
     this.topic = topic;
@@ -33,6 +39,24 @@ final class Partition {
       }
     }
     awaitReplication(comparison);
+  }
+
+  /// @param batches the log before the trim
+  void onTrimmed(long offset, List<RecordBatch> batches) {
+    startOffset = offset;
+    for (RecordBatch batch : batches) {
+      if (batch.baseOffset() >= offset) {
+        break;
+      } else if (batch.isControlBatch()) {
+        partlyTrimmed.remove(batch.producerId());
+      } else if (batch.isTransactional()) {
+        partlyTrimmed.add(batch.producerId());
+      }
+    }
+  }
+
+  boolean startsInTransaction() {
+    return !partlyTrimmed.isEmpty();
   }
 
   /// Waits until the high watermark is at the log end.

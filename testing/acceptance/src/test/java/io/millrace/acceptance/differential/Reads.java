@@ -1,7 +1,7 @@
 package io.millrace.acceptance.differential;
 
-import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
-
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import io.millrace.acceptance.differential.KnownDifference.Tolerance;
 import java.util.List;
@@ -87,8 +87,7 @@ record Reads(Comparison comparison, Choices choices) {
 
   /// Searches the records that Kafka returns.
   private long firstOffsetAt(Partition partition, long timestamp) {
-    Fetch all = Fetch.from(partition, partition.leader, partition.startOffset, READ_UNCOMMITTED);
-    return all.records(comparison.kafka()).stream()
+    return Fetch.all(partition).records(comparison.kafka()).stream()
         .filter(record -> record.timestamp() >= timestamp)
         .mapToLong(Record::offset)
         .findFirst()
@@ -118,6 +117,18 @@ record Reads(Comparison comparison, Choices choices) {
     var request = new DescribeProducersRequestData();
     request.topics().add(topic);
     comparison.check(
-        "describe producers " + partition, cluster -> cluster.send(partition.leader, request, 0));
+        "describe producers " + partition,
+        cluster -> cluster.send(partition.leader, request, 0),
+        KnownDifference.PRODUCER_OF_EMPTY_MARKER.when(
+            (kafka, millrace) -> withoutBlankProducers(kafka).equals(millrace)));
+  }
+
+  /// A batch or a marker always gives its producer an epoch.
+  private static JsonNode withoutBlankProducers(JsonNode response) {
+    JsonNode copy = response.deepCopy();
+    if (copy.findPath("activeProducers") instanceof ArrayNode producers) {
+      producers.removeIf(producer -> producer.path("producerEpoch").asInt() == -1);
+    }
+    return copy;
   }
 }

@@ -11,6 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The steps of one seed, on topics and transactional ids of their own.
 final class Sequence {
+  private static final String EXPIRING = "expiring";
+
   private final Comparison comparison;
   private final Choices choices;
   private final Administration administration;
@@ -37,7 +39,7 @@ final class Sequence {
   }
 
   private void run(int length) {
-    List<String> topics = List.of(Suite.unique("kept"), Suite.unique("expiring"));
+    List<String> topics = List.of(Suite.unique("kept"), Suite.unique(EXPIRING));
     partitions.addAll(administration.createTopic(topics.getFirst(), 2, Map.of()));
     partitions.addAll(
         administration.createTopic(topics.getLast(), 1, Map.of("delete.retention.ms", "0")));
@@ -100,6 +102,10 @@ final class Sequence {
   private void compact(Partition partition) {
     transactions.forEach(Transactions::endIfOpen);
     List<Partition> all = partitions.stream().filter(p -> p.topic.equals(partition.topic)).toList();
+    // Avoids KnownDifference.MARKER_AFTER_TRIM. The other topic keeps all markers.
+    if (partition.topic.startsWith(EXPIRING)) {
+      all.forEach(administration::trimRestOfTransactions);
+    }
     new Compaction(comparison, administration)
         .compact(all, choices.of(List.of("compact", "compact,delete")));
     all.forEach(reads::fetchAll);
