@@ -3,6 +3,7 @@ package io.millrace.simulation.model;
 import io.millrace.simulation.audit.InvariantBroken;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
@@ -84,7 +85,7 @@ public final class ReadsAgree {
 
   private void check(FinalState end, TopicPartition partition, ClusterView.Contents log) {
     checkServed(partition, log.startOffset(), trimmedBelow(partition));
-    Map<Long, Write.Item> stored = new TreeMap<>();
+    SortedMap<Long, Write.Item> stored = new TreeMap<>();
     log.records().forEach(record -> stored.put(record.offset(), clients.item(record)));
     stored.forEach((offset, item) -> checkCommitted(partition, offset, item));
     // A mirror may be copying its log again. StatusIsTrue judges its end.
@@ -95,7 +96,7 @@ public final class ReadsAgree {
         .forEach((offset, item) -> {
           Write.Item found = stored.get(offset);
           if (found == null
-              ? !mayBeCompacted(end, item) && !rewinds.name(item, offset)
+              ? !mayBeCompacted(end, item, stored.tailMap(offset)) && !rewinds.name(item, offset)
               : conflict(item, found, offset)) {
             fail(partition, item + " was committed at offset " + offset + ", which has " + found);
           }
@@ -107,9 +108,12 @@ public final class ReadsAgree {
     return !one.equals(other) && !rewinds.name(one, offset) && !rewinds.name(other, offset);
   }
 
-  private boolean mayBeCompacted(FinalState end, Write.Item item) {
+  /// A retry without idempotence replaces its own first copy.
+  private boolean mayBeCompacted(FinalState end, Write.Item item, Map<Long, Write.Item> later) {
     return end.mayBeCompacted(item.write().topic())
-        && (item.isTombstone() || clients.successors(item).findAny().isPresent());
+        && (item.isTombstone()
+            || clients.successors(item).findAny().isPresent()
+            || later.containsValue(item));
   }
 
   private void checkCommitted(TopicPartition partition, long offset, Write.Item item) {

@@ -172,6 +172,23 @@ final class ExcuseMutants {
             "client idempotent events\n",
             DROPS_LATEST_VALUE),
         of(
+            "retries without idempotence, compaction drops the latest value",
+            "KeptOrReported",
+            "seconds=8 faults=kill",
+            COMPACTED,
+            """
+            client plain events
+            step 0 at 2 east kill node=1 other=2 for=0.1 detail=0
+            """,
+            DROPS_LATEST_VALUE),
+        of(
+            "a restored topic, the report lists a mirrored one",
+            "ClustersConverge",
+            "seconds=8 topology=pair",
+            "",
+            FAILOVER + "step 2 at 0 east add-topics\nstep 3 at 6 east trash/restore topic=events\n",
+            in("linking.operation.ReportReader", "unmirrored").takes("LinkedTopic.of", null)),
+        of(
             "a changed policy, compaction drops the latest value",
             "KeptOrReported",
             "seconds=8",
