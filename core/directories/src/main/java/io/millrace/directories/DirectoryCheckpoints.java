@@ -7,11 +7,13 @@ import static io.millrace.log.format.OffsetCheckpoint.RECOVERY_POINTS;
 import static io.millrace.runtime.Invariant.check;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.RemovalListener;
 import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +97,7 @@ final class DirectoryCheckpoints {
   void writeLogStarts() throws IOException {
     synchronized (startsRound) {
       Map<TopicPartition, Long> starts = ofMissingLogs(LOG_START_OFFSETS);
+      List<RemovalListener> listeners = new ArrayList<>();
       for (LogEntry entry : owner.entriesIn(directory)) {
         TopicPartition partition = entry.hosted.partition();
         long before = logStart(partition);
@@ -103,6 +106,7 @@ final class DirectoryCheckpoints {
         }
         entry.guarded(log -> {
           log.removal().listener().beforeStartStored();
+          listeners.add(log.removal().listener());
           long start = log.head().confirmedStart();
           if (start > 0) {
             starts.put(partition, start);
@@ -111,6 +115,9 @@ final class DirectoryCheckpoints {
             starts.remove(partition);
           }
         });
+      }
+      for (RemovalListener listener : listeners) {
+        listener.sync();
       }
       files.replace(LOG_START_OFFSETS, starts);
     }

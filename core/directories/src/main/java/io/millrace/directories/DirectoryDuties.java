@@ -2,6 +2,7 @@ package io.millrace.directories;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.log.RecordTimeCheck;
+import io.millrace.log.RemovalListener;
 import io.millrace.log.RetentionResult;
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
@@ -298,12 +299,23 @@ final class DirectoryDuties {
     });
     if (postponedEnd[0] >= 0) {
       entry.writeSnapshots();
+      RemovalListener[] listener = {RemovalListener.NONE};
       guardian.guarded(log -> {
-        // The log may have been truncated or reconfigured meanwhile.
-        long limit = Math.min(postponedEnd[0], guardian.retentionLimit());
-        applyRetention(entry, log, now, log.retention(now, limit).verifiedLimit());
+        if (log.config().syncsBeforeAck()) {
+          log.retention(now, postponedLimit(guardian, log, now, postponedEnd[0])).announce();
+          listener[0] = log.removal().listener();
+        }
       });
+      listener[0].sync();
+      guardian.guarded(log ->
+          applyRetention(entry, log, now, postponedLimit(guardian, log, now, postponedEnd[0])));
     }
+  }
+
+  /// The log may have been truncated or reconfigured meanwhile.
+  private static long postponedLimit(LogOwner guardian, PartitionLog log, long now, long end)
+      throws IOException {
+    return log.retention(now, Math.min(end, guardian.retentionLimit())).verifiedLimit();
   }
 
   private void applyRetention(LogEntry entry, PartitionLog log, long now, long limit)

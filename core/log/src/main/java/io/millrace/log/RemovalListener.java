@@ -12,10 +12,14 @@ public interface RemovalListener {
   /// The log start offset is about to be checkpointed.
   default void beforeStartStored() throws IOException {}
 
-  /// The segments below the offset leave the disk.
+  /// Makes the effects of the other calls durable, if the log syncs before it acknowledges. Runs
+  /// without the guard, before the removal itself can become durable. Blocks.
+  default void sync() throws IOException {}
+
+  /// The segments below the offset leave the disk. May be repeated.
   default void beforeDeletion(long endOffset) throws IOException {}
 
-  /// Segments below the offset are replaced by compacted ones.
+  /// Segments below the offset are replaced by compacted ones. May be repeated.
   default void beforeRewrite(long endOffset) throws IOException {}
 
   /// A follower appends batches from which its leader's compaction has removed this many records.

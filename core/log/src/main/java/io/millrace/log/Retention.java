@@ -45,6 +45,23 @@ public final class Retention {
   /// deleted later, by the caller and off the guard. An active segment that goes is replaced by a
   /// new one first.
   public RetentionResult apply() throws IOException {
+    int count = raiseStart();
+    RetentionResult result =
+        count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
+    reportOldestSegment();
+    return result;
+  }
+
+  /// Announces what [#apply] will delete, so that [RemovalListener#sync] can precede that.
+  public void announce() throws IOException {
+    int count = raiseStart();
+    if (count > 0) {
+      owner.removal().listener().beforeDeletion(baseOf(count));
+    }
+  }
+
+  /// @return the number of segments to delete
+  private int raiseStart() throws IOException {
     int count = log.damage.isEmpty() ? deletableSegments() : 0;
     if (count == log.segments.count() && !log.tryRollForDeletion()) {
       count--;
@@ -56,10 +73,7 @@ public final class Retention {
           .removal()
           .raiseStart(log.segments.get(count).baseOffset(), highWatermark, StartReason.RETENTION);
     }
-    RetentionResult result =
-        count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
-    reportOldestSegment();
-    return result;
+    return count;
   }
 
   /// Only where [#beyondAge] reads its timestamp too. Tiered storage reports for its logs.
@@ -78,8 +92,9 @@ public final class Retention {
 
   /// Precedes [#apply], and rolls an active segment that it would delete.
   ///
-  /// @return the end of the deletable segments, if [#apply] would have to write producer snapshots
-  ///   first; otherwise -1. [LogFlusher#prepareSnapshots] does that without the guard
+  /// @return the end of the deletable segments, if producer snapshots or the trash must be synced
+  ///   before [#apply]; otherwise -1. [LogFlusher#prepareSnapshots] writes snapshots without the
+  ///   guard
   public long begin() throws IOException {
     int count = log.damage.isEmpty() ? deletableSegments() : 0;
     // A full disk needs a roll without complete indexes, which only the deleting step may make.
@@ -87,7 +102,7 @@ public final class Retention {
       return -1;
     }
     long end = log.segments.get(count).baseOffset();
-    return log.snapshots.pending().areNeededAt(end) ? end : -1;
+    return log.snapshots.pending().areNeededAt(end) || log.config().syncsBeforeAck() ? end : -1;
   }
 
   /// Lowers the high watermark for [#apply] to the first segment that needs a [RecordTimeCheck].

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -53,6 +54,9 @@ public final class LogTrash implements RemovalListener {
   private final long compactedAtLoad;
   private @Nullable TrashItem head;
   private @Nullable Raise raise;
+
+  /// The head, if it has changed since [#sync].
+  private final AtomicReference<@Nullable TrashItem> unsynced = new AtomicReference<>();
 
   /// Skipped offsets that no note counts yet. A follower may fetch compacted batches before it
   /// learns of the changed policy, and an evicted item leaves gaps for the next one.
@@ -160,6 +164,14 @@ public final class LogTrash implements RemovalListener {
           note -> note.with(note.extent().withEpochs(pending.before.epochs()), note.keepBelow()));
     }
     raise = null;
+  }
+
+  /// Other topics rely on their replicas after a power failure, for their records too.
+  @Override
+  public void sync() throws IOException {
+    if (unsynced.getAndSet(null) instanceof TrashItem item) {
+      item.forceSync();
+    }
   }
 
   /// A final trim covers all records below its offset, and an open item would restore the trimmed
@@ -288,6 +300,9 @@ public final class LogTrash implements RemovalListener {
     if (head instanceof TrashItem item) {
       try {
         item.update(update);
+        if (log.config().syncsBeforeAck()) {
+          unsynced.set(item);
+        }
       } catch (DiskFullException _) {
         trash.evict(item);
       }
@@ -517,6 +532,7 @@ public final class LogTrash implements RemovalListener {
   ///
   /// @return false if the caller must delete it
   boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
+    sync();
     TrashRules.Deletion deletion = trash.rules().deletion(id.topicId());
     if (deletion == TrashRules.Deletion.UNRECORDED ? !isEnabled() : deletion.isFinal()) {
       return false;
@@ -533,6 +549,9 @@ public final class LogTrash implements RemovalListener {
     try {
       trash.staging().forget(log.dir());
       NoteFile.append(trash.disk, log.dir().resolve(TrashNote.FILE), note.fields());
+      if (log.config().syncsBeforeAck()) {
+        TrashItem.syncFolder(trash.disk, log.dir());
+      }
       trash.disk.rename(log.dir(), folder);
     } catch (DiskFullException _) {
       trash.onEvicted(hosted.directory(), hosted.partition());

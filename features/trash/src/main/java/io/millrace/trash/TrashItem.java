@@ -156,9 +156,13 @@ public final class TrashItem {
 
   /// Makes changes durable. Blocks, mostly without the lock.
   void sync() throws IOException {
-    if (!dirty) {
-      return;
+    if (dirty) {
+      forceSync();
     }
+  }
+
+  /// Also covers the changes that another thread is still syncing.
+  void forceSync() throws IOException {
     dirty = false;
     try {
       shortenNote();
