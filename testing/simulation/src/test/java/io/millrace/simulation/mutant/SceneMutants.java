@@ -139,6 +139,10 @@ final class SceneMutants {
             "RejoinScenes.aBrokerThatIsCutOffFromALeaderDoesNotLead",
             in("server.rejoin.Rejoin", "reachesLeaders").returns(true)),
         of(
+            "an isolated coordinator closes the other connection of a member",
+            "IsolatedCoordinatorScenes.aMemberKeepsItsOtherConnectionWhileTheOtherNodesPause",
+            in("network.request.connection.IsolationDisconnect", "isGroupMember").returns(false)),
+        of(
             "a deferred join ignores that the partition needs it",
             "RejoinScenes.theFailureOfAnotherBrokerEndsTheWait",
             in("replication.DeferredJoins", "isLeaving").returns(false),

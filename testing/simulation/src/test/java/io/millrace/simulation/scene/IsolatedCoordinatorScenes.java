@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.WireClient;
 import io.millrace.simulation.client.group.GroupMember;
 import io.millrace.simulation.client.group.Membership;
+import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualNode;
 import java.util.HashSet;
@@ -16,8 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 
 /// A group's coordinator loses contact with the other two regions, while the only member still
@@ -58,6 +62,36 @@ public final class IsolatedCoordinatorScenes {
         assertThat(scene.groupState()).isEqualTo("Empty");
       }
     }
+  }
+
+  /// A member looks for its coordinator after a failed commit, and no other broker would respond.
+  public static void aMemberKeepsItsOtherConnectionWhileTheOtherNodesPause() {
+    var scene = new IsolatedCoordinatorScenes(false);
+    VirtualNode machine = scene.stage.world.node(SimulatedCluster.CLIENTS);
+    String address = scene.coordinator().name() + ":" + SimulatedCluster.BROKER_PORT;
+    var loop = machine.loops().getFirst();
+    WireClient ofMember = new ClusterClient(machine, loop, "consumer", List.of(address)).any();
+    WireClient ofOther = new ClusterClient(machine, loop, "other", List.of(address)).any();
+    var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP));
+    Set<WireClient> disconnected = new HashSet<>();
+    scene.otherNodes().forEach(node -> node.machine().pause(20 * SECOND));
+
+    for (int second = 0; second < 18; second++) {
+      for (WireClient connection : List.of(ofMember, ofOther)) {
+        loop.execute(() ->
+            connection.send(
+                ApiKeys.FIND_COORDINATOR,
+                request,
+                response -> {
+                  if (response == null) {
+                    disconnected.add(connection);
+                  }
+                }));
+      }
+      scene.run(1);
+    }
+
+    assertThat(disconnected).containsExactly(ofOther);
   }
 
   public static void aMemberFindsTheNewCoordinatorBeforeItsSessionExpires() {

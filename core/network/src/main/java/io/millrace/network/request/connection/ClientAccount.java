@@ -48,6 +48,10 @@ final class ClientAccount {
     return application;
   }
 
+  IsolationDisconnect.Client client() {
+    return new IsolationDisconnect.Client(authenticator.peer(), clientId);
+  }
+
   ApplicationUsage usage() {
     return usage;
   }

@@ -1,6 +1,8 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.message.ApiDescriptor;
+import java.net.InetAddress;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,15 @@ public final class IsolationDisconnect {
     /// Writes with `acks=0`, which nobody retries, or the fetches of a follower.
     EXEMPT
   }
+
+  /// Connections that share these values may belong to one client.
+  record Client(InetAddress address, @Nullable String clientId) {}
+
+  /// One pass over all connections.
+  ///
+  /// @param stillNeeded checked when an idle connection receives its next request
+  /// @param members the clients whose group coordinator is this broker
+  record Round(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs, Set<Client> members) {}
 
   private Traffic traffic = Traffic.UNKNOWN;
   private @Nullable BooleanSupplier closeOnReceive;
@@ -81,21 +92,26 @@ public final class IsolationDisconnect {
     };
   }
 
+  boolean isGroupMember() {
+    return traffic == Traffic.GROUP_MEMBER;
+  }
+
   /// Has the connection closed at its next request, if that is harmless and still needed then.
   ///
   /// @return whether it should be closed now
-  boolean tryRequest(
-      BooleanSupplier stillNeeded, boolean fenced, long isolatedMs, boolean hasRequests) {
+  boolean tryRequest(Round round, Client client, boolean hasRequests) {
+    boolean closesMembers = round.fenced || round.isolatedMs >= GROUP_MEMBER_DELAY_MS;
     boolean harmless =
         switch (traffic) {
-          case IDEMPOTENT -> true;
-          case GROUP_MEMBER -> fenced || isolatedMs >= GROUP_MEMBER_DELAY_MS;
-          case SHARE_SESSION -> fenced;
-          case ADMIN_CHANGES -> fenced && !hasRequests;
+          // After a failed commit, a member needs its other connection to find this coordinator.
+          case IDEMPOTENT -> closesMembers || !round.members.contains(client);
+          case GROUP_MEMBER -> closesMembers;
+          case SHARE_SESSION -> round.fenced;
+          case ADMIN_CHANGES -> round.fenced && !hasRequests;
           case UNKNOWN, PLAIN_WRITES, EXEMPT -> false;
         };
     if (harmless) {
-      closeOnReceive = stillNeeded;
+      closeOnReceive = round.stillNeeded;
     }
     return harmless && hasRequests;
   }

@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -131,7 +133,22 @@ public final class RequestPath implements NodeContext.Loops {
   /// @param stillNeeded checked when an idle connection receives its next request
   /// @param fenced whether the broker knows that it is fenced
   public void disconnectClients(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs) {
-    forEachConnection(connection -> connection.onIsolation(stillNeeded, fenced, isolatedMs));
+    var round =
+        new IsolationDisconnect.Round(
+            stillNeeded, fenced, isolatedMs, ConcurrentHashMap.newKeySet());
+    var scanning = new AtomicInteger(connections.size());
+    onEachLoop(loop ->
+        loop.scan(
+            connection -> {
+              if (connection.isGroupMember()) {
+                round.members().add(connection.account().client());
+              }
+            },
+            () -> {
+              if (scanning.decrementAndGet() == 0) {
+                forEachConnection(connection -> connection.onIsolation(round));
+              }
+            }));
   }
 
   /// Takes effect with each connection's next request. Any thread.

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -449,9 +448,9 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   /// The broker is isolated: closes the connection if that is harmless.
-  void onIsolation(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs) {
+  void onIsolation(IsolationDisconnect.Round round) {
     if (listener.role() == ListenerRole.BROKER
-        && isolation.tryRequest(stillNeeded, fenced, isolatedMs, hasRequests())) {
+        && isolation.tryRequest(round, account.client(), hasRequests())) {
       close();
     }
   }
@@ -555,6 +554,10 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   public ClientInformation software() {
     return authenticator.software();
+  }
+
+  boolean isGroupMember() {
+    return isolation.isGroupMember();
   }
 
   boolean isDraining() {
