@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Joining and leading are [Ramp]s. The broker keeps up if its loops are prompt, the replicas that
 /// it has released are in sync, and it leads the partitions that it has claimed. It claims none
-/// while a leader that it follows in sync does not respond. Elections by the controller or by an
-/// operator do not wait for this class. Owned by the loop `metadata`.
+/// while a leader that it follows does not respond. Elections by the controller or by an operator
+/// do not wait for this class. Owned by the loop `metadata`.
 public final class Rejoin implements FeatureInstance {
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
   private static final long MS = 1_000_000;
@@ -167,11 +167,10 @@ public final class Rejoin implements FeatureInstance {
     afterStep(() -> lead(ramp, wanted));
   }
 
-  /// A follower stays in the ISR for a while after a network cut. As the leader, it would be unable
-  /// to commit writes that the present leader may still commit.
+  /// The present leader may still reach a replica from which this broker is cut off, and commit
+  /// writes that this broker could not.
   private boolean reachesLeaders() {
     return broker.partitions().table().partitions().stream()
-        .filter(Partition::isInSync)
         .mapToInt(partition -> partition.knownLeader().id())
         .filter(leader -> leader >= 0 && leader != broker.nodeId())
         .distinct()

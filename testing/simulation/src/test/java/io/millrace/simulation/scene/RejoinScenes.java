@@ -175,19 +175,22 @@ public final class RejoinScenes {
     Stage.check(gap > 8 * SECOND && gap < 12 * SECOND, "no write for " + gap + " ns");
   }
 
-  /// One of the two other nodes is not the active controller, so that cut fences no broker.
+  /// One of the two other nodes is not the active controller, so that cut fences no broker. Its
+  /// partitions get writes, and so drop the restarted broker from their ISRs during the cut.
   public static void aBrokerThatIsCutOffFromALeaderDoesNotLead() {
-    for (int other = 0; other < 2; other++) {
+    for (int index = 0; index < 2; index++) {
       var scene = withDefaultDelay("", Map.of());
+      SimulatedNode other = scene.cluster.nodes().get(index);
       scene.start();
       scene.run(55);
       var network = scene.stage.world.network();
-      network.cut(scene.node.name(), scene.cluster.nodes().get(other).name());
+      network.cut(scene.node.name(), other.name());
+      scene.writeToPartitionsOf(other);
 
-      scene.run(14);
+      scene.run(60);
       Stage.check(scene.leads() == 0, "it leads although it does not reach a replica");
       network.heal();
-      scene.run(20);
+      scene.run(40);
       Stage.check(scene.leads() == PREFERRED, "it does not lead");
     }
   }
@@ -231,6 +234,15 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == 0, "it leads before the check");
     scene.run(20);
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
+  private void writeToPartitionsOf(SimulatedNode leader) {
+    VirtualNode clients = stage.world.node(SimulatedCluster.CLIENTS);
+    IntStream.range(0, PARTITIONS)
+        .filter(it -> partition(it).leader == leader.id())
+        .mapToObj(
+            it -> new SteadyClient(clients, cluster.bootstrap(), SteadyCluster.TOPIC, it, 30_000))
+        .forEach(SteadyClient::start);
   }
 
   private boolean refusesClients() {
