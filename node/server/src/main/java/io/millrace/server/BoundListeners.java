@@ -6,8 +6,10 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.ListenerSettings;
 import io.millrace.network.request.connection.RequestPath;
+import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.Network;
+import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.World;
 import io.millrace.security.SignInObserver;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.network.ListenerName;
+import org.jspecify.annotations.Nullable;
 
 /// A node's listening sockets. All are bound before anything else is opened, so that a port in use
 /// fails the start at once. A broker's fixed ports are then closed until [#openToClients], as in
@@ -25,10 +28,34 @@ final class BoundListeners {
 
   @FunctionalInterface
   private interface Binding {
-    Network.Acceptor bind() throws IOException;
+    Network.Acceptor bind(Supplier<ConnectionHandler> handlers) throws IOException;
   }
 
-  private final Map<Listener, Binding> deferred = new LinkedHashMap<>();
+  private record Deferred(Binding binding, Supplier<ConnectionHandler> handlers) {}
+
+  /// For a client that connects while its port is tested.
+  private static final class Disconnect implements ConnectionHandler {
+    @Override
+    public void onOpen(Connection connection) {
+      connection.close();
+    }
+
+    @Override
+    public int onReceive(ReceiveBuffer in) {
+      return 0;
+    }
+
+    @Override
+    public void onReceiveComplete() {}
+
+    @Override
+    public void onWritable() {}
+
+    @Override
+    public void onClose(@Nullable Throwable cause) {}
+  }
+
+  private final Map<Listener, Deferred> deferred = new LinkedHashMap<>();
   private final Map<Listener, Network.Acceptor> acceptors = new LinkedHashMap<>();
   private final Map<ListenerName, Integer> ports = new LinkedHashMap<>();
 
@@ -67,11 +94,10 @@ final class BoundListeners {
       try {
         Network network = world.network();
         var tls = security.tls(listener.name());
-        Supplier<ConnectionHandler> handlers =
-            () -> path.accept(settings, () -> tables.apply(listener.role()));
         bound.add(
             listener,
-            () ->
+            () -> path.accept(settings, () -> tables.apply(listener.role())),
+            handlers ->
                 switch (listener.role()) {
                   case BROKER ->
                       network.listen(
@@ -93,12 +119,14 @@ final class BoundListeners {
     return bound;
   }
 
-  private void add(Listener listener, Binding binding) throws NodeStartException {
-    Network.Acceptor acceptor = listen(listener, binding);
+  private void add(Listener listener, Supplier<ConnectionHandler> handlers, Binding binding)
+      throws NodeStartException {
+    boolean defers = listener.role() == ListenerRole.BROKER && listener.port() != 0;
+    Network.Acceptor acceptor = listen(listener, binding, defers ? Disconnect::new : handlers);
     ports.put(listener.name(), acceptor.port());
-    if (listener.role() == ListenerRole.BROKER && listener.port() != 0) {
+    if (defers) {
       acceptor.close();
-      deferred.put(listener, binding);
+      deferred.put(listener, new Deferred(binding, handlers));
     } else {
       attach(listener, acceptor);
     }
@@ -107,7 +135,8 @@ final class BoundListeners {
   /// Binds the broker's fixed ports, unless they are open already.
   void openToClients() throws NodeStartException {
     for (var entry : deferred.entrySet()) {
-      attach(entry.getKey(), listen(entry.getKey(), entry.getValue()));
+      Deferred port = entry.getValue();
+      attach(entry.getKey(), listen(entry.getKey(), port.binding(), port.handlers()));
     }
     deferred.clear();
   }
@@ -117,10 +146,11 @@ final class BoundListeners {
     acceptors.put(listener, acceptor);
   }
 
-  private static Network.Acceptor listen(Listener listener, Binding binding)
+  private static Network.Acceptor listen(
+      Listener listener, Binding binding, Supplier<ConnectionHandler> handlers)
       throws NodeStartException {
     try {
-      return binding.bind();
+      return binding.bind(handlers);
     } catch (IOException e) {
       throw new NodeStartException(
           "Listener "
