@@ -55,6 +55,7 @@ public final class ControllerForwarder implements Forwarder {
   private final Visibility visibility;
   private final RetryQueue changes = new RetryQueue();
   private final AtomicInteger pendingChanges = new AtomicInteger();
+  private volatile boolean draining;
 
   /// The quorum can be described while its leader accepts no change.
   private final RetryQueue reads = new RetryQueue();
@@ -74,6 +75,11 @@ public final class ControllerForwarder implements Forwarder {
     boolean readOnly = ApiDescriptor.of(request.api()).readOnly();
     if (!readOnly) {
       pendingChanges.incrementAndGet();
+      if (draining) {
+        // The connection is about to close, and the client then asks another broker.
+        pendingChanges.decrementAndGet();
+        return answer;
+      }
       answer.whenComplete((_, _) -> pendingChanges.decrementAndGet());
     }
     RetryQueue queue = readOnly ? reads : changes;
@@ -81,9 +87,11 @@ public final class ControllerForwarder implements Forwarder {
     return answer;
   }
 
-  /// Runs `then` once no change awaits its response, or after 2 s. A client that is disconnected
-  /// earlier repeats its change, and is refused if the first attempt has succeeded. On that loop.
+  /// Forwards no further change, and runs `then` once none awaits its response, or after 2 s. A
+  /// client that is disconnected earlier repeats its change, and is refused if the first attempt
+  /// has succeeded. On that loop.
   public void drain(EventLoop loop, Runnable then) {
+    draining = true;
     if (pendingChanges.get() == 0) {
       then.run();
     } else {

@@ -94,6 +94,20 @@ class ControllerForwarderTest {
   }
 
   @Test
+  void aStoppingBrokerForwardsNoNewChange() {
+    var drained = new CompletableFuture<@Nullable Void>();
+    var loop = client.request(ApiKeys.CREATE_TOPICS, (short) 7).connection().loop();
+    forwarder.drain(loop, () -> drained.complete(null));
+
+    CompletionStage<ApiMessage> answer = create();
+    client.runSteps();
+
+    assertThat(drained).isCompleted();
+    assertThat(answer.toCompletableFuture()).isNotDone();
+    assertThat(controller.topics).isEmpty();
+  }
+
+  @Test
   void aLateImageDoesNotKeepTheAnswerForEver() {
     CompletionStage<ApiMessage> answer = create();
 
