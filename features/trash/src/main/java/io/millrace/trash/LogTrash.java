@@ -46,6 +46,9 @@ public final class LogTrash implements RemovalListener {
   private record Raise(
       LogExtent before, StartReason reason, RemoteTrash.@Nullable Split remote, boolean erases) {}
 
+  /// Compared by identity, so that a sync does not clear a later change.
+  private record Change(TrashItem item) {}
+
   private final Trash trash;
   private final HostedLog hosted;
   private final Trashable segments;
@@ -55,8 +58,8 @@ public final class LogTrash implements RemovalListener {
   private @Nullable TrashItem head;
   private @Nullable Raise raise;
 
-  /// The head, if it has changed since [#sync].
-  private final AtomicReference<@Nullable TrashItem> unsynced = new AtomicReference<>();
+  /// The latest change of the head, until a [#sync] that covers it has ended.
+  private final AtomicReference<@Nullable Change> unsynced = new AtomicReference<>();
 
   /// Skipped offsets that no note counts yet. A follower may fetch compacted batches before it
   /// learns of the changed policy, and an evicted item leaves gaps for the next one.
@@ -169,8 +172,9 @@ public final class LogTrash implements RemovalListener {
   /// Other topics rely on their replicas after a power failure, for their records too.
   @Override
   public void sync() throws IOException {
-    if (unsynced.getAndSet(null) instanceof TrashItem item) {
-      item.forceSync();
+    if (unsynced.get() instanceof Change change) {
+      change.item.forceSync();
+      unsynced.compareAndSet(change, null);
     }
   }
 
@@ -301,7 +305,7 @@ public final class LogTrash implements RemovalListener {
       try {
         item.update(update);
         if (log.config().syncsBeforeAck()) {
-          unsynced.set(item);
+          unsynced.set(new Change(item));
         }
       } catch (DiskFullException _) {
         trash.evict(item);
