@@ -106,9 +106,14 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
                       status.link().name().equals(link.name())
                           && status.topics().size() == program.topics().size()
                           && status.rpoMs() != null
-                          && (!awaitsCut
-                              || status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS))));
+                          && (!awaitsCut || hasCutOrAwaitsProducer(status))));
     }
+  }
+
+  /// A region that joins while clients run may wait for as long as an older producer is busy.
+  private static boolean hasCutOrAwaitsProducer(LinkStatus status) {
+    return status.atomicity().equals(LinkStatus.WHOLE_TRANSACTIONS)
+        || status.atomicity().contains("reuse their producer epoch");
   }
 
   /// Plain links take a group for a worker until it has consumed a mirror. So views have committed

@@ -11,6 +11,7 @@ import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.scenario.Durability;
+import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.scenario.Workload;
@@ -176,7 +177,9 @@ public final class Storms implements SimulatedClient {
             && scenario.replicas() > 1
             && cluster.faultLog().injections().isEmpty()
             && !scenario.workloads().contains(Workload.OPERATOR);
-    int brokers = scenario.nodes() - (reserves ? 1 : 0);
+    boolean hadGuest =
+        cluster.faultLog().injections().stream().anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
+    int brokers = scenario.nodes() - (reserves ? 1 : 0) + (hadGuest ? 1 : 0);
     OthersContinue.checkAccepted(
         leak.acceptedBytes(), (long) (BUDGET_BYTES * Budgets.FAILOVER_FACTOR * brokers));
     loop.execute(() ->
