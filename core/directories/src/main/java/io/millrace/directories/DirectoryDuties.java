@@ -299,16 +299,27 @@ final class DirectoryDuties {
     });
     if (postponedEnd[0] >= 0) {
       entry.writeSnapshots();
-      RemovalListener[] listener = {RemovalListener.NONE};
-      guardian.guarded(log -> {
-        if (log.config().syncsBeforeAck()) {
-          log.retention(now, postponedLimit(guardian, log, now, postponedEnd[0])).announce();
-          listener[0] = log.removal().listener();
-        }
-      });
-      listener[0].sync();
+      syncAnnouncedRetention(entry, guardian, now, postponedEnd[0]);
       guardian.guarded(log ->
           applyRetention(entry, log, now, postponedLimit(guardian, log, now, postponedEnd[0])));
+    }
+  }
+
+  /// A log that syncs before it acknowledges keeps its trash and its next offset in a power
+  /// failure.
+  private static void syncAnnouncedRetention(LogEntry entry, LogOwner guardian, long now, long end)
+      throws IOException {
+    RemovalListener[] listener = {RemovalListener.NONE};
+    boolean[] empties = {false};
+    guardian.guarded(log -> {
+      if (log.config().syncsBeforeAck()) {
+        empties[0] = log.retention(now, postponedLimit(guardian, log, now, end)).announce();
+        listener[0] = log.removal().listener();
+      }
+    });
+    listener[0].sync();
+    if (empties[0]) {
+      FlushQueue.flush(entry, true);
     }
   }
 

@@ -53,11 +53,28 @@ public final class Retention {
   }
 
   /// Announces what [#apply] will delete, so that [RemovalListener#sync] can precede that.
-  public void announce() throws IOException {
+  ///
+  /// @return whether the log will be empty, so that a full flush must make its next offset durable
+  public boolean announce() throws IOException {
     int count = raiseStart();
-    if (count > 0) {
-      owner.removal().listener().beforeDeletion(baseOf(count));
+    if (count == 0) {
+      return false;
     }
+    owner.removal().listener().beforeDeletion(baseOf(count));
+    return recordEndIfEmptyFrom(baseOf(count));
+  }
+
+  /// Until the next checkpoint, only the name of an empty file would have the next offset.
+  private boolean recordEndIfEmptyFrom(long offset) throws IOException {
+    if (offset != log.offsets.end() || !log.inventory.isReplica()) {
+      return false;
+    }
+    if (log.config().tier().enabled()) {
+      log.snapshots.renewSpare(offset);
+    } else {
+      log.snapshots.markExpired(offset);
+    }
+    return true;
   }
 
   /// @return the number of segments to delete
@@ -267,14 +284,7 @@ public final class Retention {
       bytes += segment.size();
       files.addAll(segment.markDeleted());
     }
-    if (baseOf(0) == log.offsets.end() && log.inventory.isReplica()) {
-      // Until the next checkpoint, only the name of an empty file would have the next offset.
-      if (log.config().tier().enabled()) {
-        log.snapshots.renewSpare(log.offsets.end());
-      } else {
-        log.snapshots.markExpired(log.offsets.end());
-      }
-    }
+    recordEndIfEmptyFrom(baseOf(0));
     dropSnapshotsBelow(Math.min(baseOf(0), Math.max(0, log.snapshots.latest())));
     log.folder.onEntriesChanged();
     log.inventory.update();

@@ -91,8 +91,12 @@ public final class SnapshotFiles {
     if (!has(offset)) {
       return; // A spare is only deleted with its snapshot.
     }
+    Path spare = LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT);
+    if (spares.contains(offset) && disk.exists(spare) && Arrays.equals(disk.read(spare), EXPIRED)) {
+      return;
+    }
     try {
-      write(LogFiles.file(dir, offset, LogFiles.SPARE_SNAPSHOT), EXPIRED);
+      write(spare, EXPIRED);
       onSpareWritten(offset);
     } catch (ShortageException _) {
       spares.remove(offset);
