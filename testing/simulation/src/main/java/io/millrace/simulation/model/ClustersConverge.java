@@ -1,6 +1,5 @@
 package io.millrace.simulation.model;
 
-import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -8,18 +7,10 @@ import io.millrace.simulation.scenario.Topology;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// After the faults and the remedies, every cluster is healthy and no transaction stays open. If
 /// the operator followed the runbooks, every switch has ended, and its report is complete.
 final class ClustersConverge {
-  /// Groups: the number of topics, and their names in the report of their own cluster.
-  private static final Pattern UNMIRRORED =
-      Pattern.compile(
-          "(\\d+) selected topic\\(s\\) are missing at the new primary[^:]*(?:: (.*))?");
-
   private ClustersConverge() {}
 
   static void check(FinalState end) {
@@ -55,8 +46,11 @@ final class ClustersConverge {
             require(!view.warnsOfLinks() || awaitsRevocation(end, link), view, link);
             view.reports()
                 .values()
-                .forEach(
-                    report -> require(report.complete() || isExplained(end, report), view, report));
+                .forEach(report ->
+                    require(
+                        report.complete() || ReportsAreExact.mayBeUncertain(end, report),
+                        view,
+                        report));
           }
         }
         if (end.operator.isPrimary(view.name())) {
@@ -66,23 +60,6 @@ final class ClustersConverge {
         }
       }
     }
-  }
-
-  private static boolean isExplained(FinalState end, LinkReport report) {
-    long explained =
-        (ReportsAreExact.mayBeUncertain(end, report) ? 1 : 0)
-            + report.pending().stream().filter(it -> listsOnlyRestoredTopics(end, it)).count();
-    return explained > 0 && explained >= report.pending().size();
-  }
-
-  /// A topic that is restored at the former primary is not mirrored, as the report says.
-  private static boolean listsOnlyRestoredTopics(FinalState end, String reason) {
-    Matcher unmirrored = UNMIRRORED.matcher(reason);
-    return unmirrored.lookingAt()
-        && Integer.parseInt(unmirrored.group(1)) <= end.operator.all("trash/restore").count()
-        && (unmirrored.group(2) == null
-            || Stream.of(unmirrored.group(2).split(", "))
-                .allMatch(it -> it.contains(".restored-")));
   }
 
   /// Other rules judge links, which an operator may have broken, and missing records.

@@ -80,12 +80,13 @@ final class ReportsAreExact {
   /// Whether a report may say that the loss is unknown, because a removal has destroyed the
   /// evidence.
   static boolean mayBeUncertain(FinalState end, LinkReport report) {
-    return report.tails().stream()
-        .filter(LinkReport.SavedTail::uncertain)
-        .map(tail -> new TopicPartition(tail.topic(), tail.partition()))
-        .anyMatch(partition ->
-            end.mayBeCompacted(partition.topic())
-                || end.views().stream().anyMatch(it -> it.log(partition).startOffset() > 0));
+    return report.pending().size() == 1
+        && report.tails().stream()
+            .filter(LinkReport.SavedTail::uncertain)
+            .map(tail -> new TopicPartition(tail.topic(), tail.partition()))
+            .anyMatch(partition ->
+                end.mayBeCompacted(partition.topic())
+                    || end.views().stream().anyMatch(it -> it.log(partition).startOffset() > 0));
   }
 
   private static InvariantBroken broken(Write.Item item, String message) {

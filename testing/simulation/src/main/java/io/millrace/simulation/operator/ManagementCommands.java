@@ -87,7 +87,8 @@ public final class ManagementCommands {
             link.name(),
             link.peerOf(mirror),
             program.topicNames().stream().map(it -> it + wildcard).toList(),
-            List.of(),
+            // A report stays incomplete while only the former primary has a selected topic.
+            wildcard.isEmpty() ? List.of() : List.of("*" + TrashCommands.RESTORED + "*"),
             List.of(),
             views,
             List.of(),

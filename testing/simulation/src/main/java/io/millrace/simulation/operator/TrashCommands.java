@@ -60,8 +60,7 @@ final class TrashCommands {
       boolean skipsFailures) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
-      // No link selects this name.
-      String target = "audit." + entry.name() + RESTORED + entry.id();
+      String target = entry.name() + RESTORED + entry.id();
       if (!entry.isGroup()
           && wanted.test(entry)
           && !existing.contains(target)

@@ -182,13 +182,6 @@ final class ExcuseMutants {
             """,
             DROPS_LATEST_VALUE),
         of(
-            "a restored topic, the report lists a mirrored one",
-            "ClustersConverge",
-            "seconds=8 topology=pair",
-            "",
-            FAILOVER + "step 2 at 0 east add-topics\nstep 3 at 6 east trash/restore topic=events\n",
-            in("linking.operation.ReportReader", "unmirrored").takes("LinkedTopic.of", null)),
-        of(
             "a changed policy, compaction drops the latest value",
             "KeptOrReported",
             "seconds=8",
