@@ -60,6 +60,7 @@ final class CertShow implements Callable<Integer> {
       console.line("  hosts    " + String.join(", ", facts.hosts()));
     }
     console.line("  issuer   " + facts.issuer());
+    console.line("  serial   " + facts.serial());
     console.line("  end      " + facts.end());
     console.line("  sha256   " + facts.sha256());
   }

@@ -103,6 +103,9 @@ public final class Authority {
           return store.entry(SUBJECT);
         });
     try {
+      var issued = new IssuedCertificates(directory);
+      issued.recordBeforeReplacing(file);
+      issued.record(made.chain().getFirst());
       OwnerFile.write(
           file,
           Pem.text(made.key())

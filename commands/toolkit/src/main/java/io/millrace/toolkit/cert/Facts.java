@@ -20,6 +20,7 @@ import java.util.Map;
 /// @param daysLeft negative when it is over
 public record Facts(
     String subject,
+    String serial,
     List<String> hosts,
     String issuer,
     Instant from,
@@ -33,12 +34,19 @@ public record Facts(
     Instant until = certificate.getNotAfter().toInstant();
     return new Facts(
         certificate.getSubjectX500Principal().getName(),
+        serial(certificate),
         Hosts.of(certificate),
         certificate.getIssuerX500Principal().getName(),
         certificate.getNotBefore().toInstant(),
         until,
         days(ChronoUnit.SECONDS.between(now, until)),
         fingerprint(certificate));
+  }
+
+  /// The serial number in hexadecimal, as `openssl x509 -serial` prints it.
+  public static String serial(X509Certificate certificate) {
+    String digits = certificate.getSerialNumber().abs().toString(16).toUpperCase(Locale.ROOT);
+    return digits.length() % 2 == 0 ? digits : "0" + digits;
   }
 
   /// A day that has begun counts: a new certificate has all of its days.
@@ -67,6 +75,7 @@ public record Facts(
   public Map<String, Object> json() {
     return Json.object(
         "subject", subject,
+        "serial", serial,
         "hosts", hosts,
         "issuer", issuer,
         "from", from.toString(),
