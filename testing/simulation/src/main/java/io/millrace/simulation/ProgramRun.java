@@ -14,8 +14,10 @@ import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.rewrite.CoverageMark;
 import io.millrace.simulation.rewrite.CoverageMarks;
+import io.millrace.simulation.rewrite.NodeLogs;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /// Executes a [Program]: the clusters form, clients work during its steps, the faults end, the
 /// clusters recover in bounded virtual time, and all data is read back.
@@ -45,6 +48,7 @@ final class ProgramRun {
 
   private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
   private final List<SharedWork> shared;
+  private @Nullable RecordHistory followed;
 
   private ProgramRun(long seed, String source) {
     this.source = source;
@@ -70,9 +74,18 @@ final class ProgramRun {
   /// Runs to the end, or to the first failure.
   ///
   /// @param source as [Programs#of] takes it
-  static RunResult run(long seed, String source) {
+  /// @param record the value of a record whose history is to be reported
+  /// @param logs the level from which the nodes' logs are added to the timeline
+  static RunResult run(long seed, String source, @Nullable String record, @Nullable Level logs) {
     CoverageMarks.begin();
+    NodeLogs.sendTo(null, _ -> {});
     var run = new ProgramRun(seed, source);
+    if (record != null) {
+      run.follow(record);
+    }
+    if (logs != null) {
+      run.includeLogs(logs);
+    }
     try {
       run.world.setLoopUtilization(seed % 5 == 4 ? 1 : 0);
       run.run();
@@ -84,6 +97,33 @@ final class ProgramRun {
       FailureStory.tell(e, nodes, run.timeline);
       return run.report(e);
     }
+  }
+
+  private void follow(String value) {
+    var history = new RecordHistory(value, world, () -> allModels().map(it -> it.clients));
+    world.observeDisks(history);
+    shared.stream()
+        .limit(1)
+        .forEach(work ->
+            clusters
+                .keySet()
+                .forEach(name ->
+                    work.bucket(name)
+                        .observe((key, object) -> history.onObjectChange(name, key, object))));
+    followed = history;
+  }
+
+  private void includeLogs(Level level) {
+    timeline.keepAllLines();
+    NodeLogs.sendTo(
+        level,
+        line ->
+            timeline.tell(
+                world.runningProcess() instanceof VirtualNode node ? node.name() : "log", line));
+  }
+
+  private Stream<Model> allModels() {
+    return Stream.concat(models.stream(), Stream.of(first().clients.model));
   }
 
   private void run() {
@@ -158,7 +198,7 @@ final class ProgramRun {
       faults.keySet().forEach(kind -> effects.add(Words.of(kind)));
     }
     Map<String, Long> account = new LinkedHashMap<>();
-    Stream.concat(models.stream(), Stream.of(first().clients.model))
+    allModels()
         .forEach(
             it -> it.account().forEach((fate, count) -> account.merge(fate, count, Long::sum)));
     if (!account.isEmpty()) {
@@ -167,6 +207,9 @@ final class ProgramRun {
     List<String> story = new ArrayList<>(timeline.lines());
 
     story.addAll(FailureStory.stack(failure));
+    if (followed != null) {
+      story.addAll(followed.lines());
+    }
     String reason = failure == null ? "" : FailureStory.reason(failure);
     return new RunResult(
         program.seed(),

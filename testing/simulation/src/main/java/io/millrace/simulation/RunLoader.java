@@ -5,6 +5,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /// A class loader of their own for runs: one after the other on the calling thread.
 ///
@@ -17,7 +19,7 @@ import java.util.Arrays;
 /// run to run, so a JVM for runs has to be started with `ToolProcess.CONSTANT_HASHES`. Then tables
 /// are walked in the order of insertion. Without it some traces differ. The price is that a big
 /// table with such keys is slow, so the simulator keeps none.
-public final class RunLoader {
+public final class RunLoader implements SeedRunner {
 
   private final ClassLoader loader;
 
@@ -34,13 +36,20 @@ public final class RunLoader {
   ///
   /// @param scenario as `Programs.of` takes it
   /// @throws IllegalStateException when the run could not even begin
+  @Override
   public RunResult run(long seed, String scenario) {
-    return copy(
-        call(ProgramRun.class, "run", new Class<?>[] {long.class, String.class}, seed, scenario));
+    return runWithDetails(seed, scenario, null, null);
+  }
+
+  @Override
+  public RunResult runWithDetails(
+      long seed, String scenario, @Nullable String record, @Nullable Level logs) {
+    Class<?>[] types = {long.class, String.class, String.class, Level.class};
+    return copy(call(ProgramRun.class, "run", types, seed, scenario, record, logs));
   }
 
   /// Calls a static method, or a method of a new instance, of this loader's copy of a class.
-  Object call(Class<?> type, String method, Class<?>[] types, Object... arguments) {
+  Object call(Class<?> type, String method, Class<?>[] types, @Nullable Object... arguments) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);

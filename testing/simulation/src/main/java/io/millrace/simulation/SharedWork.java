@@ -116,7 +116,7 @@ final class SharedWork {
     return program.origin().equals(Topology.ORIGIN);
   }
 
-  private Bucket bucket(String cluster) {
+  Bucket bucket(String cluster) {
     return buckets.computeIfAbsent(cluster, _ -> new Bucket(key -> onObjectLost(cluster, key)));
   }
 

@@ -186,7 +186,7 @@ class ClusterSimulationTest {
     Explorer explorer =
         new Explorer(
             days == null ? ScenarioMatrix.WHOLE : new ScenarioMatrix(""),
-            () -> days == null ? RUNS::run : new RunLoader()::run);
+            () -> days == null ? RUNS : new RunLoader());
     List<String> failures = new CopyOnWriteArrayList<>();
     long first = days == null ? 1 : System.currentTimeMillis() * 1_000;
     System.out.println("simulation seeds from " + first);
@@ -194,9 +194,10 @@ class ClusterSimulationTest {
         first,
         limits,
         threads,
-        failed -> {
+        (failed, runner) -> {
           FailureFile file =
-              FailureFile.write(Path.of("target", "simulation-failures"), failed, failed);
+              FailureFile.write(
+                  Path.of("target", "simulation-failures"), failed, runner.explain(failed, null));
           failures.add(failed.failure() + "; " + file);
         });
     explorer.totals().coverage().forEach(System.out::println);

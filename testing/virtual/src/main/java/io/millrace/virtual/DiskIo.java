@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class DiskIo {
   private final Crasher crasher;
   private final DiskFaults faults;
   private final Entries entries;
+  private final BiConsumer<String, Path> onChange;
   private final CRC32C crc = new CRC32C();
   private final List<VirtualFile> handles = new ArrayList<>();
 
@@ -51,7 +53,9 @@ final class DiskIo {
       Clock clock,
       Crasher crasher,
       DiskFaults faults,
-      Entries entries) {
+      Entries entries,
+      BiConsumer<String, Path> onChange) {
+    this.onChange = onChange;
     this.name = name;
     this.scheduler = scheduler;
     this.clock = clock;
@@ -240,22 +244,24 @@ final class DiskIo {
         file.path(),
         "write",
         Seeds.mix(position) ^ crc.getValue(),
-        () -> store(file.content(), src, faults.partOf(length), position));
+        () -> store(file, src, faults.partOf(length), position));
     long growth = Math.max(0, position + length - file.content().size());
     long room = faults.isFull(file.path()) ? 0 : faults.capacityBytes() - usedBytes;
     if (growth > room) {
       int fits = (int) Math.max(0, length - (growth - room));
-      store(file.content(), src, faults.partOf(fits), position);
+      store(file, src, faults.partOf(fits), position);
       throw new DiskFullException(file.path(), null);
     }
-    store(file.content(), src, length, position);
+    store(file, src, length, position);
   }
 
-  private void store(FileContent content, ByteBuffer src, int length, long position) {
+  private void store(VirtualFile file, ByteBuffer src, int length, long position) {
+    FileContent content = file.content();
     int before = content.size();
     content.write(src, length, position);
     content.modifiedMs = clock.wallMs();
     usedBytes += content.size() - before;
+    onChange.accept("write", file.path());
   }
 
   void truncate(VirtualFile file, long size) throws IOException {
@@ -265,6 +271,7 @@ final class DiskIo {
     file.content().truncate(size);
     file.content().modifiedMs = clock.wallMs();
     usedBytes += file.content().size() - before;
+    onChange.accept("truncate", file.path());
   }
 
   void sync(VirtualFile file) throws IOException {

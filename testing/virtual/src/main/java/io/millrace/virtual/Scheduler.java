@@ -2,6 +2,8 @@ package io.millrace.virtual;
 
 import io.millrace.runtime.FaultHandler;
 import io.millrace.runtime.Invariant;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The one queue of a world's events, by virtual time and then in the order they were made.
@@ -45,6 +47,12 @@ final class Scheduler {
 
   /// See [VirtualWorld#setLoopUtilization].
   double loopUtilization;
+
+  /// See [VirtualWorld#observeDisks].
+  final List<DiskObserver> diskObservers = new ArrayList<>();
+
+  /// The process whose step or job is running.
+  @Nullable VirtualNode process;
 
   Scheduler(FaultHandler faults) {
     this.faults = faults;
@@ -168,6 +176,8 @@ final class Scheduler {
     long until = now();
     long outer = nextReturnNanos;
     int waited = waits + 1;
+    @Nullable VirtualNode waiting = process;
+    process = null;
     nextReturnNanos = until;
     lettingGo = false;
     try {
@@ -180,6 +190,7 @@ final class Scheduler {
     } finally {
       nextReturnNanos = outer;
       waits = waited;
+      process = waiting;
       current = null;
       lettingGo = true;
       eventNanos = Math.max(eventNanos, until);
@@ -236,7 +247,9 @@ final class Scheduler {
   void run(VirtualNode node, @Nullable VirtualLoop loop, String where, String what, Runnable step) {
     trace.add(eventNanos, where, what, 0);
     @Nullable VirtualLoop before = current;
+    @Nullable VirtualNode outer = process;
     boolean letGo = lettingGo;
+    process = node;
     current = loop;
     lettingGo = false;
     waits = 0;
@@ -249,6 +262,7 @@ final class Scheduler {
         faults.onFault(where, fault);
       }
     } finally {
+      process = outer;
       current = before;
       lettingGo = letGo;
     }

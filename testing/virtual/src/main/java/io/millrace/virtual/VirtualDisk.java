@@ -37,6 +37,8 @@ public final class VirtualDisk implements Disk {
     void on(Operation kind, Path path, int bytes);
   }
 
+  private static final Path ROOT = Path.of("/");
+
   private final String name;
   private final Scheduler scheduler;
   private final Clock clock;
@@ -58,7 +60,22 @@ public final class VirtualDisk implements Disk {
 
     this.losses = entropy.stream("disk losses");
     this.faults = new DiskFaults(entropy.stream("disk faults"), entropy.stream("disk latencies"));
-    this.io = new DiskIo(name, scheduler, clock, crasher, faults, entries);
+    this.io = new DiskIo(name, scheduler, clock, crasher, faults, entries, this::onChange);
+  }
+
+  /// The name of its machine.
+  public String name() {
+    return name;
+  }
+
+  private void beforeDamage() {
+    scheduler.diskObservers.forEach(it -> it.beforeDamage(this));
+  }
+
+  private void onChange(String operation, Path... paths) {
+    for (DiskObserver observer : scheduler.diskObservers) {
+      observer.onChange(this, operation, List.of(paths));
+    }
   }
 
   DiskIo io() {
@@ -77,7 +94,10 @@ public final class VirtualDisk implements Disk {
 
   /// Damages the file for good: one bit, counted from the file's beginning.
   public void flipBit(Path path, long bit) throws IOException {
-    entries.file(path).flipBit(bit);
+    FileContent file = entries.file(path);
+    beforeDamage();
+    file.flipBit(bit);
+    onChange("bit flip", path);
   }
 
   /// Removes these files from the page cache, and returns all others to it.
@@ -144,7 +164,7 @@ public final class VirtualDisk implements Disk {
   /// The power has failed.
   void powerLost() {
     boots++;
-    loseCache();
+    loseCache("power failure");
     processEnded();
   }
 
@@ -153,16 +173,18 @@ public final class VirtualDisk implements Disk {
   public void remount() {
     io.requireNoProcess();
     scheduler.trace().add(scheduler.now(), name, "remount disk", 0);
-    loseCache();
+    loseCache("remount");
     io.recount();
   }
 
-  private void loseCache() {
+  private void loseCache(String cause) {
+    beforeDamage();
     volumeMounts++;
     entries.losePower(losses);
     for (FileContent file : entries.files()) {
       file.losePower(scheduler.now(), losses);
     }
+    onChange(cause, ROOT);
   }
 
   /// The device is gone with all that was on it; another one, empty, takes its place. No process
@@ -170,8 +192,10 @@ public final class VirtualDisk implements Disk {
   public void lose() {
     io.requireNoProcess();
     scheduler.trace().add(scheduler.now(), name, "lose disk", 0);
+    beforeDamage();
     entries.clear();
     io.recount();
+    onChange("disk loss", ROOT);
   }
 
   /// Copies all files. Takes no time and leaves no trace.
@@ -186,23 +210,25 @@ public final class VirtualDisk implements Disk {
       throw new IllegalStateException("a process has open files on the disk of " + name);
     }
     scheduler.trace().add(scheduler.now(), name, "restore", path.toString().hashCode());
+    beforeDamage();
     snapshot.restore(entries, path);
     io.recount();
+    onChange("restore of a backup", path);
   }
 
   /// Restores the whole disk as a copy tool does, which cannot preserve creation times.
   ///
   /// @param inPlace whether existing files are overwritten, and so keep their creation times
   public void restoreFiles(DiskSnapshot snapshot, boolean inPlace) throws IOException {
-    Path root = Path.of("/");
+
     Map<Path, Long> kept = new TreeMap<>();
     if (inPlace) {
-      for (Path file : filesBelow(root)) {
+      for (Path file : filesBelow(ROOT)) {
         kept.put(file, entries.file(file).createdMs);
       }
     }
-    restore(snapshot, root);
-    for (Path file : filesBelow(root)) {
+    restore(snapshot, ROOT);
+    for (Path file : filesBelow(ROOT)) {
       entries.file(file).createdMs = kept.getOrDefault(file, clock.wallMs());
     }
   }
@@ -299,6 +325,7 @@ public final class VirtualDisk implements Disk {
     if (inode instanceof FileContent file) {
       io.dropped(file);
     }
+    onChange("delete", path);
   }
 
   @Override
@@ -328,6 +355,7 @@ public final class VirtualDisk implements Disk {
     if (replaced instanceof FileContent file && !replaced.equals(moved)) {
       io.dropped(file);
     }
+    onChange("rename", from, to);
   }
 
   @Override
@@ -339,6 +367,7 @@ public final class VirtualDisk implements Disk {
     }
     entries.link(entries.parent(name), Entries.fileName(name), file);
     file.keepers++;
+    onChange("link", name);
   }
 
   @Override

@@ -67,6 +67,15 @@ public final class VirtualWorld {
     return loop == null ? null : loop.node();
   }
 
+  /// As [#running], but also during the job of a worker.
+  public @Nullable VirtualNode runningProcess() {
+    return scheduler.process;
+  }
+
+  public void observeDisks(DiskObserver observer) {
+    scheduler.diskObservers.add(observer);
+  }
+
   /// The node whose event ended last; null if that event came from outside.
   public @Nullable VirtualNode lastRan() {
     return scheduler.lastOwner();

@@ -59,11 +59,8 @@ public final class Sim implements Callable<Integer> {
     if (FEW_RUNS.matcher(String.join(" ", arguments)).find()) {
       flags.add(QUICK_COMPILER);
     }
-    for (String name : List.of("millrace.tty", "log.level", "log.config")) {
-      String value = System.getProperty(name);
-      if (value != null) {
-        flags.add("-D" + name + "=" + value);
-      }
+    if (System.getProperty("millrace.tty") instanceof String tty) {
+      flags.add("-Dmillrace.tty=" + tty);
     }
     return ToolProcess.run(flags, "io.millrace.cli.sim.SimMain", arguments);
   }

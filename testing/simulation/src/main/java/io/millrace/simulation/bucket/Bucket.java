@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,17 @@ public final class Bucket {
   private final NavigableMap<String, Stored> objects = new TreeMap<>();
   private final List<Gone> gone = new ArrayList<>();
   private final Consumer<String> onLoss;
+  private BiConsumer<String, @Nullable Stored> observer = (_, _) -> {};
   private long changedNanos;
 
   /// @param onLoss gets the key of each object that is deleted or overwritten
   public Bucket(Consumer<String> onLoss) {
     this.onLoss = onLoss;
+  }
+
+  /// @param changes gets each key with its new object, or null after a deletion
+  public void observe(BiConsumer<String, @Nullable Stored> changes) {
+    observer = changes;
   }
 
   public void put(String key, Stored object) {
@@ -44,6 +51,7 @@ public final class Bucket {
 
   private void onChange(String key, @Nullable Stored previous, long nanos) {
     changedNanos = nanos;
+    observer.accept(key, objects.get(key));
     if (previous != null) {
       gone.add(new Gone(key, previous, nanos));
       onLoss.accept(key);

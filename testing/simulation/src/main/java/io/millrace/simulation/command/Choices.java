@@ -7,6 +7,8 @@ import io.millrace.simulation.scenario.Workload;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.event.Level;
+import picocli.CommandLine.ITypeConverter;
 
 /// The words that options of `millrace sim` take, as its help lists them.
 final class Choices {
@@ -36,5 +38,12 @@ final class Choices {
 
   private static Iterator<String> with(List<String> kinds, String... sets) {
     return Stream.concat(kinds.stream(), Stream.of(sets)).iterator();
+  }
+
+  static final class LogLevel implements ITypeConverter<Level> {
+    @Override
+    public Level convert(String word) {
+      return Words.one(Level.class, word);
+    }
   }
 }

@@ -2,11 +2,11 @@ package io.millrace.simulation.command;
 
 import io.millrace.simulation.RunLoader;
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.SeedRunner;
 import io.millrace.simulation.explore.Explorer;
 import io.millrace.simulation.explore.FailureFile;
 import io.millrace.simulation.explore.Limits;
 import io.millrace.simulation.explore.ScenarioMatrix;
-import io.millrace.simulation.explore.SeedRunner;
 import io.millrace.simulation.explore.Shrinker;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -77,6 +78,16 @@ public final class SimCommand implements Callable<Integer> {
 
   @Option(names = "--print", description = "Print the program instead of running it.")
   boolean print;
+
+  @Option(
+      names = "--logs",
+      paramLabel = "LEVEL",
+      arity = "0..1",
+      fallbackValue = "info",
+      converter = Choices.LogLevel.class,
+      description =
+          "Add the nodes' logs to one run's events: error, warn, info (default), debug or trace.")
+  @Nullable Level logs;
 
   @Option(names = "--seeds", paramLabel = "K", description = "Number of seeds to explore.")
   @Nullable Long seeds;
@@ -190,7 +201,7 @@ public final class SimCommand implements Callable<Integer> {
   boolean json;
 
   public SimCommand(Console console) {
-    this(console, () -> new RunLoader()::run);
+    this(console, RunLoader::new);
   }
 
   public SimCommand(Console console, Supplier<SeedRunner> runners) {
@@ -215,6 +226,9 @@ public final class SimCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "--pairs selects the programs of an exploration",
           "give --seeds or --minutes, and no option that selects clusters, faults or clients");
+    }
+    if (explores && logs != null) {
+      warn(List.of("--logs applies only to one run"));
     }
     if (!explores) {
       warn(
@@ -329,7 +343,8 @@ public final class SimCommand implements Callable<Integer> {
     }
     RunResult result;
     try (var _ = Progress.show(console, () -> "seed " + one + ", " + program.scenario())) {
-      result = runners.get().run(one, source);
+      SeedRunner runner = runners.get();
+      result = runner.explain(runner.runWithDetails(one, source, null, logs), logs);
     }
     if (json) {
       console.json(asMap(result));
@@ -416,15 +431,14 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   /// Shrinks the run and writes it down. On the thread that found it.
-  private void onFailure(RunResult failed) {
+  private void onFailure(RunResult failed, SeedRunner runner) {
     // Shrinking takes minutes, and may be interrupted.
     synchronized (console) {
       console.note("seed " + failed.seed() + " FAILED: " + failed.failure());
     }
     FailureFile.write(save, failed, failed);
-    RunResult small =
-        noShrink ? failed : Shrinker.shrink(failed, MOST_SHRINKING_RUNS, runners.get());
-    FailureFile file = FailureFile.write(save, failed, small);
+    RunResult small = noShrink ? failed : Shrinker.shrink(failed, MOST_SHRINKING_RUNS, runner);
+    FailureFile file = FailureFile.write(save, failed, runner.explain(small, null));
     synchronized (console) {
       console.note("  replay: " + file.replay() + "; story in " + file.path());
     }

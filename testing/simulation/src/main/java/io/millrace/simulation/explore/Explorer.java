@@ -1,6 +1,7 @@
 package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.SeedRunner;
 import io.millrace.simulation.generator.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Runs seed after seed on several threads, each with a loader of its own.
@@ -46,8 +47,9 @@ public final class Explorer {
   /// Explores and returns when all is done.
   ///
   /// @param first the first seed; the others follow it
-  /// @param onFailure gets each failing run, on the thread that ran it
-  public void explore(long first, Limits limits, int threads, Consumer<RunResult> onFailure)
+  /// @param onFailure gets each failing run, on the thread and with the runner that ran it
+  public void explore(
+      long first, Limits limits, int threads, BiConsumer<RunResult, SeedRunner> onFailure)
       throws InterruptedException {
     long began = System.nanoTime();
     BooleanSupplier goesOn =
@@ -81,7 +83,7 @@ public final class Explorer {
       long first,
       long seeds,
       BooleanSupplier goesOn,
-      Consumer<RunResult> onFailure) {
+      BiConsumer<RunResult, SeedRunner> onFailure) {
     SeedRunner runner = runners.get();
     int runs = 0;
     long seed;
@@ -93,7 +95,7 @@ public final class Explorer {
       totals.add(result);
       pairs.ifPresent(file -> file.append(result.effects()));
       if (result.failed()) {
-        onFailure.accept(result);
+        onFailure.accept(result, runner);
       }
     }
   }

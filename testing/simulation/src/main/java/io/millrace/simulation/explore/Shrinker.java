@@ -1,6 +1,7 @@
 package io.millrace.simulation.explore;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.SeedRunner;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;

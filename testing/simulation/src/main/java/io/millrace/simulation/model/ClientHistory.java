@@ -10,9 +10,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The records that clients wrote and read.
 public final class ClientHistory {
-  static final String TOMBSTONE = "-deleted";
+  public static final String TOMBSTONE = "-deleted";
+
+  private static final Pattern VALUE = Pattern.compile("[\\w-]+#\\d+(" + TOMBSTONE + ")?");
 
   final List<Write> writes = new ArrayList<>();
   final List<ReplacedLeadersLoseNothing.Ack> leaderAcks = new ArrayList<>();
@@ -85,6 +91,37 @@ public final class ClientHistory {
     return value != null ? Utils.utf8(value) : Utils.utf8(key) + TOMBSTONE;
   }
 
+  /// The value of the first record that a message names.
+  public static Optional<String> valueIn(String message) {
+    return VALUE.matcher(message).results().map(MatchResult::group).findFirst();
+  }
+
+  /// @return null if no client has written that value yet
+  public @Nullable String keyOf(String value) {
+    return items.get(value) instanceof Write.Item item ? item.key() : null;
+  }
+
+  /// Reports when and where a known record was sent, and which broker acknowledged it.
+  public void describe(String value, BiConsumer<Long, String> events) {
+    Write.Item item = item(value);
+    Write write = item.write();
+    events.accept(
+        write.beganNanos,
+        "%s writes it to %s in %s, with the key %s"
+            .formatted(write.producer.name(), item.partition(), write.cluster, item.key()));
+    if (item.placement().broker() >= 0) {
+      events.accept(
+          item.placement().sentNanos(),
+          "broker %d of %s is sent the request that it acknowledges with offset %d"
+              .formatted(item.placement().broker(), write.cluster, item.offset()));
+    }
+    if (write.isAcknowledged()) {
+      events.accept(
+          write.acknowledgedNanos,
+          write.isTransaction() ? "its commit is acknowledged" : "it is acknowledged");
+    }
+  }
+
   private void register(Write.Item item) {
     item.write().items.add(item);
     items.put(item.value(), item);
@@ -101,9 +138,11 @@ public final class ClientHistory {
   public BatchWriter.Receipt receipt(SimpleRecord... batch) {
     return new BatchWriter.Receipt() {
       private long sentNanos;
+      private int broker;
 
       @Override
-      public void onSent() {
+      public void onSent(int broker) {
+        this.broker = broker;
         sentNanos = nanos.getAsLong();
       }
 
@@ -113,7 +152,7 @@ public final class ClientHistory {
           long offset = baseOffset < 0 ? -1 : baseOffset + i;
           place(
               item(valueOf(batch[i].key(), batch[i].value())),
-              new Write.Placement(topicId, offset, sentNanos));
+              new Write.Placement(topicId, offset, sentNanos, broker));
         }
       }
     };

@@ -20,8 +20,9 @@ public final class Write {
   /// @param topicId zero if the producer's protocol version names topics
   /// @param offset -1 if unknown
   /// @param sentNanos of the request that was acknowledged
-  record Placement(Uuid topicId, long offset, long sentNanos) {
-    static final Placement UNKNOWN = new Placement(Uuid.ZERO_UUID, -1, 0);
+  /// @param broker that received that request
+  record Placement(Uuid topicId, long offset, long sentNanos, int broker) {
+    static final Placement UNKNOWN = new Placement(Uuid.ZERO_UUID, -1, 0, -1);
   }
 
   /// A record of this write.

@@ -17,9 +17,10 @@ public final class DeterministicLoader extends ClassLoader {
 
   private static final String LOOP_QUEUE = LoopEventQueue.class.getName();
 
-  /// Shared with the process, whose log settings hold for the runs too. It keeps loggers by their
-  /// names and nothing of a run.
+  /// Shared with the process, apart from its factory.
   private static final String LOGGING = "org.slf4j.";
+
+  private static final String LOGGER_FACTORY = LOGGING + "LoggerFactory";
 
   /// What the core and the tests' side of a run must agree on, so that it is loaded once.
   private final ClassLoader classPath;
@@ -50,13 +51,18 @@ public final class DeterministicLoader extends ClassLoader {
 
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
-    if (name.startsWith(LOGGING)) {
+    if (name.startsWith(LOGGING) && !name.equals(LOGGER_FACTORY)) {
       return classPath.loadClass(name);
     }
     if (!name.startsWith(KAFKA) && !name.startsWith(OURS) && !isLibrary(name)) {
       throw new ClassNotFoundException(name);
     }
-    byte[] bytes = name.startsWith(QUEUE) ? queue(name) : bytes(name);
+    byte[] bytes =
+        name.startsWith(QUEUE)
+            ? substitute(name, QUEUE, LOOP_QUEUE)
+            : name.equals(LOGGER_FACTORY)
+                ? substitute(name, name, NodeLogFactory.class.getName())
+                : bytes(name);
     if (name.startsWith(KAFKA)) {
       bytes = CallRewrite.apply(bytes);
     }
@@ -72,10 +78,13 @@ public final class DeterministicLoader extends ClassLoader {
     return classPath.getResource(path(name)) != null;
   }
 
-  private byte[] queue(String name) throws ClassNotFoundException {
-    String ours = LOOP_QUEUE + name.substring(QUEUE.length());
+  /// @param name the original or a class nested in it
+  private byte[] substitute(String name, String original, String ours)
+      throws ClassNotFoundException {
     return ConstantNames.replace(
-        bytes(ours), LOOP_QUEUE.replace('.', '/'), QUEUE.replace('.', '/'));
+        bytes(ours + name.substring(original.length())),
+        ours.replace('.', '/'),
+        original.replace('.', '/'));
   }
 
   private byte[] bytes(String name) throws ClassNotFoundException {

@@ -3,6 +3,7 @@ package io.millrace.simulation.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.SeedRunner;
 import io.millrace.simulation.generator.Programs;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;

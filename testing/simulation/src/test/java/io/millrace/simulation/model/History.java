@@ -73,7 +73,7 @@ final class History {
     Write write = model.clients.begin(program.clients().getFirst(), "east");
     SimpleRecord record = model.clients.add(write, partition.partition(), 0, null);
     var receipt = model.clients.receipt(record);
-    receipt.onSent();
+    receipt.onSent(1);
     receipt.onStored(TOPIC_ID, endOffset);
     model.clients.stored(write);
     model.clients.acknowledged(write);

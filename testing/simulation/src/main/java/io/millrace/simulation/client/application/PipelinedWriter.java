@@ -69,8 +69,8 @@ final class PipelinedWriter extends Application {
     var receipt =
         new BatchWriter.Receipt() {
           @Override
-          public void onSent() {
-            placement.onSent();
+          public void onSent(int broker) {
+            placement.onSent(broker);
             history.sent(write);
           }
 

@@ -41,7 +41,7 @@ public final class BatchWriter {
   public interface Receipt {
     Receipt NONE = new Receipt() {};
 
-    default void onSent() {}
+    default void onSent(int broker) {}
 
     /// The last request has failed in a way that Kafka's would not have.
     default void onNeedlessFailure() {}
@@ -127,7 +127,7 @@ public final class BatchWriter {
       refresh(then);
       return;
     }
-    batch.receipt().onSent();
+    batch.receipt().onSent(leader);
     FencedWritesNothing.Answer asked = onSent.get();
     FencedWritesNothing.Answer first = heard == null ? asked : heard;
     heard = first;

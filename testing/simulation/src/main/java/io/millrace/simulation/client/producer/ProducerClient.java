@@ -141,7 +141,7 @@ public final class ProducerClient {
   private void send(int broker, List<ProducerBatch> batches) {
     List<ProduceRequestData.PartitionProduceData> partitions = new ArrayList<>();
     for (ProducerBatch batch : batches) {
-      batch.receipt().onSent();
+      batch.receipt().onSent(broker);
       partitions.add(
           new ProduceRequestData.PartitionProduceData()
               .setIndex(batch.partition().partition())
