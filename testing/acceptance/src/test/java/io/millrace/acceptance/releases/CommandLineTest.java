@@ -112,7 +112,9 @@ class CommandLineTest {
     Map<String, String> places =
         Map.of("$CLUSTER", node.directory().toString(), "$FILES", release.file("files").toString());
     List<Step> answered = new ArrayList<>();
-    try (Commands commands = new Commands(node.bootstrap())) {
+    String profiles = node.directory().resolve("profiles").toString();
+    try (Commands commands =
+        new Commands(Map.of("MILLRACE_BOOTSTRAP", node.bootstrap(), "XDG_CONFIG_HOME", profiles))) {
       for (Step step : steps) {
         Program.Ended ended = commands.run(step.words(places), step.input());
         answered.add(step.answered(ended.exitCode(), ended.out()));

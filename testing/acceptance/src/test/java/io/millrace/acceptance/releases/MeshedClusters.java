@@ -12,7 +12,8 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /// A mesh of two single-node regions, with the worker `billing` and the view `search`. Both links
-/// are owned by `eu`, which got `us.*` in a planned switch.
+/// are owned by `eu`, which got `us.*` in a planned switch. Since 0.7, the worker `shipping` has an
+/// offset there that the switch has fenced.
 final class MeshedClusters implements AutoCloseable {
   static final String EU = "mesh-eu";
   static final String US = "mesh-us";
@@ -20,6 +21,9 @@ final class MeshedClusters implements AutoCloseable {
 
   /// Added after `billing` had committed, so that the broker stored its initial offset.
   static final TopicPartition ADDED = new TopicPartition("eu.orders", 1);
+
+  /// `shipping` committed offset 2 of it in `us`, and nothing since the switch.
+  static final TopicPartition FENCED = new TopicPartition("us.orders", 0);
 
   final Cluster eu = Cluster.ofOne().with("link.sync.interval.ms", "200");
   final Cluster us = Cluster.ofOne().with("link.sync.interval.ms", "200");
@@ -41,9 +45,10 @@ final class MeshedClusters implements AutoCloseable {
           writing.topic(topic, 1);
           writing.records(topic, 1, 0, 3);
         });
-    run("link mesh eu us --workers billing --execute --timeout 60");
+    run("link mesh eu us --workers billing,shipping --execute --timeout 60");
     eu.clients().commit("billing", ORDERS, 2);
     eu.clients().commit("search", ORDERS, 1);
+    us.clients().commit("shipping", FENCED, 2);
     eu.run("topic alter eu.orders --partitions 2 --execute");
     awaitEqual("eu.orders");
     awaitEqual("us.orders");

@@ -230,6 +230,13 @@ class Recording {
   }
 
   @Test
+  void initialized() throws IOException {
+    try (var cluster = new InitializedCluster()) {
+      cluster.record(release);
+    }
+  }
+
+  @Test
   void regionalQueue() throws IOException {
     try (Cluster cluster = RegionalQueue.cluster("eu", "us", "ap").asNew().start()) {
       RegionalQueue.write(cluster);

@@ -32,7 +32,7 @@ record Release(Path files) {
   }
 
   static Release latest() {
-    return of("bb7fcfab7");
+    return of("0ee121df6");
   }
 
   /// All but the latest.

@@ -1,13 +1,20 @@
 package io.millrace.acceptance.releases;
 
 import static io.millrace.acceptance.releases.MeshedClusters.ADDED;
+import static io.millrace.acceptance.releases.MeshedClusters.FENCED;
 import static io.millrace.acceptance.releases.MeshedClusters.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +37,9 @@ class StoredMeshTest {
       mesh.eu.append(topic);
       mesh.awaitEqual(topic);
     }
+    if (release.contents(MeshedClusters.EU).containsKey("group shipping")) {
+      theCopiedOffsetIsStillFenced();
+    }
     mesh.eu.clients().commit("billing", ORDERS, 4);
 
     mesh.us.run("link reverse eu --execute");
@@ -46,5 +56,24 @@ class StoredMeshTest {
     mesh.us.append("eu.orders");
     mesh.awaitEqual("eu.orders");
     assertThat(mesh.eu.read("eu.orders")).hasSize(7);
+  }
+
+  /// The first transaction may have read its input before the switch.
+  private void theCopiedOffsetIsStillFenced() {
+    Clients clients = mesh.eu.clients();
+    var offsets = Map.of(FENCED, new OffsetAndMetadata(3));
+    try (var producer = clients.producer("transactional.id", "shipping");
+        var consumer = clients.consumer("group.id", "shipping")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      assertThatThrownBy(() -> producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata()))
+          .isInstanceOf(CommitFailedException.class);
+      producer.abortTransaction();
+      assertThat(consumer.committed(Set.of(FENCED)).get(FENCED).offset()).isEqualTo(2);
+
+      producer.beginTransaction();
+      producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+      producer.commitTransaction();
+    }
   }
 }
