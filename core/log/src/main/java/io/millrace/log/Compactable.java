@@ -239,6 +239,17 @@ public final class Compactable {
     }
   }
 
+  /// Announces an [#exchange] of sound segments, if the log syncs before it acknowledges.
+  ///
+  /// @return the listener to [sync][RemovalListener#sync] before the exchange
+  public RemovalListener announceExchange(List<CompactionSource> old) throws IOException {
+    if (!log.config().syncsBeforeAck() || indexOf(old, List.of()) < 0) {
+      return RemovalListener.NONE;
+    }
+    removal.listener().beforeRewrite(old.getLast().limitOffset());
+    return removal.listener();
+  }
+
   /// Puts `shorter` in the place of the segments that it was made of.
   ///
   /// @param shorter complete and synced

@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.RemovalListener;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.AbortedTransaction;
@@ -83,6 +84,9 @@ final class SegmentWriter {
       segment.seal();
       segment.file().writeBack();
       segment.sync();
+      RemovalListener[] listener = {RemovalListener.NONE};
+      target.guarded(log -> listener[0] = log.compactable().announceExchange(sources));
+      listener[0].sync();
       synced = true;
     } finally {
       if (!synced) {
