@@ -12,6 +12,7 @@ import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.tier.LogPrefix;
 import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,7 +76,8 @@ record LogTruncation(
     log.inventory.update();
   }
 
-  /// The trash or a restored topic may have the same files.
+  /// The trash or a restored topic may have the same files. The copy comes before the first change,
+  /// because it can fail on a full disk.
   private void unshare(Segment segment) throws IOException {
     segment.settleFlush();
     try {
@@ -90,9 +92,8 @@ record LogTruncation(
 
   private void copyShared(Segment segment) throws IOException {
     for (String suffix : LogFiles.SEGMENT) {
-      if (SegmentFiles.unshare(log.disk, segment.path(suffix))) {
+      if (FileCopies.unshare(log.disk, segment.path(suffix))) {
         segment.closeFiles();
-        log.disk.syncDirectory(log.dir());
       }
     }
   }

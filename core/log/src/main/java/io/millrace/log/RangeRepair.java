@@ -167,7 +167,7 @@ public final class RangeRepair {
       return new RepairOutcome.Unfit(fit);
     }
     log.folder.onContentChanged();
-    DiskFile file = segment.file();
+    DiskFile file = segment.writableFile();
     file.retain();
     ByteBuffer whole = bytes.slice(from, fit.length());
     return new RepairOutcome.Fits(

@@ -40,7 +40,7 @@ public final class Trashable {
     return owner.compactable().compactedBelow();
   }
 
-  /// Rolls the active segment, so that no append changes a linked file.
+  /// Rolls the active segment, so that a link to it has complete indexes.
   public void seal() throws IOException {
     owner.roll();
   }
@@ -58,8 +58,12 @@ public final class Trashable {
     for (int i = log.segments.floorOrFirst(from);
         i < log.segments.count() && log.segments.get(i).baseOffset() < to;
         i++) {
+      Segment segment = log.segments.get(i);
+      // No handle may stay writable.
+      segment.settleFlush();
+      segment.closeFiles();
       for (String suffix : LogFiles.SEGMENT) {
-        link(folder, LogFiles.name(log.segments.get(i).baseOffset(), suffix));
+        link(folder, LogFiles.name(segment.baseOffset(), suffix));
       }
     }
     for (long offset : log.snapshots.offsets().subSet(Math.min(to, baseOf(from)), true, to, true)) {

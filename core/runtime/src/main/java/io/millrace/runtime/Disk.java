@@ -19,7 +19,14 @@ public interface Disk {
 
   /// Opens for reading and writing, creating an empty file if there is none. The caller owns the
   /// one reference that the file starts with.
+  ///
+  /// A file that is [shared][#isShared] is first replaced by a copy, so that no write changes the
+  /// trash, another log or a backup. The caller of [#link] releases the file's writable handles.
   DiskFile open(Path path) throws IOException;
+
+  /// As [#open], but writes reach all names of a shared file. Only for bytes that were written to
+  /// this file before, and that a power failure may have lost.
+  DiskFile openInPlace(Path path) throws IOException;
 
   /// Opens an existing file for reading only.
   DiskFile openForRead(Path path) throws IOException;
@@ -110,7 +117,7 @@ public interface Disk {
     }
   }
 
-  /// Gives a file a second name. A file system without hard links copies it.
+  /// Gives a file a second name. A file system without hard links or link counts copies it.
   void link(Path existing, Path name) throws IOException;
 
   /// Whether the file exists and has more than one name.

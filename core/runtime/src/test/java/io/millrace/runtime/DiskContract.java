@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,27 @@ public abstract class DiskContract {
     int n = file.read(dst, position);
     assertThat(dst.position()).isEqualTo(n);
     return new String(dst.array(), 0, n, UTF_8);
+  }
+
+  @Test
+  void aWriteReachesOtherNamesOnlyInPlace() throws IOException {
+    Path original = directory.resolve("original");
+    disk.overwrite(original, "abc".getBytes(UTF_8));
+    for (String name : List.of("opened", "overwritten", "in-place")) {
+      disk.link(original, directory.resolve(name));
+    }
+
+    DiskFile opened = disk.open(directory.resolve("opened"));
+    opened.truncate(2);
+    opened.release();
+    disk.overwrite(directory.resolve("overwritten"), new byte[0]);
+    DiskFile inPlace = disk.openInPlace(directory.resolve("in-place"));
+    inPlace.write(heap("d"), 3);
+    inPlace.release();
+
+    assertThat(disk.read(original)).asString(UTF_8).isEqualTo("abcd");
+    assertThat(disk.read(directory.resolve("opened"))).asString(UTF_8).isEqualTo("ab");
+    assertThat(disk.list(directory)).hasSize(4);
   }
 
   @Test

@@ -32,6 +32,11 @@ public record LogExtent(
     return new LogExtent(newStart, newCommitted, end, recoveryPoint, epochs);
   }
 
+  /// A restore checks the batches from this offset on, or from an earlier one.
+  LogExtent checkedFrom(long offset) {
+    return new LogExtent(start, committed, end, Math.min(offset, recoveryPoint), epochs);
+  }
+
   /// With the epochs of a later state of the same log.
   LogExtent withEpochs(SortedMap<Integer, Long> later) {
     SortedMap<Integer, Long> merged = new TreeMap<>(epochs);

@@ -11,8 +11,8 @@ import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -173,7 +173,7 @@ public final class LogTrash implements RemovalListener {
   @Override
   public void sync() throws IOException {
     if (unsynced.get() instanceof Change change) {
-      change.item.forceSync();
+      change.item.sync();
       unsynced.compareAndSet(change, null);
     }
   }
@@ -490,7 +490,7 @@ public final class LogTrash implements RemovalListener {
         return;
       }
       if (!trash.disk.exists(rest)) {
-        SegmentFiles.copyFrom(trash.disk, linked, range.endPosition(), rest);
+        FileCopies.replace(trash.disk, linked, range.endPosition(), rest);
       }
       for (String suffix : LogFiles.SEGMENT) {
         trash.disk.delete(LogFiles.file(item.folder(), range.segmentOffset(), suffix));

@@ -12,7 +12,6 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.CorruptRange;
-import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.Invariant;
@@ -27,8 +26,17 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the logs of a restored topic before the topic exists, and hands them over when it is
-/// created. The sources stay unchanged, so a restore can be interrupted at any point. Methods
-/// block.
+/// created. Methods block.
+///
+/// ```
+///  EMPTY --link the sources--> LINKED --recover, cut, end transactions, sync--> COMPLETE
+///  COMPLETE --the topic is created: rename--> ADOPTED --checkpoint, delete the note--> a replica
+///  EMPTY, LINKED, COMPLETE --a failure, another attempt, or expiry--> deleted
+/// ```
+///
+/// The state is in the staged folder: its note is `inSync` from COMPLETE on. The sources are only
+/// read and linked, and a log copies a shared file before it changes it ([Disk#open]). A restore
+/// can therefore fail or be interrupted at any point.
 public final class Staging implements DirectoryTrash.StagedLogs {
 
   /// @param markerEpoch the leader epoch for the markers that end open transactions
@@ -52,25 +60,18 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       throws IOException {
     LogDirectory directory =
         item != null ? item.directory() : Invariant.present(live, "a source").hosted().directory();
-    if (item != null && item.note().cause().isWholeLog()) {
-      TrashNote checked = LostSegments.check(trash.disk, item.folder(), item.note());
-      if (!checked.equals(item.note())) {
-        item.update(_ -> checked);
-        throw new IOException(item.folder() + " has lost segments");
-      }
-    }
     TrashItem staged =
         trash.create(directory, note(target, new LogExtent(0, 0, 0, 0, new TreeMap<>()), false));
     try {
       @Nullable LogExtent[] linked = new LogExtent[1];
       if (live != null) {
         live.guardedForTrash(log -> linked[0] = linkLive(item, log, staged.folder()));
-        // After a power failure, the source must not append to a shared segment again.
+        // Earlier releases would append to the shared segment if a power failure undid the roll.
         trash.disk.syncDirectory(live.hosted().trashable().view().dir());
       }
       LogExtent extent = linked[0];
       if (extent == null && item != null) {
-        extent = linkItem(item, staged.folder(), true);
+        extent = linkItem(item, staged.folder());
       }
       if (extent == null || extent.start() > target.start || extent.end() < target.end) {
         throw new IOException("the log has changed since the plan");
@@ -82,7 +83,7 @@ public final class Staging implements DirectoryTrash.StagedLogs {
           && item.note().keepBelow() == TrashNote.CLOSED
           && e instanceof IncompleteCopyException shortened) {
         // The next plan prefers another replica, or names the loss.
-        item.update(note -> note.shortenedTo(shortened.end));
+        item.onIntactBelow(shortened.end);
       }
       throw e;
     }
@@ -109,37 +110,35 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       return null;
     }
     segments.seal();
-    long from = item == null ? log.firstSegmentOffset() : linkItem(item, folder, false).end();
+    long from = item == null ? log.firstSegmentOffset() : linkItem(item, folder).end();
     segments.linkInto(folder, from, extent.end());
     return extent;
   }
 
-  /// @param last whether no live log follows. The item's last segment may then be the active one of
-  ///   a log, and is copied if it is shared
-  private LogExtent linkItem(TrashItem item, Path folder, boolean last) throws IOException {
+  private LogExtent linkItem(TrashItem item, Path folder) throws IOException {
     Disk disk = trash.disk;
     try (var _ = item.lock()) {
-      LogExtent extent = item.note().extent();
-      for (String name : disk.list(item.folder()).reversed()) {
+      TrashNote note = item.verifiedNote();
+      LogExtent extent = note.extent();
+      List<String> names = disk.list(item.folder());
+      for (String name : names) {
         long offset = LogFiles.offsetOf(name);
         if (LogFiles.is(name, LogFiles.SNAPSHOT)
             ? offset <= extent.end()
             : offset < extent.end() && LogFiles.SEGMENT.contains(LogFiles.suffixOf(name))) {
-          if (last && LogFiles.is(name, LogFiles.LOG)) {
-            last = false;
-            SegmentFiles.unshare(disk, item.folder().resolve(name));
-          }
           disk.link(item.folder().resolve(name), folder.resolve(name));
         }
       }
-      return extent;
+      // Only its batches can show that a deleted log's active segment is complete.
+      return note.cause().isWholeLog() && !names.contains(LogFiles.name(extent.end(), LogFiles.LOG))
+          ? extent.checkedFrom(Math.max(0, extent.end() - 1))
+          : extent;
     }
   }
 
   private long complete(TrashItem staged, LogExtent extent, Target target) throws IOException {
     Disk disk = trash.disk;
     Path folder = staged.folder();
-    unshareIndexes(folder, extent.recoveryPoint());
     disk.overwrite(LogFiles.file(folder, extent.end(), LogFiles.LOG), new byte[0]);
     disk.overwrite(
         folder.resolve(LogFiles.LEADER_EPOCHS),
@@ -160,6 +159,7 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     try {
       if (log.logEndOffset() < target.end || !log.damage().isEmpty()) {
         throw new IncompleteCopyException(
+            target.partition.partition(),
             log.firstDamage() instanceof CorruptRange damage
                 ? damage.firstOffset()
                 : log.logEndOffset());
@@ -186,23 +186,11 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     private static final long serialVersionUID = 1;
     final long end;
 
-    IncompleteCopyException(long end) {
-      super("the copy is intact only below offset " + end);
+    IncompleteCopyException(int partition, long end) {
+      super(
+          "A copy of partition %d is intact only below offset %d. Without a complete copy, a restore needs --accept loses-records."
+              .formatted(partition, end));
       this.end = end;
-    }
-  }
-
-  /// Recovery rewrites transaction indexes, and the other indexes from the recovery point on.
-  private void unshareIndexes(Path folder, long recoveryPoint) throws IOException {
-    List<String> names = trash.disk.list(folder);
-    long recovered = TrashItem.baseOffsetOf(names, recoveryPoint - 1);
-    for (String name : names) {
-      boolean lookup =
-          LogFiles.is(name, LogFiles.OFFSET_INDEX) || LogFiles.is(name, LogFiles.TIME_INDEX);
-      if (LogFiles.is(name, LogFiles.TRANSACTION_INDEX)
-          || (lookup && LogFiles.offsetOf(name) >= recovered)) {
-        SegmentFiles.unshare(trash.disk, folder.resolve(name));
-      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// One folder of the trash. A lock guards changes of the folder; any thread may read.
@@ -32,7 +33,13 @@ public final class TrashItem {
   private volatile boolean removed;
   private volatile boolean evicted;
   private volatile boolean missedUpdate;
-  private volatile boolean dirty = true;
+  private volatile long intactBelow = Long.MAX_VALUE;
+
+  /// Counts the changes of the folder. The first one is its creation.
+  private final AtomicLong changes = new AtomicLong(1);
+
+  /// The changes that a completed sync has covered.
+  private final AtomicLong syncedChanges = new AtomicLong();
 
   TrashItem(Disk disk, LogDirectory directory, Path folder, TrashNote note, Runnable onChange) {
     this.onChange = onChange;
@@ -57,6 +64,26 @@ public final class TrashItem {
 
   public TrashNote note() {
     return note;
+  }
+
+  /// The note, limited to the records that the files still have. A loss is never written to the
+  /// note: it may be misjudged, or an operator may put the file back. Blocks.
+  public TrashNote verifiedNote() throws IOException {
+    TrashNote current = note;
+    try {
+      if (current.cause().isWholeLog()) {
+        current = LostSegments.check(disk, folder, current);
+      }
+    } catch (NoSuchFileException _) {
+      // The item was removed meanwhile, which a restore detects.
+    }
+    long end = intactBelow;
+    return end < current.extent().end() ? current.shortenedTo(end) : current;
+  }
+
+  /// A restore has found no intact records from this offset on. It applies until a restart.
+  void onIntactBelow(long offset) {
+    intactBelow = Math.min(intactBelow, offset);
   }
 
   /// The size of its segments at the last sync.
@@ -100,7 +127,7 @@ public final class TrashItem {
 
   /// The time of its oldest removal, or the lowest value while it needs a sync.
   long maintenanceMs() {
-    return dirty
+    return syncedChanges.get() < changes.get()
         ? Long.MIN_VALUE
         : note.cause().isPinned() ? Long.MAX_VALUE : note.removals().firstKey();
   }
@@ -129,7 +156,7 @@ public final class TrashItem {
         TrashInvariants.checkUpdate(note, next);
         NoteFile.append(disk, folder.resolve(TrashNote.FILE), next.fields());
         note = next;
-        dirty = true;
+        changes.incrementAndGet();
         onChange.run();
       } else {
         missedUpdate = true;
@@ -154,22 +181,19 @@ public final class TrashItem {
     }
   }
 
-  /// Makes changes durable. Blocks, mostly without the lock.
+  /// Makes all earlier changes durable, also those that another thread is still syncing. Blocks,
+  /// mostly without the lock.
   void sync() throws IOException {
-    if (dirty) {
-      forceSync();
+    long covered = changes.get();
+    if (removed || syncedChanges.get() >= covered) {
+      return;
     }
-  }
-
-  /// Also covers the changes that another thread is still syncing.
-  void forceSync() throws IOException {
-    dirty = false;
     try {
       shortenNote();
       bytes = syncFolder(disk, folder);
       disk.syncDirectory(directory.path());
+      syncedChanges.accumulateAndGet(covered, Math::max);
     } catch (IOException e) {
-      dirty = true;
       if (exists() && !(e instanceof NoSuchFileException)) {
         throw e;
       }

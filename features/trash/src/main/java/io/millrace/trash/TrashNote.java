@@ -219,11 +219,24 @@ public record TrashNote(
     }
     try {
       TrashNote note = parse(lines.getLast());
+      if (note.cause.isWholeLog()) {
+        note = original(lines, note);
+      }
       return note.removals.isEmpty() ? null : note;
     } catch (IllegalArgumentException _) {
       // A later release may have written another cause.
       return null;
     }
+  }
+
+  /// A failed restore of release 0.6 or 0.7 appended a shorter extent to a deleted log's note, even
+  /// if no record was lost.
+  private static TrashNote original(List<NoteFile.Line> lines, TrashNote last) {
+    return lines.stream()
+        .map(TrashNote::parse)
+        .filter(it -> it.cause == last.cause && it.createdMs == last.createdMs)
+        .findFirst()
+        .orElse(last);
   }
 
   private static TrashNote parse(NoteFile.Line line) {

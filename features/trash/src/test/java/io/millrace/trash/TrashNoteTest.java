@@ -64,6 +64,16 @@ final class TrashNoteTest {
   }
 
   @Test
+  void ignoresTheLossThatAnEarlierReleaseAppendedForADeletedLog() throws IOException {
+    TrashNote deleted = note(TrashCause.TOPIC_DELETION);
+    for (TrashNote line : List.of(note(TrashCause.STAGED), deleted, deleted.shortenedTo(11))) {
+      NoteFile.append(disk, FILE, line.fields());
+    }
+
+    assertThat(TrashNote.read(disk, FOLDER)).isEqualTo(deleted);
+  }
+
+  @Test
   void anyTextSurvivesTheEncoding() throws IOException {
     Map<String, String> fields = Map.of("a&b=c", "line\nfeed + 100% ü", "empty", "");
     NoteFile.append(disk, FILE, fields);

@@ -23,6 +23,7 @@ import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.PausedLeaderScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
+import io.millrace.simulation.scene.RestoreSourceScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.SettingLimitScenes;
 import io.millrace.simulation.scene.SilentPeerScenes;
@@ -144,6 +145,7 @@ class ClusterScenesTest {
         ErasureScenes.class,
         MissedDeletionScenes.class,
         SafeRestoreScenes.class,
+        RestoreSourceScenes.class,
         TrashTransactionScenes.class);
   }
 

@@ -117,9 +117,12 @@ final class DiskIo {
 
   void recount() {
     usedBytes = 0;
-    entries.files().forEach(file -> file.keepers = 0);
     for (FileContent file : entries.files()) {
-      if (file.keepers++ == 0) {
+      file.names = 0;
+      file.handles = 0;
+    }
+    for (FileContent file : entries.files()) {
+      if (file.names++ == 0) {
         usedBytes += file.size();
       }
     }
@@ -178,9 +181,9 @@ final class DiskIo {
     }
   }
 
-  VirtualFile handle(FileContent content, Path path, boolean writable) {
-    content.keepers++;
-    VirtualFile file = new VirtualFile(this, content, path, writable, mount);
+  VirtualFile handle(FileContent content, Path path, VirtualFile.Access access) {
+    content.handles++;
+    VirtualFile file = new VirtualFile(this, content, path, access, mount);
     handles.add(file);
     return file;
   }
@@ -201,14 +204,18 @@ final class DiskIo {
     // Most handles are closed soon after they are opened.
     handles.reversed().remove(file);
     if (mounted && file.mount() == mount) {
-      dropped(file.content());
+      file.content().handles--;
+      maybeFree(file.content());
     }
   }
 
-  /// A handle or an entry does not keep the file any more.
-  void dropped(FileContent content) {
-    content.keepers--;
-    if (content.keepers == 0) {
+  void unlinked(FileContent content) {
+    content.names--;
+    maybeFree(content);
+  }
+
+  private void maybeFree(FileContent content) {
+    if (content.names == 0 && content.handles == 0) {
       usedBytes -= content.size();
     }
   }

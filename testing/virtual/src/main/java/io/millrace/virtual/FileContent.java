@@ -37,8 +37,11 @@ final class FileContent implements Entries.Inode {
   long modifiedMs;
   long createdMs;
 
-  /// Directory entries and open handles that keep it.
-  int keepers;
+  /// Its directory entries.
+  int names;
+
+  /// Its open handles, which keep it after the last entry is gone.
+  int handles;
 
   /// A sync that returns at `doneNanos`, and what the device has if it does not.
   private record PendingSync(long doneNanos, TreeMap<Integer, byte[]> before, int durableSize) {}

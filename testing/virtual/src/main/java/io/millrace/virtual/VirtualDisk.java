@@ -5,6 +5,7 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.DiskMonitor;
+import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.Volume;
 import io.millrace.virtual.DiskFaults.Operation;
 import io.millrace.virtual.Entries.Directory;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -247,6 +247,16 @@ public final class VirtualDisk implements Disk {
 
   @Override
   public DiskFile open(Path path) throws IOException {
+    FileCopies.unshare(this, path);
+    return open(path, VirtualFile.Access.WRITE);
+  }
+
+  @Override
+  public DiskFile openInPlace(Path path) throws IOException {
+    return open(path, VirtualFile.Access.WRITE_SHARED);
+  }
+
+  private DiskFile open(Path path, VirtualFile.Access access) throws IOException {
     io.beginOpen(path, 0);
     Directory parent = entries.parent(path);
     Inode inode = parent.now.get(Entries.fileName(path));
@@ -254,17 +264,17 @@ public final class VirtualDisk implements Disk {
       FileContent created = new FileContent();
       created.modifiedMs = clock.wallMs();
       created.createdMs = created.modifiedMs;
-      created.keepers = 1;
+      created.names = 1;
       entries.link(parent, Entries.fileName(path), created);
-      return io.handle(created, path, true);
+      return io.handle(created, path, access);
     }
-    return io.handle(Entries.asFile(inode, path), path, true);
+    return io.handle(Entries.asFile(inode, path), path, access);
   }
 
   @Override
   public DiskFile openForRead(Path path) throws IOException {
     io.beginOpen(path, 1);
-    return io.handle(entries.file(path), path, false);
+    return io.handle(entries.file(path), path, VirtualFile.Access.READ);
   }
 
   // Names.
@@ -323,7 +333,7 @@ public final class VirtualDisk implements Disk {
     }
     entries.unlink(entries.parent(path), Entries.fileName(path));
     if (inode instanceof FileContent file) {
-      io.dropped(file);
+      io.unlinked(file);
     }
     onChange("delete", path);
   }
@@ -353,7 +363,7 @@ public final class VirtualDisk implements Disk {
         Entries.fileName(to),
         moved);
     if (replaced instanceof FileContent file && !replaced.equals(moved)) {
-      io.dropped(file);
+      io.unlinked(file);
     }
     onChange("rename", from, to);
   }
@@ -366,15 +376,14 @@ public final class VirtualDisk implements Disk {
       throw new FileAlreadyExistsException(name.toString());
     }
     entries.link(entries.parent(name), Entries.fileName(name), file);
-    file.keepers++;
+    file.names++;
     onChange("link", name);
   }
 
   @Override
   public boolean isShared(Path path) {
     io.requireMounted();
-    return entries.find(path) instanceof FileContent file
-        && Collections.frequency(entries.files(), file) > 1;
+    return entries.find(path) instanceof FileContent file && file.names > 1;
   }
 
   @Override

@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// A handle to a file of a [VirtualDisk]. Dies with the incarnation that opened it.
 final class VirtualFile implements DiskFile {
 
+  enum Access {
+    READ,
+    /// A write to a file with several names is a bug: it changes another log or the trash.
+    WRITE,
+    WRITE_SHARED
+  }
+
   private final DiskIo disk;
   private final FileContent content;
-  private final boolean writable;
+  private final Access access;
   private final int mount;
   private Path path;
   private int references = 1;
@@ -24,11 +31,11 @@ final class VirtualFile implements DiskFile {
   /// Null until the first reader at the file's end, as in a real file.
   private @Nullable TailCache tail;
 
-  VirtualFile(DiskIo disk, FileContent content, Path path, boolean writable, int mount) {
+  VirtualFile(DiskIo disk, FileContent content, Path path, Access access, int mount) {
     this.disk = disk;
     this.content = content;
     this.path = path;
-    this.writable = writable;
+    this.access = access;
     this.mount = mount;
   }
 
@@ -117,9 +124,12 @@ final class VirtualFile implements DiskFile {
 
   private void writable() throws IOException {
     open();
-    if (!writable) {
+    if (access == Access.READ) {
       throw new NonWritableChannelException();
     }
+    disk.onMount(mount);
+    Invariant.check(
+        access == Access.WRITE_SHARED || content.names <= 1, "%s is written while shared", path);
   }
 
   @Override

@@ -137,7 +137,8 @@ public final class JournalReplay {
     if (writes) {
       DiskFile segment = segments.get(claim.id());
       if (segment == null) {
-        segment = disk.open(claim.segment());
+        // The trash may have linked the segment before these batches reached the device.
+        segment = disk.openInPlace(claim.segment());
         segments.put(claim.id(), segment);
       }
       segment.write(batches, position);

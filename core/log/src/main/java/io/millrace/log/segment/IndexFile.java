@@ -37,6 +37,10 @@ final class IndexFile {
   private Path dir;
 
   private @Nullable DiskFile file;
+
+  /// Whether the open file had other names when it was opened.
+  private boolean readOnly;
+
   private int entries;
 
   /// From 0 to its position.
@@ -89,10 +93,28 @@ final class IndexFile {
   DiskFile file() throws IOException {
     DiskFile open = file;
     if (open == null) {
-      open = disk.open(path());
+      Path path = path();
+      readOnly = disk.isShared(path);
+      open = readOnly ? disk.openForRead(path) : disk.open(path);
       file = open;
     }
     return open;
+  }
+
+  /// A file that has other names is replaced by a copy.
+  private DiskFile writableFile() throws IOException {
+    closeIfReadOnly();
+    if (file == null) {
+      file = disk.open(path());
+      readOnly = false;
+    }
+    return file;
+  }
+
+  private void closeIfReadOnly() {
+    if (readOnly) {
+      close();
+    }
   }
 
   /// Reads entry `index` into `entry[0, entrySize)`.
@@ -162,7 +184,7 @@ final class IndexFile {
     settle();
     if (pending.position() > 0) {
       version++;
-      write(file(), pending.slice(0, pending.position()), (long) entries * entrySize);
+      write(writableFile(), pending.slice(0, pending.position()), (long) entries * entrySize);
       onWritten(pendingEntries());
     }
   }
@@ -192,6 +214,7 @@ final class IndexFile {
       return;
     }
     int flushed = ++version;
+    closeIfReadOnly();
     IndexFlush flush = new IndexFlush(disk, path(), file, () -> syncedVersion = flushed);
     flushes.add(flush);
     file = null;
@@ -203,6 +226,8 @@ final class IndexFile {
               state -> {
                 deferred = null;
                 if (state == DeferredWrite.State.WRITTEN) {
+                  // The write has replaced a shared file.
+                  closeIfReadOnly();
                   onWritten(count);
                 }
               });
@@ -221,7 +246,7 @@ final class IndexFile {
     settle();
     if (count < entries) {
       version++;
-      file().truncate((long) count * entrySize);
+      writableFile().truncate((long) count * entrySize);
       entries = count;
       pending = NO_ENTRIES;
     }
@@ -235,7 +260,7 @@ final class IndexFile {
     settle();
     if (file().size() != (long) entries * entrySize) {
       version++;
-      file().truncate((long) entries * entrySize);
+      writableFile().truncate((long) entries * entrySize);
     }
   }
 

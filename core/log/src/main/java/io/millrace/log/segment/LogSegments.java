@@ -121,7 +121,7 @@ public final class LogSegments {
       int length = (int) Math.min(left, segment.size() - (i == first ? position : 0));
       for (long at = segment.size() - length; at < segment.size(); at += piece.capacity()) {
         segment.file().read(piece.clear(), at);
-        segment.file().write(piece.flip(), at);
+        segment.writableFile().write(piece.flip(), at);
       }
       left -= length;
     }

@@ -5,6 +5,7 @@ import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
@@ -37,6 +38,9 @@ public final class Segment {
   private final long jitterMs;
   private Path dir;
   private @Nullable DiskFile file;
+
+  /// Whether the open file had other names when it was opened.
+  private boolean readOnly;
 
   /// Whether somebody wanted the file since the last look ([#releaseIdleFiles]).
   private boolean fileWanted;
@@ -73,7 +77,7 @@ public final class Segment {
     try {
       SegmentIndexes indexes = SegmentIndexes.create(disk, dir, baseOffset, lookups);
       Segment segment = new Segment(disk, dir, baseOffset, lookups, indexes, createdMs, jitterMs);
-      DiskFile log = segment.file();
+      DiskFile log = segment.writableFile();
       if (log.size() > 0) {
         log.truncate(0);
       }
@@ -158,15 +162,31 @@ public final class Segment {
     return LogFiles.file(dir, baseOffset, suffix);
   }
 
-  /// The file of batches, opened when first needed.
+  /// The file of batches for reads and syncs, opened when first needed.
   public DiskFile file() throws IOException {
     fileWanted = true;
     DiskFile open = file;
     if (open == null) {
-      open = disk.open(path(LogFiles.LOG));
+      Path path = path(LogFiles.LOG);
+      readOnly = disk.isShared(path);
+      open = readOnly ? disk.openForRead(path) : disk.open(path);
       file = open;
     }
     return open;
+  }
+
+  /// As [#file], for writes. A file that has other names is replaced by a copy, which blocks.
+  public DiskFile writableFile() throws IOException {
+    if (isShared()) {
+      closeFiles();
+      FileCopies.unshare(disk, path(LogFiles.LOG));
+    }
+    return file();
+  }
+
+  private boolean isShared() throws IOException {
+    file();
+    return readOnly;
   }
 
   /// As [#file] with a reference for the caller, but null where the file would have to be opened.
@@ -198,12 +218,13 @@ public final class Segment {
   /// @throws ShortageException when the segment is as it was before
   public void append(ByteBuffer bytes, int position, int length, int indexIntervalBytes)
       throws IOException {
+    DiskFile target = writableFile();
     bytes.clear().limit(position + length).position(position);
     try {
-      file().write(bytes, size);
+      target.write(bytes, size);
     } catch (ShortageException e) {
       // A part of it may lie there, which a shorter batch would not cover.
-      file().truncate(size);
+      target.truncate(size);
       throw e;
     } finally {
       bytes.clear();
@@ -282,7 +303,9 @@ public final class Segment {
     return size > segmentBytes - length
         || ageMs(nowMs, maxTimestampAppended) > segmentMs - Math.min(jitterMs, segmentMs)
         || indexes.isFull(indexBytes)
-        || !fits(lastOffset);
+        || !fits(lastOffset)
+        // A new segment is cheaper than a copy of this one.
+        || isShared();
   }
 
   private boolean fits(long lastOffset) {
@@ -316,7 +339,7 @@ public final class Segment {
     offsetIndex().truncate(keep);
     timeIndex().truncateTo(offset);
     indexes.transactions().truncateTo(offset);
-    file().truncate(position);
+    writableFile().truncate(position);
     size = position;
     times.verifiedSize = Math.min(times.verifiedSize, position);
     corruption.cut(position);
@@ -331,7 +354,7 @@ public final class Segment {
   /// Recovery has noted all batches; the file ends at `position`.
   void endRebuild(int position, boolean cut) throws IOException {
     if (cut) {
-      file().truncate(position);
+      writableFile().truncate(position);
       // Else what was cut could come back behind what is appended next.
       file().sync();
     }

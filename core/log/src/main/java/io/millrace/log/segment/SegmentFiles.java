@@ -4,8 +4,8 @@ import io.millrace.log.format.BatchScanner;
 import io.millrace.log.format.LogFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
+import io.millrace.runtime.FileCopies;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -78,50 +78,10 @@ public final class SegmentFiles {
     }
     try {
       if (unlinked.size() > size(disk, segment.path(LogFiles.LOG))) {
-        copy(disk, unlinked, 0, segment.path(LogFiles.LOG));
+        FileCopies.write(disk, unlinked, 0, segment.path(LogFiles.LOG));
       }
     } finally {
       unlinked.release();
-    }
-  }
-
-  /// Replaces a file that has other names by a copy, so that it can be changed in place. The caller
-  /// syncs the folder.
-  ///
-  /// @return whether it was shared
-  public static boolean unshare(Disk disk, Path file) throws IOException {
-    if (!disk.isShared(file)) {
-      return false;
-    }
-    copyFrom(disk, file, 0, file);
-    return true;
-  }
-
-  /// Replaces `target` atomically with the bytes of `file` from a position on.
-  public static void copyFrom(Disk disk, Path file, long position, Path target) throws IOException {
-    Path copy = target.resolveSibling(target.getFileName() + LogFiles.CLEANED);
-    DiskFile shared = disk.openForRead(file);
-    try {
-      copy(disk, shared, position, copy);
-      disk.rename(copy, target);
-    } finally {
-      shared.release();
-      disk.delete(copy);
-    }
-  }
-
-  private static void copy(Disk disk, DiskFile from, long start, Path target) throws IOException {
-    DiskFile to = disk.open(target);
-    try {
-      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-      for (long position = 0;
-          from.read(buffer.clear(), start + position) > 0;
-          position += buffer.limit()) {
-        to.write(buffer.flip(), position);
-      }
-      to.sync();
-    } finally {
-      to.release();
     }
   }
 }

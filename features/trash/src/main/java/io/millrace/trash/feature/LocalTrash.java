@@ -46,7 +46,7 @@ final class LocalTrash {
 
   /// @param deleted the deleted topics that are still kept
   /// @param partial whether a log directory is offline
-  /// @param commits null if the query's topic exists, or this broker's coordinator cannot tell
+  /// @param commits null if the query names no topic, or this broker's coordinator cannot tell
   record Report(
       List<LogCopy> copies,
       List<TopicState> deleted,
@@ -136,9 +136,7 @@ final class LocalTrash {
                 .thenApply(
                     all -> all.stream().map(it -> SavedOffsets.Offset.of(it, live.id())).toList());
     CompletableFuture<@Nullable Commits> commits =
-        detailed == null || live != null
-            ? CompletableFuture.completedFuture(null)
-            : commits(detailed);
+        detailed == null ? CompletableFuture.completedFuture(null) : commits(detailed);
     return current.thenCompose(committed ->
         commits.thenCompose(producers ->
             run(
@@ -160,7 +158,8 @@ final class LocalTrash {
                         producers))));
   }
 
-  /// A coordinator records a commit before it completes it, so the metadata is read last.
+  /// A coordinator records a commit before it completes it, so the metadata is read last. A live
+  /// topic may have the id of a deleted one: a link or a restore has created it again.
   private CompletableFuture<@Nullable Commits> commits(Uuid topicId) {
     return broker
         .transactions()
@@ -218,18 +217,18 @@ final class LocalTrash {
 
   private LogCopy copy(TrashItem item, boolean detailed) throws IOException {
     List<Path> folders = new ArrayList<>(List.of(item.folder()));
-    LogExtent[] extent = {item.note().extent()};
-    boolean[] inSync = {item.note().inSync()};
+    @Nullable LogExtent[] continued = new LogExtent[1];
+    boolean[] inSync = {false};
     if (hosted(item.note().partition()) instanceof Partition partition) {
       partition.guardedForTrash(log -> {
         if (LogTrash.of(log).continuation(item) instanceof LogExtent whole) {
-          extent[0] = whole;
+          continued[0] = whole;
           inSync[0] = partition.isInSync();
           folders.add(log.view().dir());
         }
       });
     }
-    TrashNote note = item.note();
+    TrashNote note = detailed ? item.verifiedNote() : item.note();
     return new LogCopy(
         broker.nodeId(),
         item.name(),
@@ -241,9 +240,9 @@ final class LocalTrash {
         note.lastRemovalMs(),
         item.bytes(),
         note.topic(),
-        extent[0],
+        Objects.requireNonNullElse(continued[0], note.extent()),
         note.skippedOffsets(),
-        inSync[0],
+        continued[0] == null ? note.inSync() : inSync[0],
         note.openTransactions(),
         detailed ? FolderContents.read(broker.world().disk(), folders) : null);
   }

@@ -41,7 +41,7 @@ final class FileLoss extends NodeDamage {
     }
     int size = pickSize(path, disk.peek(path));
     log(path + " of " + target.name() + " is shortened to " + size + " bytes");
-    DiskFile file = disk.open(path);
+    DiskFile file = disk.openInPlace(path);
     try {
       file.truncate(size);
       file.sync();

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.DiskFullException;
+import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.OpenFileShares;
 import io.millrace.runtime.Volume;
@@ -21,6 +22,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -44,6 +46,9 @@ public final class NioDisk implements Disk {
   private static final Volumes VOLUMES = new Volumes(Path.of("/sys"));
 
   private static final long OPEN_FILE_LIMIT = OpenFiles.limit();
+
+  private static final boolean HAS_LINK_COUNTS =
+      FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
   private static final BooleanSupplier AT_ONCE = () -> true;
 
@@ -69,6 +74,12 @@ public final class NioDisk implements Disk {
 
   @Override
   public DiskFile open(Path path) throws IOException {
+    FileCopies.unshare(this, path);
+    return openInPlace(path);
+  }
+
+  @Override
+  public DiskFile openInPlace(Path path) throws IOException {
     return open(path, true, CREATE, READ, WRITE);
   }
 
@@ -96,6 +107,7 @@ public final class NioDisk implements Disk {
 
   @Override
   public void overwrite(Path path, byte[] content) throws IOException {
+    FileCopies.unshare(this, path);
     // Without a channel and its bookkeeping: each new partition makes three such files.
     try (FileOutputStream file = new FileOutputStream(path.toFile())) {
       file.write(content);
@@ -195,9 +207,7 @@ public final class NioDisk implements Disk {
   @Override
   public void link(Path existing, Path name) throws IOException {
     try {
-      try {
-        Files.createLink(name, existing);
-      } catch (UnsupportedOperationException | FileSystemException _) {
+      if (!HAS_LINK_COUNTS || !tryLink(existing, name)) {
         Files.copy(existing, name);
       }
     } catch (IOException e) {
@@ -205,15 +215,24 @@ public final class NioDisk implements Disk {
     }
   }
 
+  private static boolean tryLink(Path existing, Path name) throws IOException {
+    try {
+      Files.createLink(name, existing);
+      return true;
+    } catch (UnsupportedOperationException | FileSystemException _) {
+      return false;
+    }
+  }
+
   @Override
   public boolean isShared(Path path) throws IOException {
     try {
-      return (int) Files.getAttribute(path, "unix:nlink") > 1;
+      // For a missing file, this check is much cheaper than the exception.
+      return HAS_LINK_COUNTS
+          && Files.isRegularFile(path)
+          && (int) Files.getAttribute(path, "unix:nlink") > 1;
     } catch (NoSuchFileException _) {
       return false;
-    } catch (UnsupportedOperationException _) {
-      // Without a link count, any file may be shared.
-      return exists(path);
     }
   }
 

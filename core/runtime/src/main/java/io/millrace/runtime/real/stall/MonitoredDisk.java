@@ -114,6 +114,11 @@ public final class MonitoredDisk implements Disk {
   }
 
   @Override
+  public DiskFile openInPlace(Path path) throws IOException {
+    return opened(path, () -> disk.openInPlace(path));
+  }
+
+  @Override
   public DiskFile openForRead(Path path) throws IOException {
     return opened(path, () -> disk.openForRead(path));
   }
