@@ -87,7 +87,8 @@ record TopicRestore(
             && found.topic().isTiered()
             && target.equals(found.entry().name())
             && !LinkedTopic.TABLE.contains(image, target);
-    List<Long> producers = found.part() == Part.WHOLE ? committedProducers(survey) : List.of();
+    List<Long> producers =
+        found.part() == Part.WHOLE ? committedProducers(survey, found, image) : List.of();
     // In an incomplete copy, the open transaction of a producer may be an earlier one.
     Map<Integer, List<Long>> commits =
         partitions.stream()
@@ -105,8 +106,22 @@ record TopicRestore(
         partitions,
         offsets(survey, found, count),
         commits,
-        !survey.isComplete() || !unusable.isEmpty() || !review.requiredConsent().isEmpty(),
+        !survey.isComplete()
+            || !unusable.isEmpty()
+            || !review.requiredConsent().isEmpty()
+            || hasSeveralDeletions(found),
         review);
+  }
+
+  /// A topic that has returned with its id can be deleted again. The entry then has the logs of
+  /// both deletions, and only one of them is restored.
+  private static boolean hasSeveralDeletions(Survey.Found found) {
+    return found.part() == Part.WHOLE
+        && found.copies().stream()
+                .map(it -> Map.entry(it.broker(), it.partition()))
+                .distinct()
+                .count()
+            < found.copies().size();
   }
 
   /// A topic whose cleanup removes records must not share its objects with the entry.
@@ -125,9 +140,12 @@ record TopicRestore(
             review.and(cleanup));
   }
 
-  private static List<Long> committedProducers(Survey survey) {
-    return survey
-        .all(it -> it.commits() == null ? List.<Long>of() : it.commits().producers())
+  /// The commits in the metadata also count if no coordinator is available.
+  private static List<Long> committedProducers(
+      Survey survey, Survey.Found found, MetadataImage image) {
+    return Stream.concat(
+            survey.all(it -> it.commits() == null ? List.<Long>of() : it.commits().producers()),
+            InterruptedTransactions.committed(image, Uuid.fromString(found.topicId())).stream())
         .distinct()
         .sorted()
         .toList();
@@ -147,7 +165,7 @@ record TopicRestore(
             Risk.of(
                     Risk.Kind.UNKNOWN,
                     found.entry().resource(),
-                    "Transactions were open at the deletion, and a coordinator is unavailable. They are aborted in this topic, even if their commit was decided.")
+                    "Transactions were open at the deletion, and a coordinator is unavailable. The restored topic aborts those whose commit is not recorded yet, even if it was decided. The entry stays.")
                 .requiringConsent())
         : Review.SAFE;
   }
@@ -156,7 +174,8 @@ record TopicRestore(
     return copies.collect(Collectors.groupingBy(copy -> copy.partition().partition()));
   }
 
-  /// After an unclean election, the groups' offsets refer to other records.
+  /// After an unclean election, the groups' offsets refer to other records. So may the current
+  /// offsets of a topic that was created again with its id.
   private static List<SavedOffsets.Offset> offsets(
       Survey survey, Survey.Found found, int partitions) {
     Stream<SavedOffsets.Offset> atDeletion =
@@ -165,7 +184,9 @@ record TopicRestore(
             .filter(it -> it.cause() == SavedOffsets.Cause.TOPIC_DELETION)
             .sorted(Comparator.comparingLong(SavedOffsets::timeMs))
             .flatMap(it -> it.offsets().stream());
-    return Stream.concat(atDeletion, survey.all(LocalTrash.Report::current))
+    Stream<SavedOffsets.Offset> current =
+        found.part() == Part.HEAD ? survey.all(LocalTrash.Report::current) : Stream.empty();
+    return Stream.concat(atDeletion, current)
         .filter(it ->
             found.part() != Part.TAIL
                 && it.topicId().equals(found.topicId())

@@ -3,8 +3,16 @@ package io.millrace.simulation.scene;
 import static io.millrace.simulation.scene.TrashCluster.COPY;
 import static io.millrace.simulation.scene.TrashCluster.ORDERS;
 import static io.millrace.simulation.scene.TrashCluster.QUICK;
+import static io.millrace.simulation.scene.TrashCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.trash.TrashOperations;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.tier.TieredWork;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +35,12 @@ public final class TrashTransactionScenes {
   private final InitProducerIdResponseData producer;
 
   private TrashTransactionScenes(int nodes, Map<String, String> settings) {
-    c = new TrashCluster(nodes, QUICK, settings);
+    this(nodes, QUICK, settings);
+  }
+
+  private TrashTransactionScenes(
+      int nodes, Map<String, String> properties, Map<String, String> settings) {
+    c = new TrashCluster(nodes, properties, settings);
     c.site.createTopic("payments", 1, Map.of());
     producer = c.admin.initProducer("shop");
     write(ORDERS);
@@ -106,22 +119,68 @@ public final class TrashTransactionScenes {
 
   public static void aCommitThatWasDecidedStaysWhole() {
     var scene = new TrashTransactionScenes(3, Map.of());
+    scene.deleteBeforeTheMarker();
+
+    scene.c.restore("orders", null);
+
+    scene.expect(ORDERS, "half", "later");
+  }
+
+  public static void aCommitThatWasDecidedStaysWholeAlthoughTheIdExistsAgain() {
+    var scene =
+        new TrashTransactionScenes(3, TieredWork.SETTINGS, Map.of("remote.storage.enable", "true"));
     TrashCluster c = scene.c;
+    var id = c.site.topicId("orders");
+    scene.deleteBeforeTheMarker();
+    // The entry stays, because a broker is down.
+    c.stop(2);
+    c.restore("orders", null);
+    c.startStoppedNodes();
+    assertThat(c.site.topicId("orders")).isEqualTo(id);
+
+    c.restore("orders", "copy");
+
+    scene.expect(COPY, "half", "later");
+  }
+
+  public static void aMirrorReturnsAlthoughItsLinkHasCreatedItAgain() {
+    var c = new TrashCluster(1, QUICK, Map.of(), "west");
+    Site west = c.clusters.site("west");
+    var westAdmin = new SiteAdmin(c.clusters, west);
+    westAdmin.initProducer("local");
+    var link = RequestParser.parse(LinkSpec.class, "name=dr&remote=east&topics_include=orders");
+    west.apply(LinkOperations.CREATE, link);
+    c.write(5);
+    var records = read(c.site, ORDERS);
+    c.admin.beginTransaction("shop", ORDERS, "open");
+    c.run(5);
+    var id = west.topicId("orders");
+    westAdmin.deleteTopic("orders");
+    c.run(1);
+    west.apply(LinkOperations.DELETE, new LinkName("dr"));
+    west.apply(LinkOperations.CREATE, link);
+    c.clusters.await("the new mirror", () -> west.cluster.image().topics().getTopic(id) != null);
+
+    west.apply(
+        TrashOperations.RESTORE,
+        new TrashOperations.Restore("orders", null, "copy", List.of(), List.of()));
+    c.run(1);
+
+    assertThat(read(west, COPY)).isEqualTo(records);
+  }
+
+  private void deleteBeforeTheMarker() {
     c.place(ORDERS, 3);
     c.place(new TopicPartition("orders", 1), 3);
     c.place(PAYMENTS, 1, 2);
     c.run(1);
     c.stop(3);
-    assertThat(scene.commit()).isEqualTo(Errors.NONE);
+    assertThat(commit()).isEqualTo(Errors.NONE);
     c.delete("orders");
     // The coordinator has forgotten the transaction.
     c.admin.initProducer("shop");
     c.killAndRestart();
     c.run(2);
-
-    c.restore("orders", null);
-
-    scene.expect(ORDERS, "half", "later");
   }
 
   public static void aCommitThatStillWaitsForAnotherTopicStaysWhole() {
