@@ -33,7 +33,6 @@ public final class ModuleKeys {
 
   static final String PIPELINING = "replica.fetch.pipelining.enable";
 
-  public static final String WARM_UP = "warm.up.enable";
   public static final String LOG_FORMAT = "log.format";
   public static final String LOG_FILE = "log.file";
   public static final String LOG_FILE_BYTES = "log.file.bytes";
@@ -137,11 +136,11 @@ public final class ModuleKeys {
         "How long a restarted broker waits for its preferred leaderships, so that clients can"
             + " learn its address. Failovers do not wait. Set it on brokers and controllers.");
     all.define(
-        WARM_UP,
+        "warm.up.enable",
         Type.BOOLEAN,
         true,
         Importance.LOW,
-        "Whether a broker uses idle CPU time to compile its request paths before it leads.");
+        "Has no effect. It is accepted because release 0.7 had it.");
     all.define(
         TopicGrowth.ENABLE,
         Type.BOOLEAN,

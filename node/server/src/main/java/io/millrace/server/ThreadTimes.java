@@ -1,10 +1,9 @@
 package io.millrace.server;
 
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,11 +30,14 @@ final class ThreadTimes {
   /// Seconds by name, of all names that there have been.
   synchronized SortedMap<String, Double> read() {
     Map<Long, Worked> now = new LinkedHashMap<>();
-    for (Thread thread : platformThreads()) {
-      long nanos = threads.getThreadCpuTime(thread.threadId());
-      if (nanos >= 0) {
-        String name = POOL_WORKER.matcher(ThreadLabel.of(thread)).replaceFirst("$1");
-        now.put(thread.threadId(), new Worked(name, nanos / 1e9));
+    for (long id : threads.getAllThreadIds()) {
+      ThreadInfo thread = threads.getThreadInfo(id);
+      long nanos = threads.getThreadCpuTime(id);
+      if (thread != null && nanos >= 0) {
+        now.put(
+            id,
+            new Worked(
+                POOL_WORKER.matcher(thread.getThreadName()).replaceFirst("$1"), nanos / 1e9));
       }
     }
     alive.forEach((id, before) -> {
@@ -48,16 +50,5 @@ final class ThreadTimes {
     SortedMap<String, Double> sums = new TreeMap<>(ended);
     now.values().forEach(each -> sums.merge(each.name(), each.seconds(), Double::sum));
     return sums;
-  }
-
-  private List<Thread> platformThreads() {
-    ThreadGroup root = Thread.currentThread().getThreadGroup();
-    while (root.getParent() != null) {
-      root = root.getParent();
-    }
-    // With room for threads that start meanwhile.
-    var all = new Thread[2 * threads.getThreadCount() + 64];
-    int count = root.enumerate(all);
-    return Arrays.asList(all).subList(0, count);
   }
 }

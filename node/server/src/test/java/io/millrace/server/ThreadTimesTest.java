@@ -2,8 +2,6 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -36,19 +34,6 @@ class ThreadTimesTest {
     seen.countDown();
     thread.join();
     return now;
-  }
-
-  @Test
-  void theDescendantsOfALabelledThreadShareItsLabel() throws Exception {
-    var seen = new CompletableFuture<Set<String>>();
-    Runnable read = () -> seen.complete(times.read().keySet());
-    Thread.ofPlatform()
-        .start(() -> {
-          ThreadLabel.setForThisThread("label");
-          Thread.ofVirtual().start(() -> Thread.ofPlatform().name("descendant").start(read));
-        });
-
-    assertThat(seen.get()).contains("label", "main").doesNotContain("descendant");
   }
 
   @Test

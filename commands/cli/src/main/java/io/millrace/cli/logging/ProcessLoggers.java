@@ -30,20 +30,6 @@ public final class ProcessLoggers implements ILoggerFactory, Loggers {
   private volatile @Nullable Consumer<LogEvent> copies;
   private volatile @Nullable Overhearing overhearing;
 
-  private final InheritableThreadLocal<@Nullable Mute> mute = new InheritableThreadLocal<>();
-
-  /// Discards the events of some threads until it is closed.
-  public static final class Mute implements AutoCloseable {
-    private volatile boolean isClosed;
-
-    private Mute() {}
-
-    @Override
-    public void close() {
-      isClosed = true;
-    }
-  }
-
   private record Output(PrintStream stream, LogFormat format, LineForm form) {}
 
   private record Overhearing(String prefix, Consumer<String> listener) {}
@@ -130,13 +116,6 @@ public final class ProcessLoggers implements ILoggerFactory, Loggers {
     overhearing = listener == null ? null : new Overhearing(prefix, listener);
   }
 
-  /// Also mutes the threads that this one starts, and their threads in turn.
-  public Mute muteThisThread() {
-    var added = new Mute();
-    mute.set(added);
-    return added;
-  }
-
   /// Whether the listener wants what this logger says.
   boolean isOverheard(LogLevel level, String logger) {
     Overhearing who = overhearing;
@@ -174,9 +153,6 @@ public final class ProcessLoggers implements ILoggerFactory, Loggers {
 
   /// Writes one event, whatever the levels say. A stream takes a line as a whole.
   void write(LogLevel level, String logger, String message, @Nullable Throwable thrown) {
-    if (mute.get() instanceof Mute muted && !muted.isClosed) {
-      return;
-    }
     String thread = Thread.currentThread().getName();
     LogEvent event =
         new LogEvent(System.currentTimeMillis(), level.name(), thread, logger, message, thrown);

@@ -111,7 +111,6 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
           Logging.announce(console, "ready on " + NodeProcess.describe(node));
           // By now lines have the form that the properties ask for.
           advice.forEach(log::warn);
-          WarmUp.start(node.view());
         });
   }
 

@@ -8,7 +8,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import org.apache.kafka.common.config.LogLevelConfig;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -38,25 +37,6 @@ class ProcessLoggersTest {
 
     loggers.setLevel("io.millrace.log", null);
     assertThat(ours.isInfoEnabled()).isTrue();
-  }
-
-  @Test
-  void aMuteCoversTheThreadsThatItsThreadStartsUntilItIsClosed() throws Exception {
-    Logger logger = loggers.getLogger("io.millrace.Test");
-    try (var earlier = Executors.newSingleThreadExecutor();
-        var later = Executors.newSingleThreadExecutor()) {
-      earlier.submit(() -> {}).get();
-      try (var _ = loggers.muteThisThread()) {
-        logger.warn("muted");
-        later.submit(() -> logger.warn("muted")).get();
-        earlier.submit(() -> logger.warn("from an earlier thread")).get();
-      }
-      later.submit(() -> logger.warn("after the close")).get();
-    }
-
-    assertThat(out.toString(StandardCharsets.UTF_8))
-        .contains("from an earlier thread", "after the close")
-        .doesNotContain("muted");
   }
 
   @Test

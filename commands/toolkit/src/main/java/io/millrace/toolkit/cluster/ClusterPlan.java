@@ -69,7 +69,6 @@ public final class ClusterPlan {
     properties.put("metrics.listener", ClusterNode.HOST + ":" + node.ports().metrics());
     int nodes = cluster.nodes().size();
     if (nodes > 1) {
-      properties.put("warm.up.enable", "false"); // The nodes share a developer's machine.
       properties.put(
           "controller.quorum.bootstrap.servers",
           cluster.nodes().stream()

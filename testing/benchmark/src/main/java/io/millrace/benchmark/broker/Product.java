@@ -25,8 +25,7 @@ record Product(String name, String version, String defaults, boolean hasMetrics,
       List.of(
           "default.replication.factor",
           "min.insync.replicas",
-          "group.initial.rebalance.delay.ms",
-          "warm.up.enable");
+          "group.initial.rebalance.delay.ms");
 
   interface Starter {
     /// Returns the command line of the node's JVM, and formats the node unless that does.
