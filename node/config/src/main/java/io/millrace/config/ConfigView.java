@@ -116,6 +116,10 @@ public final class ConfigView implements ImageListener {
       return;
     }
     current = now;
+    List<String> known = RangeChecks.warnings(before.values(), node.roles());
+    RangeChecks.warnings(now.values(), node.roles()).stream()
+        .filter(warning -> !known.contains(warning))
+        .forEach(LOG::warn);
     LOG.debug(
         "Broker settings from the cluster: {} for all brokers, {} for this one",
         cluster.keySet(),
@@ -125,21 +129,28 @@ public final class ConfigView implements ImageListener {
 
   /// Checks a change of broker settings before it is stored. May block.
   ///
+  /// Only the change is judged. An earlier release may have accepted a value that would be refused
+  /// today, and that value must not block the changes of other settings.
+  ///
   /// @param proposed all settings of the resource after the change
   /// @param forThisBroker whether the resource is this broker, and not the cluster's default
   /// @throws ConfigException naming what is wrong
   public void validate(Map<String, String> proposed, boolean forThisBroker) {
-    Map<String, String> resolved = DynamicSettings.validated(proposed, forThisBroker);
     EffectiveConfig base = current;
+    Map<String, String> changed = new LinkedHashMap<>(proposed);
+    changed
+        .entrySet()
+        .removeAll((forThisBroker ? base.brokerProperties() : base.clusterProperties()).entrySet());
+    DynamicSettings.validate(changed, forThisBroker);
+    Map<String, String> resolved = DynamicSettings.resolved(proposed);
     EffectiveConfig result =
         forThisBroker
             ? base.with(base.clusterProperties(), resolved)
             : base.with(resolved, base.brokerProperties());
-    Problems problems = new Problems();
-    CrossChecks.run(result.values(), node.roles(), problems, new ArrayList<>());
-    RebootstrapSettings.check(resolved, node.listeners(), problems);
-    if (!problems.none()) {
-      throw new ConfigException(problems.list().getFirst().describe());
+    List<ConfigProblem> added = problems(result, forThisBroker);
+    added.removeAll(problems(base, forThisBroker));
+    if (!added.isEmpty()) {
+      throw new ConfigException(added.getFirst().describe());
     }
     try {
       result.sockets().requirePlaces();
@@ -148,6 +159,18 @@ public final class ConfigView implements ImageListener {
     }
     Features.ALL.forEach(feature -> feature.validateChange(result.values()));
     checks.forEach(check -> check.check(result));
+  }
+
+  private List<ConfigProblem> problems(EffectiveConfig config, boolean forThisBroker) {
+    Problems problems = new Problems();
+    CrossChecks.run(config.values(), node.roles(), problems, new ArrayList<>());
+    RebootstrapSettings.check(
+        forThisBroker ? config.brokerProperties() : config.clusterProperties(),
+        node.listeners(),
+        problems);
+    List<ConfigProblem> all = new ArrayList<>(problems.list());
+    all.addAll(RangeChecks.problems(config.values(), node.roles()));
+    return all;
   }
 
   /// The keys of this broker's stored settings that it could not apply.

@@ -29,7 +29,7 @@ final class CrossChecks {
     identity(values, roles, problems);
     storage(values, problems);
     timing(values, problems, warnings);
-    RangeChecks.run(values, roles, problems);
+    warnings.addAll(RangeChecks.warnings(values, roles));
     connections(values, problems);
     PluginChecks.checkClasses(values, problems);
     groups(values, problems);

@@ -44,9 +44,8 @@ final class DynamicSettings {
 
   /// Checks proposed settings by themselves.
   ///
-  /// @return the settings with variables of config providers resolved
   /// @throws ConfigException naming every setting that is at fault
-  static Map<String, String> validated(Map<String, String> proposed, boolean forThisBroker) {
+  static void validate(Map<String, String> proposed, boolean forThisBroker) {
     List<String> fixed =
         proposed.keySet().stream().filter(DynamicSettings::isFixed).sorted().toList();
     if (!fixed.isEmpty()) {
@@ -72,7 +71,11 @@ final class DynamicSettings {
       throw new ConfigException(
           BalancerSettings.DYNAMIC + " can be set for all brokers, not for one broker");
     }
-    return ConfigView.asMap(resolved);
+  }
+
+  /// The settings with the variables of config providers resolved.
+  static Map<String, String> resolved(Map<String, String> settings) {
+    return ConfigView.asMap(DynamicBrokerConfig.resolveVariableConfigs(asProperties(settings)));
   }
 
   /// What of the stored settings can be in force: the rest is logged and left out, as Kafka does.

@@ -1,7 +1,15 @@
 package io.millrace.config;
 
-/// Refuses values that Kafka's definitions allow, but with which no node can work.
-final class RangeChecks {
+import java.util.List;
+
+/// Finds values that Kafka's definitions allow, but with which a node may not work.
+///
+/// Whether one does harm depends on the node's roles, its machine and its existing topics, and
+/// release 0.6 accepted them all. So they never stop a start: only a new dynamic value is refused.
+public final class RangeChecks {
+
+  /// The beginning of each warning.
+  public static final String WARNING = "The node may not work with ";
 
   /// A shorter timeout ends before a response can arrive, and the node only retries.
   private static final int MIN_TIMEOUT_MS = 50;
@@ -19,15 +27,18 @@ final class RangeChecks {
   private static final String SESSION = "broker.session.timeout.ms";
 
   private final KafkaValues values;
-  private final Problems problems;
+  private final Problems problems = new Problems();
 
-  private RangeChecks(KafkaValues values, Problems problems) {
+  private RangeChecks(KafkaValues values) {
     this.values = values;
-    this.problems = problems;
   }
 
-  static void run(KafkaValues values, Roles roles, Problems problems) {
-    var checks = new RangeChecks(values, problems);
+  static List<String> warnings(KafkaValues values, Roles roles) {
+    return problems(values, roles).stream().map(it -> WARNING + it.describe()).toList();
+  }
+
+  static List<ConfigProblem> problems(KafkaValues values, Roles roles) {
+    var checks = new RangeChecks(values);
     checks.atLeast(HEARTBEAT, 1);
     checks.atLeast(SESSION, MIN_TIMEOUT_MS);
     checks.atLeast("request.timeout.ms", MIN_TIMEOUT_MS);
@@ -48,6 +59,7 @@ final class RangeChecks {
     if (roles.combined() && values.originals().containsKey(HEARTBEAT)) {
       checks.below(HEARTBEAT, SESSION);
     }
+    return checks.problems.list();
   }
 
   private void atLeast(String key, long min) {

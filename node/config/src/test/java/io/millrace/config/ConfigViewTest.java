@@ -12,6 +12,8 @@ import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigViewTest {
 
@@ -82,6 +84,28 @@ class ConfigViewTest {
 
     assertThat(view.current().clusterProperties()).containsOnlyKeys("log.retention.bytes");
     assertThat(view.current().values().nodeId()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', log.flush.interval.ms, -1", "1, balancer.mode, advise"})
+  void aStoredValueThatWouldBeRefusedTodayBlocksNoOtherChange(
+      String broker, String key, String value) {
+    boolean forThisBroker = !broker.isEmpty();
+    Map<String, String> proposed = Map.of(key, value, "max.connections", "10");
+    assertThatThrownBy(() -> view.validate(proposed, forThisBroker)).hasMessageContaining(key);
+
+    set(Type.BROKER, broker, key, value);
+
+    assertThat(view.unapplied()).isEmpty();
+    view.validate(proposed, forThisBroker);
+    view.validate(Map.of("max.connections", "10"), !forThisBroker);
+    assertThatThrownBy(() -> view.validate(Map.of(key, "-2"), forThisBroker))
+        .hasMessageContaining(key);
+  }
+
+  @Test
+  void aValueInTheFileThatWouldBeRefusedAsAChangeBlocksNoOtherChange() {
+    view(Map.of("log.flush.interval.ms", "-1")).validate(Map.of("max.connections", "10"), false);
   }
 
   @Test

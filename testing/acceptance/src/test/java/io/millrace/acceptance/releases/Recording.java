@@ -5,8 +5,10 @@ import static io.millrace.acceptance.harness.Clients.get;
 import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.LocalCluster;
+import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,20 @@ class Recording {
     } finally {
       node.stop();
     }
+  }
+
+  /// Which values its settings accept. `ReleasedSettingsTest` reads that.
+  @Test
+  void values() throws IOException {
+    Path probe =
+        Suite.basedir()
+            .resolve(
+                "../../commands/cli/src/test/java/io/millrace/cli/reference/SettingProbe.java");
+    String libraries = Millrace.libraries().resolve("*").toString();
+    Program.ofJava(libraries, probe.toString(), release.file("values.txt").toString())
+        .within(Duration.ofMinutes(5))
+        .run()
+        .expectSuccess();
   }
 
   /// A node with everything, killed.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
+import io.millrace.config.RangeChecks;
 import io.millrace.config.SettingCatalog;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
@@ -24,8 +25,8 @@ import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/// Every duration and size works at both ends of the range that is accepted. The settings come from
-/// their definitions; `-Dsimulation.setting=REGEX` selects among them.
+/// Every duration and size works at both ends of the range that is accepted without a warning. The
+/// settings come from their definitions; `-Dsimulation.setting=REGEX` selects among them.
 public final class SettingLimitScenes {
   private static final String SELECTED = System.getProperty("simulation.setting", ".*");
   private static final String OF_REPLICATION =
@@ -199,8 +200,8 @@ public final class SettingLimitScenes {
       Map<String, String> all = new TreeMap<>(usual);
       all.putAll(setting(range, value));
       try {
-        NodeConfig.parse(all);
-        return true;
+        return NodeConfig.parse(all).warnings().stream()
+            .noneMatch(warning -> warning.startsWith(RangeChecks.WARNING));
       } catch (InvalidConfiguration _) {
         return false;
       }
