@@ -2,6 +2,7 @@ package io.millrace.directories;
 
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.FileLimitException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,8 @@ record DirectoryLocks(List<LogDirectory> directories, List<AutoCloseable> locks)
       try {
         directory = new LogDirectory(path, readId(disk, path));
         usable.add(path);
+      } catch (FileLimitException e) {
+        throw e;
       } catch (IOException e) {
         LOG.error("log directory {} cannot be used", path, e);
         last = e;

@@ -3,6 +3,7 @@ package io.millrace.metadata.format;
 import io.millrace.metadata.identity.ClusterMarker;
 import io.millrace.metadata.raft.MetadataLog;
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.FileLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -55,7 +56,8 @@ record DirectoryScan(
     } catch (MetaPropertiesFile.Malformed e) {
       return unusable(path, e.getMessage(), false);
     } catch (IOException e) {
-      return unusable(path, path + " cannot be read: " + e.getMessage(), true);
+      boolean failed = !(e instanceof FileLimitException);
+      return unusable(path, path + " cannot be read: " + e.getMessage(), failed);
     }
   }
 

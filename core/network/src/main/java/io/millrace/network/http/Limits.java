@@ -1,5 +1,8 @@
 package io.millrace.network.http;
 
+import io.millrace.runtime.OpenFileShares;
+import io.millrace.runtime.real.LocalFiles;
+
 /// What browsers may take of the node at most.
 ///
 /// @param connections in all
@@ -28,8 +31,23 @@ public record Limits(
     long callMs,
     long stallMs) {
 
-  public static final Limits USUAL =
-      new Limits(
-          256, 64, 16 << 10, 16 << 10, 4 << 10, 2 << 20, 16 << 20, 48, 20_000, 90_000, 30_000,
-          60_000);
+  public static final Limits USUAL = within(LocalFiles.disk().openFileLimit());
+
+  /// Connections take file descriptors, and so do the Kafka clients of the console's calls.
+  static Limits within(long openFileLimit) {
+    int connections = new OpenFileShares(openFileLimit).httpConnections();
+    return new Limits(
+        connections,
+        Math.min(64, connections / 2),
+        16 << 10,
+        16 << 10,
+        4 << 10,
+        2 << 20,
+        16 << 20,
+        Math.min(48, connections / 2),
+        20_000,
+        90_000,
+        30_000,
+        60_000);
+  }
 }

@@ -25,6 +25,7 @@ final class Descriptors {
   private final int twice;
   private volatile int most;
   private final Semaphore openTwice;
+  private final OpenFiles openFiles = new OpenFiles(this::closeOneIdle);
 
   /// The first is looked at next.
   private final LinkedHashSet<Descriptor> open = new LinkedHashSet<>();
@@ -46,6 +47,20 @@ final class Descriptors {
       most = newMost;
       retireBeyond(newMost).forEach(Descriptor::close);
     }
+  }
+
+  /// Every call of this disk that takes a descriptor passes through it.
+  OpenFiles openFiles() {
+    return openFiles;
+  }
+
+  private boolean closeOneIdle() {
+    List<Descriptor> retired;
+    synchronized (this) {
+      retired = retireBeyond(open.size() - 1);
+    }
+    retired.forEach(Descriptor::close);
+    return !retired.isEmpty();
   }
 
   /// Takes a channel that was just opened. The caller is the descriptor's first user.

@@ -11,8 +11,10 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileCopies;
 import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.OpenFileShares;
+import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.Volume;
 import io.millrace.runtime.real.kernel.LibC;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,7 @@ public final class NioDisk implements Disk {
 
   private static final BooleanSupplier AT_ONCE = () -> true;
 
-  private final OpenFiles openFiles = new OpenFiles();
+  private final OpenFiles openFiles;
   private final Descriptors descriptors;
 
   /// Lock files that this process holds.
@@ -65,6 +68,7 @@ public final class NioDisk implements Disk {
   /// @param descriptors how many its files may have together
   NioDisk(int descriptors) {
     this.descriptors = new Descriptors(descriptors);
+    this.openFiles = this.descriptors.openFiles();
   }
 
   /// Closes idle files if sockets need their descriptors. Any thread.
@@ -91,7 +95,7 @@ public final class NioDisk implements Disk {
   private DiskFile open(Path path, boolean writable, OpenOption... options) throws IOException {
     FileChannel channel;
     try {
-      channel = FileChannel.open(path, Set.of(options), FileModes.FILE);
+      channel = openFiles.open(() -> FileChannel.open(path, Set.of(options), FileModes.FILE));
     } catch (IOException e) {
       throw writable && !OpenFiles.areTooMany(e) && isFull(path, e, 0)
           ? new DiskFullException(path, e)
@@ -146,8 +150,12 @@ public final class NioDisk implements Disk {
       return List.of(names);
     }
     // It says why not.
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.map(entry -> String.valueOf(entry.getFileName())).sorted().toList();
+    try {
+      return openFiles.briefly(() -> {
+        try (Stream<Path> entries = Files.list(directory)) {
+          return entries.map(entry -> String.valueOf(entry.getFileName())).sorted().toList();
+        }
+      });
     } catch (IOException e) {
       throw failed("cannot list", directory, e);
     }
@@ -241,8 +249,13 @@ public final class NioDisk implements Disk {
     if (System.getProperty("os.name").startsWith("Windows")) {
       return; // No such thing there: a directory cannot be opened, renames are journalled.
     }
-    try (FileChannel channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
+    try {
+      openFiles.briefly(() -> {
+        try (FileChannel channel = FileChannel.open(directory, READ)) {
+          channel.force(true);
+          return directory;
+        }
+      });
     } catch (IOException e) {
       throw failed("cannot sync the directory", directory, e);
     }
@@ -269,9 +282,9 @@ public final class NioDisk implements Disk {
     }
   }
 
-  private static byte[] readOrSayWhyNot(Path path) throws IOException {
+  private byte[] readOrSayWhyNot(Path path) throws IOException {
     try {
-      return Files.readAllBytes(path);
+      return openFiles.briefly(() -> Files.readAllBytes(path));
     } catch (IOException e) {
       throw failed("cannot read", path, e);
     }
@@ -280,22 +293,17 @@ public final class NioDisk implements Disk {
   @Override
   public void replace(Path path, byte[] content) throws IOException {
     try {
-      openFiles.withSpare(() -> replaceOnce(path, content));
+      replaceOnce(path, content);
     } catch (NoSuchFileException _) {
       // A cleanup of *.tmp may have removed the temporary file before the rename.
-      openFiles.withSpare(() -> replaceOnce(path, content));
+      replaceOnce(path, content);
     }
   }
 
   private void replaceOnce(Path path, byte[] content) throws IOException {
     Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(temporary, Set.of(CREATE, WRITE, TRUNCATE_EXISTING), FileModes.FILE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
+    try {
+      openFiles.briefly(() -> writeAndSync(temporary, content));
     } catch (IOException e) {
       Files.deleteIfExists(temporary);
       throw writeFailed("cannot write", temporary, e);
@@ -305,6 +313,18 @@ public final class NioDisk implements Disk {
     if (parent != null) {
       syncDirectory(parent);
     }
+  }
+
+  private static Path writeAndSync(Path path, byte[] content) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(path, Set.of(CREATE, WRITE, TRUNCATE_EXISTING), FileModes.FILE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+    return path;
   }
 
   @Override
@@ -328,7 +348,7 @@ public final class NioDisk implements Disk {
   @Override
   public long usableBytes(Path path) throws IOException {
     try {
-      return Files.getFileStore(path).getUsableSpace();
+      return space(path, File::getUsableSpace);
     } catch (IOException e) {
       throw failed("cannot read the free space of", path, e);
     }
@@ -337,10 +357,21 @@ public final class NioDisk implements Disk {
   @Override
   public long totalBytes(Path path) throws IOException {
     try {
-      return Files.getFileStore(path).getTotalSpace();
+      return space(path, File::getTotalSpace);
     } catch (IOException e) {
       throw failed("cannot read the size of the volume of", path, e);
     }
+  }
+
+  /// Without a `FileStore`: that opens the list of mounts, and reports a lack of descriptors as a
+  /// missing mount.
+  private static long space(Path path, ToLongFunction<File> figure) throws IOException {
+    long bytes = figure.applyAsLong(path.toFile());
+    if (bytes == 0) {
+      // Zero also stands for an error, which this call throws.
+      Files.readAttributes(path, BasicFileAttributes.class);
+    }
+    return bytes;
   }
 
   @Override
@@ -449,7 +480,7 @@ public final class NioDisk implements Disk {
     if (OpenFiles.areTooMany(cause)) {
       return new FileLimitException(path, cause);
     }
-    return cause instanceof FileSystemException
+    return cause instanceof FileSystemException || cause instanceof ShortageException
         ? cause
         : new IOException(what + " " + path + ": " + cause, cause);
   }

@@ -104,8 +104,8 @@ public final class NioFile implements DiskFile {
         if (!Objects.equals(inode, RawFile.inode(path))) {
           throw new IOException("another program has replaced the file");
         }
-        FileChannel channel =
-            FileChannel.open(path, writable ? EnumSet.of(READ, WRITE) : EnumSet.of(READ));
+        var options = writable ? EnumSet.of(READ, WRITE) : EnumSet.of(READ);
+        FileChannel channel = descriptors.openFiles().open(() -> FileChannel.open(path, options));
         descriptor = descriptors.add(channel, inode, writable);
         return descriptor;
       } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.millrace.runtime.real.file;
 
-import io.millrace.runtime.FileLimitException;
 import io.millrace.runtime.real.kernel.LibC;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,21 +7,30 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The limit of open files: what it is, whether an error comes from it, and a few files kept open
-/// for the moment when it is reached.
+/// The limit of open files: what it is, whether an error comes from it, and how a disk call gets a
+/// descriptor when something else in the process has taken them all.
+///
+/// Such a call closes an idle file, or else one of a few that are kept open for this, and repeats.
 final class OpenFiles {
 
   private static final Path LIMITS = Path.of("/proc/self/limits");
   private static final Pattern LIMIT =
       Pattern.compile("^Max open files +(\\d+) ", Pattern.MULTILINE);
 
-  /// Writing a small file anew takes one at a time; more are for others who are faster.
-  private static final int SPARE = 8;
+  private static final int SPARE = 16;
+
+  /// Of those, for calls that return their descriptor at once, such as the write of a vote.
+  private static final int SPARE_FOR_BRIEF_USE = 8;
+
+  /// Another thread may take the descriptor that was freed.
+  private static final int MAX_ATTEMPTS = 2 * SPARE;
 
   private static final Path NOTHING = Path.of("/dev/null");
 
@@ -33,7 +41,15 @@ final class OpenFiles {
     static final List<String> ALL = List.of(LibC.errorText(EMFILE), LibC.errorText(ENFILE));
   }
 
-  private final List<FileChannel> spare = new ArrayList<>();
+  /// Shared by all disks, like the limit.
+  private static final BlockingQueue<FileChannel> SPARES = new ArrayBlockingQueue<>(SPARE);
+
+  private final BooleanSupplier closeIdleFile;
+
+  /// @param closeIdleFile returns false if there is none
+  OpenFiles(BooleanSupplier closeIdleFile) {
+    this.closeIdleFile = closeIdleFile;
+  }
 
   /// As the JVM has set it: it raises its own limit as far as it may.
   static long limit() {
@@ -56,38 +72,58 @@ final class OpenFiles {
         || (LibC.supported() && Words.ALL.stream().anyMatch(message::contains));
   }
 
-  /// Something that opens files for a moment.
+  /// A call that takes one descriptor, and may be repeated after it has failed.
   @FunctionalInterface
-  interface Step {
-    void run() throws IOException;
+  interface Call<T> {
+    T run() throws IOException;
   }
 
-  /// Runs a step that must not fail for want of open files: a vote, a checkpoint. It may run twice.
-  void withSpare(Step step) throws IOException {
-    keepSpare();
+  /// Runs a call whose result keeps its descriptor.
+  <T> T open(Call<T> call) throws IOException {
+    return run(call, SPARE_FOR_BRIEF_USE);
+  }
+
+  /// Runs a call that returns its descriptor before it ends.
+  <T> T briefly(Call<T> call) throws IOException {
+    return run(call, 0);
+  }
+
+  private <T> T run(Call<T> call, int sparesToLeave) throws IOException {
     try {
-      step.run();
-    } catch (FileLimitException e) {
-      giveSpareAway();
-      step.run();
-    }
-  }
-
-  private synchronized void keepSpare() {
-    while (spare.size() < SPARE) {
-      try {
-        spare.add(FileChannel.open(NOTHING, StandardOpenOption.READ));
-      } catch (IOException e) {
-        // There is no such file, or no room for it: then it goes without.
-        return;
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return call.run();
+        } catch (IOException e) {
+          if (!areTooMany(e)
+              || attempt == MAX_ATTEMPTS
+              || !(closeIdleFile.getAsBoolean() || closeSpare(sparesToLeave))) {
+            throw e;
+          }
+        }
       }
+    } finally {
+      refill();
     }
   }
 
-  private synchronized void giveSpareAway() throws IOException {
-    for (FileChannel each : spare) {
-      each.close();
+  private static boolean closeSpare(int toLeave) throws IOException {
+    if (SPARES.size() > toLeave && SPARES.poll() instanceof FileChannel spare) {
+      spare.close();
+      return true;
     }
-    spare.clear();
+    return false;
+  }
+
+  private static void refill() {
+    try {
+      while (SPARES.remainingCapacity() > 0) {
+        FileChannel spare = FileChannel.open(NOTHING, StandardOpenOption.READ);
+        if (!SPARES.offer(spare)) {
+          spare.close();
+        }
+      }
+    } catch (IOException _) {
+      // There is no such file, or no descriptor for it: a later call tries again.
+    }
   }
 }
