@@ -203,6 +203,11 @@ public final class FetchContext {
     return held != null;
   }
 
+  /// The number of partitions in the session, including those that the request does not name.
+  public int partitionCount() {
+    return held == null ? 0 : held.partitions().size();
+  }
+
   /// The partitions that the response may have to include, in reading order: all of a full request,
   /// and the pending ones of an incremental request.
   public List<FetchPartition> partitions() {

@@ -132,7 +132,10 @@ final class PendingRequest {
       }
     }
     if (leader == null || error != Errors.NONE) {
-      fail(id, error);
+      // As in Kafka, a partition that is refused from the start does not end the wait for the
+      // others. Consumers repeat it without a pause.
+      result(id).fetchError = error;
+      failed |= known != null;
       return;
     }
     SharePartition source = session.attach(id, leader);
@@ -141,6 +144,9 @@ final class PendingRequest {
       return;
     }
     sources.put(id, source);
+    if (results.get(id) instanceof Result refused) {
+      refused.fetchError = Errors.NONE;
+    }
     if (timeout != null) {
       source.addWaiter(waiter);
     }

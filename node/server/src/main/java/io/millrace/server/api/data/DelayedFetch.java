@@ -122,7 +122,7 @@ final class DelayedFetch extends Answer {
   ///
   /// 1. It has no partitions, or it may not wait: `max.wait.ms` is 0, and no remote read is due.
   /// 2. Its partitions have `min.bytes` of records, or one of them has a result that must not wait,
-  ///    such as an error ([FetchReader#isSatisfied]).
+  ///    such as most errors, or all of them are refused ([FetchReader#isSatisfied]).
   /// 3. Its wait has expired.
   /// 4. It comes from a follower, whose next request has arrived ([#onSuccessor]).
   @Override

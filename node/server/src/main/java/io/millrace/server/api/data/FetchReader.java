@@ -51,6 +51,7 @@ final class FetchReader {
   // Totals over the request's partitions.
   private long bytes;
   private int loadingPartitions;
+  private int skippedPartitions;
   private int remoteWaitMs;
   private boolean urgent;
   private boolean releasedRecords;
@@ -89,6 +90,7 @@ final class FetchReader {
   void beginAll() {
     bytes = 0;
     loadingPartitions = 0;
+    skippedPartitions = 0;
     remoteWaitMs = 0;
     urgent = false;
     releasedRecords = false;
@@ -133,7 +135,9 @@ final class FetchReader {
 
   /// Whether the request may respond before its deadline.
   boolean isSatisfied() {
-    return urgent || (bytes >= request.minBytes && (bytes > 0 || loadingPartitions == 0));
+    return urgent
+        || skippedPartitions == context.partitionCount()
+        || (bytes >= request.minBytes && (bytes > 0 || loadingPartitions == 0));
   }
 
   /// How long to wait for records that are being loaded, even if the client wants no wait.
@@ -179,12 +183,27 @@ final class FetchReader {
       loadingPartitions++;
       remoteWaitMs = Math.max(remoteWaitMs, result.remoteWaitMs());
     }
+    if (isSkipped(result.error())) {
+      skippedPartitions++;
+      return;
+    }
     urgent |=
         result.error() != Errors.NONE
             || result.more()
             || result.diverging() != null
             || result.preferredReplica() >= 0
             || (follower && context.isIncremental() && fetched.hasOffsetsForFollower());
+  }
+
+  /// As in Kafka, a request waits for its other partitions if one is forbidden or does not exist
+  /// when the request arrives. Consumers repeat such a partition without a pause. Our followers do
+  /// pause, and should learn at once that the leader does not know a new topic yet.
+  private boolean isSkipped(Errors error) {
+    return (error == Errors.TOPIC_AUTHORIZATION_FAILED
+            || error == Errors.UNKNOWN_TOPIC_ID
+            || error == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+        && firstPass
+        && !(mayFollow && request.offersPipelining());
   }
 
   private void read(FetchPartition fetched, @Nullable HostedTopic topic, Caller client) {
