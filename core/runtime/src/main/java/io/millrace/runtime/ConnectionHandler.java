@@ -29,6 +29,20 @@ public interface ConnectionHandler {
   /// paused connection is also told when a smaller backlog has been sent.
   void onWritable();
 
+  /// The peer of an accepted socket sends no more. It has either closed the connection, or shut
+  /// down only its output and still reads. Called at most once.
+  ///
+  /// @return true to keep the connection until all received bytes are handled, and all output has
+  ///   left
+  default boolean keepsOpenAfterInput() {
+    return false;
+  }
+
+  /// Whether the handler will still write and flush, even if it receives nothing more.
+  default boolean hasPendingOutput() {
+    return false;
+  }
+
   /// The peer has closed the connection, and some received bytes are not handled yet. Called at
   /// most once.
   ///

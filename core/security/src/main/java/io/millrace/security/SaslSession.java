@@ -71,6 +71,9 @@ public final class SaslSession {
 
   private long knownSinceNanos;
 
+  /// When the last re-authentication began; null before the first.
+  private @Nullable Long reauthenticatedNanos;
+
   /// How long the client is known; [#FOR_EVER] without an end.
   private long knownForMs;
 
@@ -172,10 +175,18 @@ public final class SaslSession {
     return exchange != null;
   }
 
-  /// Whether a client that has signed in may do so again now.
-  public boolean mayBeginAgain(long nowNanos) {
-    return state != State.KNOWN
-        || (knownForMs != FOR_EVER && nowNanos - knownSinceNanos >= SHORTEST_NANOS);
+  /// Whether a handshake may begin now. As in Kafka, a re-authentication needs a session that
+  /// expires, and begins at least a second after the previous one.
+  public boolean admitHandshake(long nowNanos) {
+    if (state != State.KNOWN) {
+      return true;
+    }
+    if (knownForMs == FOR_EVER
+        || (reauthenticatedNanos != null && nowNanos - reauthenticatedNanos < SHORTEST_NANOS)) {
+      return false;
+    }
+    reauthenticatedNanos = nowNanos;
+    return true;
   }
 
   /// Takes a token of the client. Another thread looks at it where that may take long; the client's

@@ -20,6 +20,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator.ExtendedHandle;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
@@ -67,6 +68,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   /// The socket is closed, but the handler still takes received bytes.
   private boolean draining;
+
+  /// The peer sends no more, but may still read.
+  private boolean inputEnded;
 
   private boolean offerPosted;
   private @Nullable Throwable cause;
@@ -174,6 +178,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private void writable() {
     if (!closed) {
       guarded(handler::onWritable);
+      maybeCloseAfterInput();
     }
   }
 
@@ -195,6 +200,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      guarded(this::onInputEnd);
+    }
     if (event instanceof SslHandshakeCompletionEvent over && over.isSuccess()) {
       tls = channel.pipeline().get(SslHandler.class).engine().getSession();
     }
@@ -208,6 +216,36 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         && over.cause() instanceof SslHandshakeTimeoutException late
         && !FirstBytes.areDue(channel)) {
       fail(late);
+    }
+  }
+
+  private void onInputEnd() {
+    // After a close_notify, the TLS engine encrypts nothing more.
+    boolean mayWrite =
+        !(channel.pipeline().get(SslHandler.class) instanceof SslHandler ssl
+            && ssl.engine().isInboundDone());
+    inputEnded = !closed && mayWrite && handler.keepsOpenAfterInput();
+    if (inputEnded) {
+      maybeCloseAfterInput();
+    } else {
+      channel.close();
+    }
+  }
+
+  private void maybeCloseAfterInput() {
+    if (inputEnded
+        && reading
+        && !offerPosted
+        && output.queuedBytes() == 0
+        && !handler.hasPendingOutput()) {
+      close();
+    }
+  }
+
+  /// In a later step, because the handler is running.
+  private void recheckAfterInput() {
+    if (inputEnded) {
+      loop.execute(this::maybeCloseAfterInput);
     }
   }
 
@@ -316,6 +354,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   public void flush() {
     burst.send();
     output.flush();
+    recheckAfterInput();
   }
 
   @Override
@@ -335,6 +374,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     try {
       output.flush();
       after.run();
+      recheckAfterInput();
     } catch (Throwable fault) {
       fault(fault);
     }
@@ -358,7 +398,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     }
     reading = wanted;
     received.setPaused(!wanted);
-    if (wanted && (draining || received.readableBytes() > 0)) {
+    if (wanted && (draining || inputEnded || received.readableBytes() > 0)) {
       offerPosted = true;
       loop.execute(this::offerAgain);
     } else {
@@ -377,6 +417,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   /// call.
   private void updateReadInterest() {
     if (!draining
+        && !inputEnded
         && !closed
         && channel.config().isAutoRead() != reading
         && (reading || !received.hasRoom())) {
@@ -400,6 +441,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     if (draining && reading && !offerPosted) {
       close();
     }
+    maybeCloseAfterInput();
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -31,8 +32,21 @@ class DirectTlsTest {
           opened.join().setReading(!pauses);
           return pauses ? 0 : super.onReceive(in);
         }
+
+        @Override
+        public boolean keepsOpenAfterInput() {
+          inputEnded.complete(null);
+          return true;
+        }
+
+        @Override
+        public boolean hasPendingOutput() {
+          return owesResponse;
+        }
       };
+  private final CompletableFuture<Void> inputEnded = new CompletableFuture<>();
   private volatile boolean pauses;
+  private volatile boolean owesResponse;
   private Socket socket;
   private SSLSocket client;
   private int fragmentBytes = Integer.MAX_VALUE;
@@ -144,7 +158,23 @@ class DirectTlsTest {
   }
 
   @Test
+  void respondsAndThenClosesAfterTheClientHasShutDownItsSocketsOutput() throws IOException {
+    owesResponse = true;
+    socket.shutdownOutput();
+    stage.await(inputEnded);
+    stage.await(server.run(_ -> {}));
+
+    server.send(random(200));
+    assertThat(client.getInputStream().readNBytes(200)).isEqualTo(random(200));
+    owesResponse = false;
+    server.run(connection -> connection.flush());
+
+    assertThat(stage.await(server.closed)).isNull();
+  }
+
+  @Test
   void deliversTheBytesBeforeCloseNotify() throws IOException {
+    owesResponse = true;
     client.getOutputStream().write(random(100));
     client.shutdownOutput();
     assertThat(client.getInputStream().read()).isNegative();

@@ -80,6 +80,10 @@ public final class Connection implements AutoCloseable {
     socket.getOutputStream().flush();
   }
 
+  void shutdownOutput() throws IOException {
+    socket.shutdownOutput();
+  }
+
   /// The next answer, without its length.
   public ByteBuffer receive() throws IOException {
     byte[] answer = new byte[in.readInt()];

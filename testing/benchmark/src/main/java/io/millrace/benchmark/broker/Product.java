@@ -23,9 +23,7 @@ record Product(String name, String version, String defaults, boolean hasMetrics,
   /// A local cluster sets these, but a benchmark measures the shipped defaults.
   private static final List<String> OMITTED =
       List.of(
-          "default.replication.factor",
-          "min.insync.replicas",
-          "group.initial.rebalance.delay.ms");
+          "default.replication.factor", "min.insync.replicas", "group.initial.rebalance.delay.ms");
 
   interface Starter {
     /// Returns the command line of the node's JVM, and formats the node unless that does.

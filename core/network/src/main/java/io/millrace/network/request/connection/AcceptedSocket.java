@@ -43,6 +43,16 @@ final class AcceptedSocket implements ConnectionHandler {
   }
 
   @Override
+  public boolean keepsOpenAfterInput() {
+    return connection().keepsOpenAfterInput();
+  }
+
+  @Override
+  public boolean hasPendingOutput() {
+    return !connection().responses().isEmpty();
+  }
+
+  @Override
   public boolean beginDraining() {
     return connection().beginDraining();
   }

@@ -12,16 +12,23 @@ final class Activity {
 
   private final Clock clock;
   private long lastNanos;
+  private long respondedNanos;
   private long unreadBytes;
 
   Activity(Clock clock) {
     this.clock = clock;
     this.lastNanos = clock.nanos();
+    this.respondedNanos = lastNanos;
   }
 
   /// The client has sent something.
   void note(long nowNanos) {
     lastNanos = nowNanos;
+  }
+
+  /// A response has left, later than its request arrived.
+  void onResponse() {
+    respondedNanos = clock.nanos();
   }
 
   /// A client that reads its responses is active, though it sends nothing, and so is one that the
@@ -40,7 +47,8 @@ final class Activity {
   /// Whether the client has sent and read nothing for `connections.max.idle.ms`. As in Kafka, the
   /// connection is then closed, whatever it waits for.
   boolean isExpired(long maxIdleMs, String connectionId, Set<Pause> pauses) {
-    long idleMs = (clock.nanos() - lastNanos) / 1_000_000;
+    long nowNanos = clock.nanos();
+    long idleMs = Math.min(nowNanos - lastNanos, nowNanos - respondedNanos) / 1_000_000;
     boolean expired = maxIdleMs > 0 && idleMs > maxIdleMs;
     if (expired) {
       LOG.debug("closing {}: idle for {} ms, not read for {}", connectionId, idleMs, pauses);

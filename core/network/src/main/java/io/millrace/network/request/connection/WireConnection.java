@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 ///                                                                  +-- YIELD or WAIT --> SUSPENDED
 ///  any        --a request that a disconnect refuses, behind writes-->  CLOSING
 ///  CLOSING    --the responses to those writes are sent-->              CLOSED
+///  RECEIVING  --the client's input has ended, and all is answered-->   CLOSED
 ///  any        --an error, a limit, or the client's disconnect-->       CLOSED
 /// ```
 ///
@@ -64,6 +65,9 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   /// In place of the bytes that a frame needs: it is consumed, or the state has changed.
   private static final int CONTINUE = -1;
+
+  /// A client shuts down its output right after its last request, and times out much later.
+  private static final long GIVE_UP_NANOS = 1_000_000_000L;
 
   private enum State {
     ADMITTING,
@@ -394,6 +398,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   /// Also runs after each flush of responses that were not ready at once.
   void onWritable() {
+    activity.onResponse();
     if (state == State.CLOSING && responses.isEmpty()) {
       close();
       return;
@@ -460,6 +465,19 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     if (isolation.closesOnFailedWrite(hasRequests())) {
       close();
     }
+  }
+
+  /// As in Kafka, a client that has shut down its output still gets its responses. That cannot be
+  /// told from a disconnect, which must free the connection at once in three cases: it belongs to a
+  /// node, it waits to be served, or its client has given up on a request that is still queued.
+  boolean keepsOpenAfterInput() {
+    boolean gaveUp =
+        responses.queuedRequests() > 0 && context.nanos() - activity.lastNanos() > GIVE_UP_NANOS;
+    return isAuthenticated()
+        && !isNode()
+        && !gaveUp
+        && !pauses.reasons().contains(Pause.NOT_ADMITTED)
+        && !pauses.reasons().contains(Pause.NOT_SERVING);
   }
 
   /// Clients may disconnect right after a request whose response they do not need, such as

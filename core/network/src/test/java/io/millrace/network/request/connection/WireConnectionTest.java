@@ -349,6 +349,21 @@ class WireConnectionTest {
   }
 
   @Test
+  void theIdleTimeBeginsAgainWithASlowResponse() {
+    Client client = stage.connect();
+    client.send(heartbeat(1));
+    stage.pass(WireStage.MAX_IDLE_MS - 1_000);
+    apis.heartbeats.getFirst().respond(TestApis.beat());
+
+    stage.pass(WireStage.MAX_IDLE_MS - 1_000);
+    assertThat(client.answered()).containsExactly(1);
+    assertThat(client.closed).isFalse();
+
+    stage.pass(WireStage.MAX_IDLE_MS / 2);
+    assertThat(client.closed).isTrue();
+  }
+
+  @Test
   void aLateAnswerToAClosedConnectionIsDropped() {
     Client client = stage.connect();
     client.send(heartbeat(1));

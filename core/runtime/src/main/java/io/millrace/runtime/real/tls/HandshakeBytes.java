@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,16 @@ public final class HandshakeBytes extends ChannelInboundHandlerAdapter {
     if (!held.isEmpty()) {
       to.fireChannelRead(all());
     }
+  }
+
+  /// The end of the input must not overtake a request that came with the end of the handshake.
+  @Override
+  public void userEventTriggered(ChannelHandlerContext from, Object event) {
+    if (event instanceof ChannelInputShutdownEvent && begun) {
+      scheduler.cancel(turn);
+      takeTurn();
+    }
+    from.fireUserEventTriggered(event);
   }
 
   /// The client has left. What it has sent last may say why, but a ClientHello is not worth a

@@ -20,7 +20,7 @@ public record SaslHandlers(Clock clock) {
     return (request, body, out) -> {
       SaslSession session = request.connection().sasl();
       SaslHandshakeResponseData response = new SaslHandshakeResponseData();
-      if (session == null || !session.mayBeginAgain(clock.nanos())) {
+      if (session == null || !session.admitHandshake(clock.nanos())) {
         out.respond(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
         return;
       }

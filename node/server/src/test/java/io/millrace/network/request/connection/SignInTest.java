@@ -199,6 +199,21 @@ class SignInTest {
   }
 
   @Test
+  void onlyReauthenticationsMustBeASecondApart() {
+    Client client = connect();
+    signIn(client, "alice", "secret");
+    assertThat(signIn(client, "alice", "secret").errorCode()).isZero();
+    stage.pass(1_000);
+    assertThat(signIn(client, "alice", "secret").errorCode()).isZero();
+
+    client.send(handshake(1, "PLAIN"));
+
+    stage.until(() -> client.frames.size() == 7);
+    assertThat(Errors.forCode(client.frames.getLast().getShort(4)))
+        .isEqualTo(Errors.ILLEGAL_SASL_STATE);
+  }
+
+  @Test
   void aSessionTooLongForNanosecondsNeverEnds() {
     listen(PORT + 1, Long.MAX_VALUE - 1);
     Client client = stage.connect("client", PORT + 1);
