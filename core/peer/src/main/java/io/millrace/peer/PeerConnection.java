@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -39,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// long the link takes. The connection ends where the other node has said nothing at all for as
 /// long as [#SILENCE_NANOS], or twice what its link usually needs. Connecting has a time-out of its
 /// own, so that a request that could not wait for it leaves the attempt to the next one.
+///
+/// A firewall that loses its table drops all established connections at once. So a connection that
+/// ends in silence makes the others to that listener [stale][#isStale], and an idle one is replaced
+/// before its next request. Requests in flight keep their timeouts, because a retry may do harm.
 ///
 /// Where the listener wants a user, this node signs in as a part of the greeting, and again before
 /// the session ends: requests wait for that, and the connection lives on.
@@ -129,6 +134,7 @@ public final class PeerConnection {
   private final int maxInFlight;
   private final PeerObserver observer;
   private final PeerTraffic traffic;
+  private final AtomicLong lastTimeoutNanos;
   private final RoundTrip link = new RoundTrip();
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
   private final ArrayDeque<Exchange> inFlight = new ArrayDeque<>();
@@ -150,6 +156,7 @@ public final class PeerConnection {
   ///   the link yet
   /// @param maxInFlight how many requests may be under way at a time
   /// @param traffic counts what it carries
+  /// @param lastTimeoutNanos when any connection to this listener last ended in silence
   PeerConnection(
       World world,
       @Nullable Supplier<TlsSettings> tls,
@@ -162,7 +169,9 @@ public final class PeerConnection {
       int greetingTimeoutMs,
       int maxInFlight,
       PeerObserver observer,
-      PeerTraffic traffic) {
+      PeerTraffic traffic,
+      AtomicLong lastTimeoutNanos) {
+    this.lastTimeoutNanos = lastTimeoutNanos;
     this.traffic = traffic;
     this.world = world;
     this.tls = tls;
@@ -207,9 +216,23 @@ public final class PeerConnection {
     return state == State.READY;
   }
 
+  /// Whether this connection was silent when another one to the same listener timed out, and has
+  /// received nothing since.
+  public boolean isStale() {
+    return state == State.READY
+        && connected().heardNanos() + maxSilenceNanos() / 2 < lastTimeoutNanos.get();
+  }
+
+  private void closeIfIdleAndStale() {
+    if (inFlight.isEmpty() && sliced == null && isStale()) {
+      end(new PeerFailure(Kind.CLOSED, "another connection to this node has timed out"));
+    }
+  }
+
   /// Connects though there is nothing to ask; the observer hears how that went. Does nothing while
   /// there is a connection or one is being made.
   public void connect() {
+    closeIfIdleAndStale();
     if (state == State.IDLE) {
       open(prefersFastTls);
     }
@@ -243,6 +266,7 @@ public final class PeerConnection {
       exchange.fail(new PeerFailure(Kind.CLOSED, "closed here"));
       return;
     }
+    closeIfIdleAndStale();
     waiting.add(exchange);
     switch (state) {
       case IDLE -> connect();
@@ -438,12 +462,17 @@ public final class PeerConnection {
       return;
     }
     long since = Math.max(due.writtenNanos, current.heardNanos());
-    long left = since + Math.max(SILENCE_NANOS, 2 * link.longestNanos()) - world.clock().nanos();
+    long left = since + maxSilenceNanos() - world.clock().nanos();
     if (left <= 0) {
+      lastTimeoutNanos.set(world.clock().nanos());
       lose(failure);
     } else {
       silence = loop.schedule(left, () -> lookAfterSilence(failure));
     }
+  }
+
+  private long maxSilenceNanos() {
+    return Math.max(SILENCE_NANOS, 2 * link.longestNanos());
   }
 
   /// The connection is of no use any more; the next request makes a new one.

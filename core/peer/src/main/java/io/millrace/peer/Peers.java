@@ -3,6 +3,9 @@ package io.millrace.peer;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,9 @@ public final class Peers {
   private final @Nullable Supplier<TlsSettings> tls;
   private final @Nullable PeerCredentials credentials;
   private final PeerTraffic traffic = new PeerTraffic();
+
+  /// By address. See [PeerConnection#isStale].
+  private final Map<String, AtomicLong> lastTimeoutNanos = new ConcurrentHashMap<>();
 
   public Peers(World world, String listener) {
     this(world, listener, null, null);
@@ -84,6 +90,7 @@ public final class Peers {
         greetingTimeoutMs,
         maxInFlight,
         observer,
-        traffic);
+        traffic,
+        lastTimeoutNanos.computeIfAbsent(host + ":" + port, _ -> new AtomicLong(Long.MIN_VALUE)));
   }
 }

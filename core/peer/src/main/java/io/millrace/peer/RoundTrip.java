@@ -19,7 +19,7 @@ public final class RoundTrip {
   ///
   /// @param tookNanos since the request was written
   /// @param heldNanos for how long the other node was allowed to wait with it, for want of news
-  void answered(long tookNanos, long heldNanos) {
+  public void answered(long tookNanos, long heldNanos) {
     long sample = Math.min(tookNanos, LONGEST_SAMPLE_NANOS);
     if (sample >= heldNanos) {
       learn(sample - heldNanos);

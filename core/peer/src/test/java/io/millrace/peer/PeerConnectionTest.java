@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
@@ -27,6 +28,7 @@ class PeerConnectionTest {
   private final VirtualNode asking = world.node("asking");
   private final List<AnsweringPeer> accepted = new ArrayList<>();
   private final List<String> told = new ArrayList<>();
+  private final AtomicLong lastTimeoutNanos = new AtomicLong(Long.MIN_VALUE);
   private VirtualNode other = world.node("other");
 
   private final PeerObserver observer =
@@ -60,7 +62,8 @@ class PeerConnectionTest {
         TIMEOUT_MS,
         maxInFlight,
         observer,
-        new PeerTraffic());
+        new PeerTraffic(),
+        lastTimeoutNanos);
   }
 
   private void listen() {
@@ -179,6 +182,44 @@ class PeerConnectionTest {
     world.runFor(SECOND);
     assertThat(told).hasSize(2).doesNotContain("REFUSED");
     assertThat(told.getLast()).startsWith("connect failed").doesNotContain("REFUSED");
+  }
+
+  @Test
+  void aTimeoutReplacesTheIdleConnectionsToThatListener() {
+    listen();
+    PeerConnection busy = connection(1);
+    PeerConnection idle = connection(1);
+    asking.loops().getFirst().execute(idle::connect);
+    world.runFor(SECOND / 10);
+    ask(busy, new BrokerHeartbeatRequestData());
+    world.runFor(2 * SECOND);
+    assertThat(idle.isStale()).isTrue();
+    told.clear();
+
+    ask(idle, new BrokerHeartbeatRequestData());
+    world.runFor(SECOND / 10);
+
+    assertThat(accepted).hasSize(3);
+    assertThat(told).containsExactly("connected");
+    assertThat(idle.isStale()).isFalse();
+  }
+
+  @Test
+  void aTimeoutFailsNoRequestOfAnotherConnection() {
+    listen();
+    PeerConnection patient = connection(2);
+    var request = PeerRequest.of(new BrokerHeartbeatRequestData());
+    var handler = ResponseHandler.parsed(request.api(), _ -> {}, _ -> told.add("failed"));
+    Runnable send = () -> patient.send(request, 30_000, handler);
+    asking.loops().getFirst().execute(send);
+    ask(connection(1), new BrokerHeartbeatRequestData());
+    world.runFor(2 * SECOND);
+
+    asking.loops().getFirst().execute(send);
+    world.runFor(SECOND / 10);
+
+    assertThat(patient.isStale()).isTrue();
+    assertThat(told).doesNotContain("failed");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.CrashedReplicaScenes;
+import io.millrace.simulation.scene.DroppedPacketScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
@@ -109,6 +110,12 @@ class ClusterScenesTest {
         SilentPeerScenes.class,
         IsolatedCoordinatorScenes.class,
         BusyLoopScenes.class);
+  }
+
+  @Tag("slow")
+  @TestFactory
+  Stream<DynamicTest> droppedPackets() {
+    return SharedLoader.scenes(DroppedPacketScenes.class);
   }
 
   @TestFactory

@@ -24,6 +24,7 @@ public final class Link {
   private double lossRate;
   private long bytesPerSecond = Long.MAX_VALUE;
   private int minWindowBytes;
+  private int maxPacketBytes = Integer.MAX_VALUE;
   private boolean cut;
   private boolean dropsConnects;
   private boolean rejectsConnects;
@@ -89,6 +90,12 @@ public final class Link {
     return this;
   }
 
+  /// Like [#cut], but only for larger packets, as on a path with a wrong MTU.
+  public Link dropPacketsAbove(int bytes) {
+    maxPacketBytes = bytes;
+    return this;
+  }
+
   /// Like [#cut], and attempts to connect are refused, as by a firewall's reject rule.
   public Link reject() {
     rejectsConnects = true;
@@ -103,6 +110,7 @@ public final class Link {
   public Link heal() {
     rejectsConnects = false;
     cut = false;
+    maxPacketBytes = Integer.MAX_VALUE;
     List<Load> loads = List.copyOf(held);
     held.clear();
     for (Load load : loads) {
@@ -152,7 +160,7 @@ public final class Link {
   }
 
   private void depart(Load load) {
-    if (cut) {
+    if (cut || load.bytes > maxPacketBytes) {
       held.add(load);
       return;
     }

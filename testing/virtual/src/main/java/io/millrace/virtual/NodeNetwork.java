@@ -204,6 +204,15 @@ final class NodeNetwork implements Network {
     }
   }
 
+  void dropAll(String other, int port) {
+    for (VirtualConnection connection : connections) {
+      if (connection.remote().getHostString().equals(other)
+          && (connection.local().getPort() == port || connection.remote().getPort() == port)) {
+        connection.dropPackets();
+      }
+    }
+  }
+
   private final class Listener implements Acceptor {
     private final List<EventLoop> loops;
     private final int port;

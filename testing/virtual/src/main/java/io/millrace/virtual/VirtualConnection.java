@@ -377,6 +377,11 @@ final class VirtualConnection implements Connection {
     }
   }
 
+  /// This end's packets are lost from now on.
+  void dropPackets() {
+    wire.dropPackets();
+  }
+
   /// Somebody on the way breaks the connection.
   void breakBoth() {
     VirtualConnection other = peer;

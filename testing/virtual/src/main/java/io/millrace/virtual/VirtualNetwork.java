@@ -97,6 +97,15 @@ public final class VirtualNetwork {
     }
   }
 
+  /// Silently drops what one machine sends to another on their established connections to a port,
+  /// as a firewall does that has lost its table. New connections work.
+  public void dropConnections(String from, String to, int port) {
+    if (machines.get(from) instanceof Machine machine
+        && machine.running() instanceof VirtualNode node) {
+      node.sockets().dropAll(to, port);
+    }
+  }
+
   /// The machine that a node means by a host name or address.
   @Nullable Machine resolve(Machine from, String host) {
     if (host.equals("localhost") || host.equals("127.0.0.1")) {

@@ -12,6 +12,8 @@ final class Wire {
   private final String name;
   private final ArrayDeque<Packet> inFlight = new ArrayDeque<>();
 
+  private boolean dropsPackets;
+
   private static final class Packet {
     private final String what;
     private final long detail;
@@ -36,9 +38,17 @@ final class Wire {
     return link;
   }
 
+  /// Nothing that is sent from now on arrives.
+  void dropPackets() {
+    dropsPackets = true;
+  }
+
   /// @param what the packet's kind and `detail` a digest of its content, for the trace
   /// @param effect what its arrival does, in the receiving machine's kernel
   void send(String what, int bytes, long detail, Runnable effect) {
+    if (dropsPackets) {
+      return;
+    }
     Packet packet = new Packet(what, detail, effect);
     inFlight.add(packet);
     link.carry(bytes, () -> arrived(packet));

@@ -152,6 +152,8 @@ public final class ActiveController
     private void askRemote() {
       ApiKeys api = ApiKeys.forId(request.apiKey());
       int timeoutMs = (int) Math.max(1, (deadlineNanos - clock.nanos()) / 1_000_000);
+      // A heartbeat's own timeout is longer than the shortest session.
+      remote.dropIfStale();
       remote.send(
           new PeerRequest(api, api.oldestVersion(), version, _ -> request),
           timeoutMs,

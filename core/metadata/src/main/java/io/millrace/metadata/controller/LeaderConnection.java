@@ -47,6 +47,14 @@ public final class LeaderConnection {
     }
   }
 
+  /// Fails the requests in flight on a [stale][PeerConnection#isStale] connection. Only for callers
+  /// whose requests are safe to repeat.
+  void dropIfStale() {
+    if (connection != null && connection.isStale()) {
+      drop();
+    }
+  }
+
   private void drop() {
     PeerConnection old = connection;
     connection = null;

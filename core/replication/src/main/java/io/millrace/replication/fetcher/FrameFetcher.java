@@ -323,6 +323,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
   @Override
   public void onDisconnect() {
     state = State.CLOSED;
+    fetcher.onFramesDisconnect();
     for (int i = 0; i < slots.size(); i++) {
       if (slots.get(i) instanceof FramedPartition framed) {
         fallBack(framed, Fallback.DISCONNECTED);

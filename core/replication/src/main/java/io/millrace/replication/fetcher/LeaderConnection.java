@@ -24,6 +24,9 @@ final class LeaderConnection {
   /// Firewalls and load balancers drop idle connections after a few minutes, without a reset.
   private static final long KEEP_ALIVE_NANOS = 60_000_000_000L;
 
+  /// The changes of one ISR check arrive within this time.
+  private static final long EARLY_RETRY_NANOS = 1_000_000_000L;
+
   private static final PeerRequest KEEP_ALIVE =
       new PeerRequest(
           ApiKeys.API_VERSIONS, (short) 0, (short) 2, _ -> new ApiVersionsRequestData());
@@ -60,6 +63,7 @@ final class LeaderConnection {
   private long lastSendNanos;
   private int failures;
   private boolean backingOff;
+  private boolean timedOut;
 
   /// @param purpose for the log
   LeaderConnection(
@@ -137,6 +141,31 @@ final class LeaderConnection {
     }
   }
 
+  /// Discards the requests in flight too, since a fetch or a keep-alive is safe to repeat.
+  void failIfStale() {
+    if (current != null && current.peer.isStale()) {
+      timedOut = true;
+      fail("another connection to it has timed out");
+    }
+  }
+
+  /// If nothing has arrived since a timeout, tries a new connection once before the next timeout.
+  /// The partitions whose large responses were dropped may have left, with the ISR, and those that
+  /// remain or have rejoined it would delay their writers meanwhile.
+  void onPartitionsChanged() {
+    if (timedOut) {
+      timedOut = false;
+      Handler waiting = current;
+      loop.schedule(
+          EARLY_RETRY_NANOS,
+          () -> {
+            if (waiting != null && current == waiting && failures > 0) {
+              fail("no response since its timeout");
+            }
+          });
+    }
+  }
+
   void send(OutgoingRequest request) {
     Handler handler = open();
     if (handler == null) {
@@ -153,6 +182,7 @@ final class LeaderConnection {
   /// @param heldNanos how long the leader held the request; -1 if it does not say
   void onSuccess(long heldNanos) {
     failures = 0;
+    timedOut = false;
     if (heldNanos >= 0) {
       pipeline.onHeld(heldNanos);
       metrics.roundTripNanos = pipeline.window().roundTripNanos();
@@ -228,6 +258,7 @@ final class LeaderConnection {
     @Override
     public void onFailure(PeerFailure failure) {
       if (current == this) {
+        timedOut = failure.kind() == PeerFailure.Kind.TIMED_OUT;
         fail(failure.toString());
       }
     }

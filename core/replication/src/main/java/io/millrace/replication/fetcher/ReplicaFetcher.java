@@ -89,6 +89,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   /// Replaces partitions that it has in another leader epoch.
   void addPartitions(List<FollowedPartition> added) {
     disconnectIfLeaderRestarted();
+    connection.onPartitionsChanged();
     for (FollowedPartition followed : added) {
       FollowedPartition replaced = partitions.get(followed.key);
       if (replaced != null) {
@@ -107,6 +108,7 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
     FollowedPartition followed = partitions.get(key);
     if (followed != null && followed.leaderEpoch <= leaderEpoch) {
       remove(followed);
+      connection.onPartitionsChanged();
       // The others may have waited for its sync.
       maybeFetch(false);
       frames.maybeSend();
@@ -264,6 +266,11 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
       // A failover must not wait for a new connection.
       connection.keepAlive();
     }
+  }
+
+  /// The partitions must not wait for a second timeout on the other connection.
+  void onFramesDisconnect() {
+    connection.failIfStale();
   }
 
   void onFallback(FollowedPartition followed) {

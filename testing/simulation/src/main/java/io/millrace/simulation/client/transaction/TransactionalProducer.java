@@ -42,8 +42,6 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 /// called back any more but `onFenced`.
 public final class TransactionalProducer {
 
-  private static final int TRANSACTION_TIMEOUT_MS = 6_000;
-
   private final ClusterClient cluster;
   private final ClientSoftware software;
   private final String topic;
@@ -67,6 +65,7 @@ public final class TransactionalProducer {
   private boolean failed;
 
   private String last = "nothing";
+  private int timeoutMs = 6_000;
 
   /// @param fencing of the transactional id
   /// @param topic that it writes to
@@ -87,6 +86,11 @@ public final class TransactionalProducer {
         new CoordinatorLink(cluster, CoordinatorType.TRANSACTION, fencing.transactionalId());
     this.identity = new BatchWriter.Identity(fencing.transactionalId(), -1, (short) -1);
     this.writer = writer();
+  }
+
+  /// `transaction.timeout.ms`, from the next [#initialize] on.
+  public void timeoutMs(int ms) {
+    timeoutMs = ms;
   }
 
   private BatchWriter writer() {
@@ -182,7 +186,7 @@ public final class TransactionalProducer {
         ApiKeys.INIT_PRODUCER_ID,
         new InitProducerIdRequestData()
             .setTransactionalId(identity.transactionalId())
-            .setTransactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
+            .setTransactionTimeoutMs(timeoutMs)
             .setProducerId(identity.producerId())
             .setProducerEpoch(identity.epoch()),
         InitProducerIdResponseData.class,

@@ -55,6 +55,12 @@ public final class SteadyTransactions {
     loop.execute(() -> read(0));
   }
 
+  /// Sets `transaction.timeout.ms`, before the world runs.
+  public SteadyTransactions timeoutMs(int ms) {
+    producer.timeoutMs(ms);
+    return this;
+  }
+
   /// The longest time without an acknowledged write or transaction end since the last call.
   public long takeLongestPauseNanos() {
     onAcknowledged();
