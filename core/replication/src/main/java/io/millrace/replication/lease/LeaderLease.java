@@ -3,6 +3,8 @@ package io.millrace.replication.lease;
 import io.millrace.metadata.broker.Lease;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.replication.lease.FencingProbe.Result;
+import io.millrace.replication.lease.LeaseStatus.Facts;
+import io.millrace.replication.lease.LeaseStatus.Peer;
 import io.millrace.replication.region.Isolation;
 import io.millrace.replication.region.RegionLinks;
 import io.millrace.runtime.Clock;
@@ -18,25 +20,13 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// The time in which the controller cannot have replaced this broker without its knowledge: both
 /// heartbeat responses and metadata keep arriving.
 ///
-/// Without the lease, an `acks=1` write waits for each in-sync follower that [#mayHaveTakenOver].
-/// That stops no writes if only the quorum is down. Meanwhile the broker probes the other brokers,
-/// and their responses decide on its [Isolation], and tell where it [#isReplaced].
+/// Without the lease, the broker probes its peers. This class gathers their responses for the
+/// [LeaseStatus], and acts on it: `acks=1` writes wait, and [Isolation] disconnects clients.
 ///
 /// Changes on the control loop. Queries may come from any thread, also under a partition's guard.
 public final class LeaderLease {
 
   static final int TICK_MS = Isolation.TICK_MS;
-
-  /// Longer than any default session, so a working quorum would have fenced this broker.
-  private static final long QUORUM_DOWN_MS = 10_000;
-
-  /// The conclusions from the probes.
-  ///
-  /// @param down the brokers whose processes are not running
-  /// @param quorumDown whether other brokers still list this one after [#QUORUM_DOWN_MS]
-  private record Evidence(List<Integer> down, boolean quorumDown) {
-    static final Evidence NONE = new Evidence(List.of(), false);
-  }
 
   private final FetcherHost host;
   private final Clock clock;
@@ -51,7 +41,7 @@ public final class LeaderLease {
   private List<Integer> peers = List.of();
   private long lostForMs;
   private boolean closed;
-  private volatile Evidence evidence = Evidence.NONE;
+  private volatile LeaseStatus status = LeaseStatus.SAFE;
   private volatile Successors successors = Successors.NONE;
 
   /// @param recheckAcks runs when waiting writes may have become acknowledgeable
@@ -72,12 +62,8 @@ public final class LeaderLease {
     return session.isHeld(now) && metadata.isHeld(now);
   }
 
-  /// Whether an in-sync follower may be the leader by now. Without a quorum, a failed follower
-  /// cannot leave the ISR, and must not stop writes that Kafka would accept.
   public boolean mayHaveTakenOver(int follower, long lagNanos) {
-    Evidence known = evidence;
-    return !known.down().contains(follower)
-        && !(known.quorumDown() && lagNanos > QUORUM_DOWN_MS * 1_000_000);
+    return status.mayHaveTakenOver(follower, lagNanos);
   }
 
   /// Whether another broker is known to lead the partition in a later epoch.
@@ -115,36 +101,42 @@ public final class LeaderLease {
   }
 
   private void tick() {
-    if (!peers.isEmpty() && !isHeld()) {
-      lostForMs += TICK_MS;
+    boolean lost = !peers.isEmpty() && !isHeld();
+    if (!lost && lostForMs == 0) {
+      return;
+    }
+    LeaseStatus previous = status;
+    lostForMs = lost ? lostForMs + TICK_MS : 0;
+    if (lost) {
       probePeers();
-    } else if (lostForMs > 0) {
-      lostForMs = 0;
+    } else {
       closeProbes();
-      links.isolation().onTick(Isolation.State.NONE);
+    }
+    List<Peer> results = results();
+    boolean stale = metadata.isExpired(clock.nanos());
+    boolean rejected = firewall.explains(LeaseStatus.idsWith(Result.DOWN, results));
+    status = LeaseStatus.of(new Facts(lostForMs, stale, results, rejected));
+    // A follower's lag reaches its limit without an event.
+    boolean lagIsDue = status.quorumDown() && lostForMs % LeaseStatus.QUORUM_DOWN_MS == 0;
+    if (!lost || lagIsDue || !status.equals(previous)) {
       recheckAcks.run();
     }
+    links.isolation().onTick(status.state());
   }
 
   private void probePeers() {
-    List<Integer> fencing = peersWith(Result.FENCED);
-    boolean fenced = !fencing.isEmpty();
+    int informant = LeaseStatus.idsWith(Result.FENCED, results()).stream().findFirst().orElse(-1);
     for (int peer : peers) {
       probes
           .computeIfAbsent(peer, _ -> new FencingProbe(host, loop, peer, this::onSuccessors))
-          .onTick(fenced && peer == fencing.getFirst());
+          .onTick(peer == informant);
     }
-    boolean quorumDown = lostForMs >= QUORUM_DOWN_MS && !peersWith(Result.LISTED).isEmpty();
-    // Limited in time, because a host that has rebooted looks the same.
-    boolean rejected = lostForMs < QUORUM_DOWN_MS && firewall.explains(peersWith(Result.DOWN));
-    Evidence previous = evidence;
-    evidence =
-        fenced || rejected ? Evidence.NONE : new Evidence(peersWith(Result.DOWN), quorumDown);
-    // A follower's lag reaches its limit without an event.
-    if (!evidence.equals(previous) || (quorumDown && lostForMs % QUORUM_DOWN_MS == 0)) {
-      recheckAcks.run();
-    }
-    links.isolation().onTick(isolation(fenced, rejected));
+  }
+
+  private List<Peer> results() {
+    return probes.entrySet().stream()
+        .map(it -> new Peer(it.getKey(), links.isRemote(it.getKey()), it.getValue().result()))
+        .toList();
   }
 
   private void onSuccessors(Successors next) {
@@ -154,34 +146,10 @@ public final class LeaderLease {
     }
   }
 
-  /// Stale metadata alone is no evidence: the quorum may be down for all brokers. The brokers of
-  /// this region may be cut off together, so they count only if there is no other region.
-  private Isolation.State isolation(boolean fenced, boolean rejected) {
-    if (!metadata.isExpired(clock.nanos())) {
-      return Isolation.State.NONE;
-    }
-    if (fenced) {
-      return Isolation.State.FENCED;
-    }
-    boolean hasRemote = peers.stream().anyMatch(links::isRemote);
-    boolean silent =
-        peersWith(Result.SILENT).stream().anyMatch(id -> links.isRemote(id) == hasRemote);
-    boolean listed =
-        peersWith(Result.LISTED).stream().anyMatch(id -> links.isRemote(id) == hasRemote);
-    return (silent || rejected) && !listed ? Isolation.State.SUSPECTED : Isolation.State.NONE;
-  }
-
-  private List<Integer> peersWith(Result result) {
-    return probes.entrySet().stream()
-        .filter(probe -> probe.getValue().result() == result)
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
   private void closeProbes() {
     probes.values().forEach(FencingProbe::close);
     probes.clear();
-    evidence = Evidence.NONE;
+    status = LeaseStatus.SAFE;
     successors = Successors.NONE;
   }
 }

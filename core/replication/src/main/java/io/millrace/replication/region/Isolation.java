@@ -20,13 +20,19 @@ public final class Isolation {
   /// Longer than librdkafka's `reconnect.backoff.max.ms`.
   private static final int LONG_INTERVAL_TICKS = 16_000 / TICK_MS;
 
+  /// A broker's view of itself. `LeaseStatus` has the table of its cases.
   public enum State {
-    NONE,
-    /// No metadata arrives, and no broker responds (of another region, if there is one). Either
-    /// this broker is cut off, or those have all failed.
-    SUSPECTED,
-    /// No metadata arrives, and another broker reports this broker as fenced.
-    FENCED
+    /// The controller cannot have replaced this broker.
+    SAFE,
+    /// It may have, or the quorum is slow or down.
+    IN_DOUBT,
+    /// Either this broker is cut off, or the others have all failed.
+    ISOLATED,
+    FENCED;
+
+    private boolean disconnects() {
+      return this == ISOLATED || this == FENCED;
+    }
   }
 
   @FunctionalInterface
@@ -36,7 +42,7 @@ public final class Isolation {
     void disconnect(BooleanSupplier stillNeeded, boolean fenced, long isolatedMs);
   }
 
-  private volatile State state = State.NONE;
+  private volatile State state = State.SAFE;
   private volatile Clients clients = (_, _, _) -> {};
   private long ticksInState;
 
@@ -46,7 +52,7 @@ public final class Isolation {
   }
 
   public boolean isIsolated() {
-    return state != State.NONE;
+    return state.disconnects();
   }
 
   public void disconnectClientsWith(Clients action) {
@@ -55,11 +61,13 @@ public final class Isolation {
 
   public void onTick(State observed) {
     if (observed != state) {
-      log(observed);
+      if (observed.disconnects() || state.disconnects()) {
+        log(observed);
+      }
       state = observed;
       ticksInState = 0;
     }
-    if (observed != State.NONE && ticksInState % intervalTicks() == 0) {
+    if (observed.disconnects() && ticksInState % intervalTicks() == 0) {
       clients.disconnect(this::isIsolated, observed == State.FENCED, ticksInState * TICK_MS);
     }
     ticksInState++;
@@ -77,8 +85,8 @@ public final class Isolation {
     String message =
         "This broker receives no metadata and {}. It disconnects clients that can retry safely";
     switch (next) {
-      case NONE -> LOG.info("This broker has stopped disconnecting clients");
-      case SUSPECTED -> LOG.warn(message, "cannot reach the rest of the cluster");
+      case SAFE, IN_DOUBT -> LOG.info("This broker has stopped disconnecting clients");
+      case ISOLATED -> LOG.warn(message, "cannot reach the rest of the cluster");
       case FENCED -> LOG.warn(message, "has been fenced");
     }
   }

@@ -68,14 +68,13 @@ final class ControlMutants {
         Mutant.of(
                 "a fenced broker disconnects an administrative change in flight",
                 "nodes=5 seconds=30 workloads=admin,operator faults=cut,cut-pair",
-                in("network.request.connection.IsolationDisconnect", "trafficOf")
-                    .says("SHARE_SESSION", "ADMIN_CHANGES"))
+                in("network.request.connection.IsolationDisconnect", "isHarmless").assumes(3, 0))
             .caught(1, Mutant.SILENT),
         SceneMutants.of(
             "an isolated coordinator disconnects its members at once",
             "IsolatedCoordinatorScenes.aMemberLeavesWhileTheOtherNodesPause",
-            in("network.request.connection.IsolationDisconnect", "trafficOf")
-                .says("IDEMPOTENT", "GROUP_MEMBER")),
+            in("network.request.connection.IsolationDisconnect$Round", "closesMembers")
+                .returns(true)),
         SceneMutants.of(
             "an isolated coordinator cannot store that a member has left",
             "IsolatedCoordinatorScenes.aMemberLeavesWhileTheOtherNodesPause",
@@ -83,8 +82,8 @@ final class ControlMutants {
         SceneMutants.of(
             "an isolated coordinator keeps its members",
             "IsolatedCoordinatorScenes.aMemberFindsTheNewCoordinatorBeforeItsSessionExpires",
-            in("network.request.connection.IsolationDisconnect", "trafficOf")
-                .says("SHARE_SESSION", "GROUP_MEMBER")),
+            in("network.request.connection.IsolationDisconnect$Round", "closesMembers")
+                .misreads("isolatedMs", 0L)),
         SceneMutants.of(
             "a leader takes a firewall for stopped followers",
             "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",
@@ -97,6 +96,46 @@ final class ControlMutants {
             "a short pause causes an unclean election",
             "LeaderLeaseScenes.aShortPauseCausesNoUncleanElection",
             inKafka("controller.IsrRequirements", "mayElectOutsideIsr").returns(false)),
+        SceneMutants.of(
+            "a leader with plain writes has the short session",
+            "PausedLeaderScenes.aLeaderWithAcksZeroWritesIsKeptAsInKafka",
+            in("metadata.controller.PlainWrites", "areReported").returns(false)),
+        SceneMutants.of(
+            "a broker without replicated partitions has the short session",
+            "LeaderLeaseScenes.aBrokerWithOnlyUnreplicatedPartitionsHasKafkasSession",
+            inKafka("controller.IsrRequirements", "hasOnlySingleReplicas").returns(false)),
+        SceneMutants.of(
+            "a leader without its lease waits for stopped followers",
+            "LeaderLeaseScenes.theLastBrokerAcceptsWritesWhenTheOthersCrash",
+            in("replication.lease.LeaseStatus", "mayHaveTakenOver").takes("contains", false)),
+        SceneMutants.of(
+            "a leader without its lease waits for a quorum that is down",
+            "LeaderLeaseScenes.aSilentFollowerDelaysWritesOnceWhileTheQuorumIsDown",
+            in("replication.lease.LeaseStatus", "mayHaveTakenOver").misreads("quorumDown", false)),
+        SceneMutants.of(
+            "a fenced leader ignores its successor",
+            "LeaderLeaseScenes.aLeaderThatLearnsOfItsSuccessorFromAPeerSendsItsProducerThere",
+            in("replication.lease.Successors", "hasReplaced").returns(false)),
+        SceneMutants.of(
+            "an isolated broker keeps disconnecting every second",
+            "IsolationScenes.theLastBrokerKeepsServingWhenTheOthersFreeze",
+            in("replication.region.Isolation", "intervalTicks").returns(4L)),
+        SceneMutants.of(
+            "a fetcher falls back to a dropped connection",
+            "DroppedPacketScenes.droppedBrokerConnectionsStopWritesForOneTimeout",
+            in("replication.fetcher.LeaderConnection", "failIfStale").isEmpty()),
+        SceneMutants.of(
+            "an idle connection outlives the timeout of another",
+            "DroppedPacketScenes.droppedControllerConnectionsFenceNoBroker",
+            in("peer.PeerConnection", "closeIfIdleAndStale").isEmpty()),
+        SceneMutants.of(
+            "heartbeats stay on a dropped connection",
+            "DroppedPacketScenes.droppedControllerConnectionsFenceNoBroker",
+            in("metadata.controller.LeaderConnection", "dropIfStale").isEmpty()),
+        SceneMutants.of(
+            "a fetcher awaits a second timeout after its large partitions have left",
+            "DroppedPacketScenes.aFollowerThatReceivesNoLargePacketsDelaysTransactionsOnce",
+            in("replication.fetcher.LeaderConnection", "onPartitionsChanged").isEmpty()),
         SceneMutants.of(
             "a busy leader takes its own delay for silence",
             "BusyLoopScenes.busyLoopsChangeNoIsrAcrossRegions",

@@ -9,10 +9,12 @@ import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.virtual.VirtualNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /// A producer writes 100 records a second with `acks=1`, to a cluster with default timers and
@@ -93,6 +95,32 @@ public final class LeaderLeaseScenes {
     scene.expect(false, 0, 50);
   }
 
+  /// The price of the lease. The hung node may have taken over, until another controller has been
+  /// elected and has confirmed the session for one period.
+  public static void aHungControllerDelaysWritesToOtherBrokersUntilItIsReplaced() {
+    var stage = new SteadyCluster(2, 3, Map.of()).start();
+    VirtualNode clients = stage.makeTopic(3);
+    for (SimulatedNode hung : stage.cluster.nodes()) {
+      List<SteadyClient> producers =
+          IntStream.range(0, 3)
+              .filter(it -> partition(stage, it).leader != hung.id())
+              .mapToObj(
+                  it -> new SteadyClient(clients, stage.cluster.bootstrap(), TOPIC, it, 30_000))
+              .toList();
+      producers.forEach(SteadyClient::acksOne);
+      producers.forEach(SteadyClient::start);
+      stage.world.runFor(3 * SECOND);
+      producers.forEach(SteadyClient::forgetGaps);
+      hung.machine().pause(6 * SECOND);
+      stage.world.runFor(6 * SECOND);
+      for (SteadyClient producer : producers) {
+        check(producer.longestGap() < 5 * SECOND / 2, "writes stop: " + producer.story());
+        producer.stop();
+      }
+      stage.await("the return", stage.cluster::isWhole);
+    }
+  }
+
   public static void aSilentFollowerDelaysWritesOnceWhileTheQuorumIsDown() {
     var scene = new LeaderLeaseScenes(5, Map.of(), SteadyClient::acksOne);
     int survivor = scene.partition().replicas[1];
@@ -166,10 +194,14 @@ public final class LeaderLeaseScenes {
   }
 
   private PartitionRegistration partition() {
+    return partition(stage, 0);
+  }
+
+  private static PartitionRegistration partition(SteadyCluster stage, int index) {
     return Objects.requireNonNull(stage.cluster.image())
         .topics()
         .getTopic(TOPIC)
         .partitions()
-        .get(0);
+        .get(index);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.network.request.connection;
 
 import io.millrace.network.request.ClientConnection;
+import io.millrace.network.request.message.Traffic;
 import org.jspecify.annotations.Nullable;
 
 /// A connection as a [WireHandler] and its [Answer]s see it. Confined to the connection's loop.
@@ -32,7 +33,7 @@ public interface RequestChannel extends ClientConnection {
   void throttleFor(long nanos);
 
   /// Records what the body of a Produce or Fetch request has shown.
-  void onTraffic(IsolationDisconnect.Traffic seen);
+  void onTraffic(Traffic seen);
 
   /// This broker is isolated, and has responded to a write with an error.
   void onIsolatedWrite();

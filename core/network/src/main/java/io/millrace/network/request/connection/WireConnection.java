@@ -4,6 +4,7 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.memory.RequestSizes;
 import io.millrace.network.request.message.ApiDescriptor;
+import io.millrace.network.request.message.Traffic;
 import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.runtime.Connection;
 import io.millrace.runtime.DirectMemoryFullException;
@@ -664,7 +665,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   @Override
-  public void onTraffic(IsolationDisconnect.Traffic seen) {
+  public void onTraffic(Traffic seen) {
     isolation.onTraffic(seen);
   }
 

@@ -16,6 +16,11 @@ import static io.millrace.network.request.message.Placement.IMMEDIATE;
 import static io.millrace.network.request.message.Placement.INLINE;
 import static io.millrace.network.request.message.Placement.PIPELINED;
 import static io.millrace.network.request.message.Placement.QUEUED;
+import static io.millrace.network.request.message.Traffic.ADMIN_CHANGES;
+import static io.millrace.network.request.message.Traffic.GROUP_MEMBER;
+import static io.millrace.network.request.message.Traffic.IDEMPOTENT;
+import static io.millrace.network.request.message.Traffic.SHARE_SESSION;
+import static io.millrace.network.request.message.Traffic.UNKNOWN;
 import static io.millrace.runtime.scheduling.WorkClass.CLUSTER;
 import static io.millrace.runtime.scheduling.WorkClass.COORDINATION;
 import static io.millrace.runtime.scheduling.WorkClass.DATA;
@@ -34,6 +39,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// @param placement where a request runs; the server refines it for some request bodies
 /// @param readOnly whether a request changes nothing, so that it may be dropped after a disconnect.
 ///   Its response may be much larger than the request.
+/// @param traffic decides whether an isolated broker may disconnect the client; the handlers of
+///   Produce and Fetch refine it
 /// @param interceptors the handlers around the API's own, in the order in which a request passes
 ///   them after it has reached its placement
 public record ApiDescriptor(
@@ -41,6 +48,7 @@ public record ApiDescriptor(
     WorkClass workClass,
     Placement placement,
     boolean readOnly,
+    Traffic traffic,
     List<Interceptor> interceptors) {
 
   private static final ApiDescriptor[] BY_ORDINAL =
@@ -52,31 +60,32 @@ public record ApiDescriptor(
 
   private static ApiDescriptor describe(ApiKeys api) {
     return switch (api) {
-      case PRODUCE -> writes(13, DATA, INLINE);
-      case FETCH -> writes(18, DATA, INLINE);
+      case PRODUCE -> writes(13, DATA, INLINE).as(UNKNOWN);
+      case FETCH -> writes(18, DATA, INLINE).as(IDEMPOTENT);
       case LIST_OFFSETS -> reads(11, METADATA, QUEUED);
       case METADATA -> reads(13, METADATA, QUEUED);
-      case OFFSET_COMMIT -> writes(10, COORDINATION, INLINE, REVIEW, CLOCK_CHECK, OFFSET_TRASH);
+      case OFFSET_COMMIT ->
+          writes(10, COORDINATION, INLINE, REVIEW, CLOCK_CHECK, OFFSET_TRASH).as(IDEMPOTENT);
       case OFFSET_FETCH -> reads(10, COORDINATION, QUEUED);
-      case FIND_COORDINATOR -> reads(6, METADATA, QUEUED);
-      case JOIN_GROUP -> writes(9, COORDINATION, INLINE);
-      case HEARTBEAT -> writes(4, COORDINATION, INLINE);
-      case LEAVE_GROUP -> writes(5, COORDINATION, INLINE);
-      case SYNC_GROUP -> writes(5, COORDINATION, INLINE);
+      case FIND_COORDINATOR -> reads(6, METADATA, QUEUED).as(IDEMPOTENT);
+      case JOIN_GROUP -> writes(9, COORDINATION, INLINE).as(GROUP_MEMBER);
+      case HEARTBEAT -> writes(4, COORDINATION, INLINE).as(GROUP_MEMBER);
+      case LEAVE_GROUP -> writes(5, COORDINATION, INLINE).as(GROUP_MEMBER);
+      case SYNC_GROUP -> writes(5, COORDINATION, INLINE).as(GROUP_MEMBER);
       case DESCRIBE_GROUPS -> reads(6, METADATA, COORDINATOR_SCAN);
       case LIST_GROUPS -> reads(5, METADATA, COORDINATOR_SCAN);
-      case SASL_HANDSHAKE -> writes(1, METADATA, IMMEDIATE);
-      case API_VERSIONS -> writes(5, METADATA, CONNECTION, CLOCK_TAG);
+      case SASL_HANDSHAKE -> writes(1, METADATA, IMMEDIATE).as(UNKNOWN);
+      case API_VERSIONS -> writes(5, METADATA, CONNECTION, CLOCK_TAG).as(UNKNOWN);
       case CREATE_TOPICS -> writes(7, METADATA, QUEUED, AUDIT);
       case DELETE_TOPICS -> writes(6, METADATA, QUEUED, REVIEW);
       case DELETE_RECORDS -> writes(2, METADATA, QUEUED, REVIEW);
-      case INIT_PRODUCER_ID -> writes(5, COORDINATION, QUEUED);
+      case INIT_PRODUCER_ID -> writes(5, COORDINATION, QUEUED).as(IDEMPOTENT);
       case OFFSET_FOR_LEADER_EPOCH -> reads(4, METADATA, QUEUED);
-      case ADD_PARTITIONS_TO_TXN -> writes(5, COORDINATION, PIPELINED, RELAY);
-      case ADD_OFFSETS_TO_TXN -> writes(4, COORDINATION, INLINE);
-      case END_TXN -> writes(5, COORDINATION, INLINE);
-      case WRITE_TXN_MARKERS -> writes(2, CLUSTER, PIPELINED, RELAY);
-      case TXN_OFFSET_COMMIT -> writes(6, COORDINATION, INLINE, CLOCK_CHECK);
+      case ADD_PARTITIONS_TO_TXN -> writes(5, COORDINATION, PIPELINED, RELAY).as(IDEMPOTENT);
+      case ADD_OFFSETS_TO_TXN -> writes(4, COORDINATION, INLINE).as(IDEMPOTENT);
+      case END_TXN -> writes(5, COORDINATION, INLINE).as(IDEMPOTENT);
+      case WRITE_TXN_MARKERS -> writes(2, CLUSTER, PIPELINED, RELAY).as(IDEMPOTENT);
+      case TXN_OFFSET_COMMIT -> writes(6, COORDINATION, INLINE, CLOCK_CHECK).as(IDEMPOTENT);
       case DESCRIBE_ACLS -> reads(3, METADATA, QUEUED);
       case CREATE_ACLS -> writes(3, METADATA, QUEUED, AUDIT);
       case DELETE_ACLS -> writes(3, METADATA, QUEUED, AUDIT);
@@ -84,7 +93,7 @@ public record ApiDescriptor(
       case ALTER_CONFIGS -> writes(2, METADATA, QUEUED, DEAD_LETTER_SOURCE, REVIEW);
       case ALTER_REPLICA_LOG_DIRS -> writes(2, METADATA, BLOCKING);
       case DESCRIBE_LOG_DIRS -> reads(5, METADATA, BLOCKING);
-      case SASL_AUTHENTICATE -> writes(2, METADATA, IMMEDIATE);
+      case SASL_AUTHENTICATE -> writes(2, METADATA, IMMEDIATE).as(UNKNOWN);
       case CREATE_PARTITIONS -> writes(3, METADATA, QUEUED, REVIEW);
       case CREATE_DELEGATION_TOKEN -> writes(3, METADATA, QUEUED, AUDIT);
       case RENEW_DELEGATION_TOKEN -> writes(2, METADATA, QUEUED, AUDIT);
@@ -117,18 +126,18 @@ public record ApiDescriptor(
       case DESCRIBE_TRANSACTIONS -> reads(0, METADATA, COORDINATOR_SCAN);
       case LIST_TRANSACTIONS -> reads(2, METADATA, COORDINATOR_SCAN);
       case ALLOCATE_PRODUCER_IDS -> writes(0, CLUSTER, IMMEDIATE);
-      case CONSUMER_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE);
+      case CONSUMER_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE).as(GROUP_MEMBER);
       case CONSUMER_GROUP_DESCRIBE -> reads(1, METADATA, COORDINATOR_SCAN);
       case CONTROLLER_REGISTRATION -> writes(0, METADATA, INLINE);
-      case GET_TELEMETRY_SUBSCRIPTIONS -> writes(0, METADATA, CONNECTION);
-      case PUSH_TELEMETRY -> writes(0, METADATA, CONNECTION);
+      case GET_TELEMETRY_SUBSCRIPTIONS -> writes(0, METADATA, CONNECTION).as(UNKNOWN);
+      case PUSH_TELEMETRY -> writes(0, METADATA, CONNECTION).as(UNKNOWN);
       case ASSIGN_REPLICAS_TO_DIRS -> writes(0, METADATA, PIPELINED);
       case LIST_CONFIG_RESOURCES -> reads(1, METADATA, QUEUED);
       case DESCRIBE_TOPIC_PARTITIONS -> reads(0, METADATA, QUEUED);
-      case SHARE_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE);
+      case SHARE_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE).as(GROUP_MEMBER);
       case SHARE_GROUP_DESCRIBE -> reads(1, METADATA, COORDINATOR_SCAN);
-      case SHARE_FETCH -> writes(2, DATA, CONNECTION);
-      case SHARE_ACKNOWLEDGE -> writes(2, DATA, CONNECTION);
+      case SHARE_FETCH -> writes(2, DATA, CONNECTION).as(SHARE_SESSION);
+      case SHARE_ACKNOWLEDGE -> writes(2, DATA, CONNECTION).as(SHARE_SESSION);
       case ADD_RAFT_VOTER -> writes(1, METADATA, QUEUED, AUDIT);
       case REMOVE_RAFT_VOTER -> writes(0, METADATA, QUEUED, AUDIT);
       case UPDATE_RAFT_VOTER -> writes(0, METADATA, INLINE);
@@ -137,7 +146,7 @@ public record ApiDescriptor(
       case WRITE_SHARE_GROUP_STATE -> writes(1, CLUSTER, PIPELINED);
       case DELETE_SHARE_GROUP_STATE -> writes(0, CLUSTER, PIPELINED);
       case READ_SHARE_GROUP_STATE_SUMMARY -> writes(1, CLUSTER, PIPELINED);
-      case STREAMS_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE);
+      case STREAMS_GROUP_HEARTBEAT -> writes(1, COORDINATION, INLINE).as(GROUP_MEMBER);
       case STREAMS_GROUP_DESCRIBE -> reads(1, METADATA, COORDINATOR_SCAN);
       case DESCRIBE_SHARE_GROUP_OFFSETS -> reads(1, METADATA, COORDINATOR_SCAN);
       case ALTER_SHARE_GROUP_OFFSETS -> writes(0, METADATA, QUEUED, REVIEW, OFFSET_TRASH);
@@ -152,13 +161,18 @@ public record ApiDescriptor(
 
   private static ApiDescriptor reads(
       int maxVersion, WorkClass workClass, Placement placement, Interceptor... interceptors) {
-    return new ApiDescriptor((short) maxVersion, workClass, placement, true, List.of(interceptors));
+    return new ApiDescriptor(
+        (short) maxVersion, workClass, placement, true, UNKNOWN, List.of(interceptors));
   }
 
   /// An API that may change state, even if only that of a session.
   private static ApiDescriptor writes(
       int maxVersion, WorkClass workClass, Placement placement, Interceptor... interceptors) {
     return new ApiDescriptor(
-        (short) maxVersion, workClass, placement, false, List.of(interceptors));
+        (short) maxVersion, workClass, placement, false, ADMIN_CHANGES, List.of(interceptors));
+  }
+
+  private ApiDescriptor as(Traffic kind) {
+    return new ApiDescriptor(maxVersion, workClass, placement, readOnly, kind, interceptors);
   }
 }

@@ -1,11 +1,11 @@
 package io.millrace.server.api.data;
 
 import io.millrace.network.limits.HeapShares;
-import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
 import io.millrace.network.request.connection.Progress;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHandler;
 import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.message.Traffic;
 import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.session.FetchSessions;

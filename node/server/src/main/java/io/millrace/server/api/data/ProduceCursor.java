@@ -1,11 +1,11 @@
 package io.millrace.server.api.data;
 
 import io.millrace.log.format.BatchHeader;
-import io.millrace.network.request.connection.IsolationDisconnect.Traffic;
 import io.millrace.network.request.connection.MetadataWait;
 import io.millrace.network.request.connection.Progress;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.network.request.connection.WireHeader;
+import io.millrace.network.request.message.Traffic;
 import io.millrace.network.request.wire.WireReader;
 import io.millrace.replication.partition.AppendResult;
 import io.millrace.replication.partition.Partition;
