@@ -1,192 +1,156 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.SessionLength.Facts;
+import io.millrace.metadata.controller.SessionLength.Reason;
 import io.millrace.metadata.raft.ControllerLinks;
+import io.millrace.peer.RoundTrip;
 import io.millrace.runtime.Clock;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/// Gives brokers longer sessions where their heartbeats take their time, so that a slow link or a
-/// starved process is not taken for a dead broker. `broker.session.timeout.ms` is the least, and
-/// Kafka's default of nine seconds the most. Where the configuration sets the session, it holds as
-/// it is.
-///
-/// - The time between a broker's heartbeats is smoothed as TCP smooths its round trips. A session
-///   lasts as long as that time hardly ever does, and longest until there were a few heartbeats.
-/// - A controller that has just become active has heard of nobody. A broker on a slow link has to
-///   learn of it, to connect and to be greeted first. So each broker gets the longest session once,
-///   unless this node has talked to it as a controller, and its link is quick.
-/// - The only broker has the longest session where it lives in the controller's process. No other
-///   broker could take its partitions over.
-/// - A broker that may run Apache Kafka has the longest session, because its default heartbeat
-///   interval is as long as the shortest one. So has one that reports [PlainWrites].
-/// - A silent broker has the longest session if a partition would otherwise commit records that one
-///   more failure can destroy, or elect a replica outside its ISR. So has one whose partitions have
-///   no other replica, and every silent broker while the controller is slow ([QueueDelays]).
-///
-/// Any thread.
+/// Records the facts that decide each broker's [SessionLength], and passes the result to Kafka's
+/// controller, which knows only one length for all. Thread-safe.
 final class BrokerSessionLengths {
-
-  /// Kafka's `broker.session.timeout.ms`.
-  private static final long MOST_NANOS = 9_000_000_000L;
 
   /// A broker that was away for longer has not sent its heartbeats slowly.
   private static final long LONGEST_GAP_NANOS = 4_000_000_000L;
 
-  /// So many tell how regularly a broker's heartbeats come. A process that has just started is
-  /// often short of time.
-  private static final int KNOWN_GAPS = 4;
-
-  /// Round trips of up to this need no longer session.
-  private static final long QUICK_NANOS = 250_000_000L;
-
-  /// From the leader's election to the first heartbeat: learning of it, connecting and the greeting
-  /// take a round trip each, on two connections.
-  private static final int FIRST_ROUND_TRIPS = 8;
-
-  /// Makes the controller take a broker's last heartbeat for one that came so much later.
+  /// Makes the controller take a broker's last heartbeat for one that comes so long after now.
   interface Extension {
     void extend(int brokerId, long brokerEpoch, long nanos);
   }
 
-  private static final class Gaps {
-    private int count;
-    private long lastNanos;
-    private long smoothedNanos = -1;
-    private long variationNanos;
+  private static final class Session {
+    final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+    final RoundTrip gaps = new RoundTrip();
+    long startNanos;
+    long heartbeats;
+    long linkNanos = -1;
 
-    private Gaps(long nowNanos) {
-      lastNanos = nowNanos;
-    }
-
-    /// @return what the time to the next heartbeat hardly ever exceeds
-    private synchronized long heard(long nowNanos) {
-      long gap = Math.clamp(nowNanos - lastNanos, 0, LONGEST_GAP_NANOS);
-      lastNanos = nowNanos;
-      if (smoothedNanos < 0) {
-        smoothedNanos = gap;
-        variationNanos = gap / 2;
-      } else {
-        variationNanos += (Math.abs(smoothedNanos - gap) - variationNanos) / 4;
-        smoothedNanos += (gap - smoothedNanos) / 8;
-      }
-      return ++count < KNOWN_GAPS ? MOST_NANOS : smoothedNanos + 4 * variationNanos;
+    Facts facts() {
+      return new Facts(reasons, heartbeats, gaps.longestNanos(), linkNanos);
     }
   }
 
   private final int nodeId;
   private final Clock clock;
-  private final long sessionNanos;
-  private final boolean isFixed;
+  private final SessionLength length;
   private final IntPredicate mayRunKafka;
   private final Extension extension;
 
-  /// By broker id, since this controller became active.
-  private final Map<Integer, Gaps> heard = new ConcurrentHashMap<>();
-
-  /// By broker id, the start of its current session.
-  private final Map<Integer, Long> contacts = new ConcurrentHashMap<>();
+  /// By broker id, since this controller was elected.
+  private final Map<Integer, Session> sessions = new TreeMap<>();
 
   /// @param nodeId of this controller
-  /// @param isFixed whether the configuration sets the session
   BrokerSessionLengths(
       int nodeId,
       Clock clock,
-      long sessionNanos,
-      boolean isFixed,
+      SessionLength length,
       IntPredicate mayRunKafka,
       Extension extension) {
     this.nodeId = nodeId;
     this.clock = clock;
-    this.sessionNanos = sessionNanos;
-    this.isFixed = isFixed;
+    this.length = length;
     this.mayRunKafka = mayRunKafka;
     this.extension = extension;
   }
 
-  /// The active controller has a heartbeat.
-  void onHeartbeat(BrokerHeartbeatRequestData request) {
-    if (isFixed) {
-      return;
-    }
-    int brokerId = request.brokerId();
+  synchronized void onHeartbeat(BrokerHeartbeatRequestData request) {
     long now = clock.nanos();
-    contacts.put(brokerId, now);
-    Gaps known = heard.putIfAbsent(brokerId, new Gaps(now));
-    long longest = known == null ? MOST_NANOS : known.heard(now);
-    if (isAlone() || mayRunKafka.test(brokerId) || PlainWrites.areReported(request)) {
-      longest = MOST_NANOS;
+    Session session = sessions.computeIfAbsent(request.brokerId(), _ -> new Session());
+    if (session.heartbeats++ > 0) {
+      session.gaps.answered(Math.clamp(now - session.startNanos, 0, LONGEST_GAP_NANOS), 0);
     }
-    if (longest > sessionNanos) {
-      extension.extend(
-          brokerId, request.brokerEpoch(), Math.min(longest, MOST_NANOS) - sessionNanos);
+    start(session, request.brokerId(), PlainWrites.areReported(request), now);
+    if (isAlone()) {
+      session.reasons.add(Reason.ONLY_BROKER);
     }
-  }
-
-  /// The brokers whose shortest session is about to end or has ended, and whose longest has not.
-  Set<Integer> silent() {
-    Set<Integer> silent = new TreeSet<>();
-    long now = clock.nanos();
-    contacts.forEach((broker, nanos) -> {
-      if (now - nanos >= sessionNanos * 3 / 5 && now - nanos < MOST_NANOS) {
-        silent.add(broker);
-      }
-    });
-    return silent;
-  }
-
-  /// Gives a silent broker the longest session.
-  void extendToLongest(BrokerRegistration broker) {
-    long now = clock.nanos();
-    long silentNanos = now - contacts.getOrDefault(broker.id(), now);
-    extension.extend(broker.id(), broker.epoch(), MOST_NANOS - sessionNanos - silentNanos);
-  }
-
-  /// Continues a session that began at the former controller.
-  void inherit(BrokerRegistration broker, long silentNanos) {
-    contacts.computeIfPresent(broker.id(), (_, _) -> clock.nanos() - silentNanos);
-    extension.extend(broker.id(), broker.epoch(), -silentNanos);
-  }
-
-  /// Whether this controller has heard of no broker but that of its own process.
-  boolean isAlone() {
-    return heard.size() == 1 && heard.containsKey(nodeId);
+    apply(session, request.brokerId(), request.brokerEpoch(), now);
   }
 
   /// This controller is about to become active.
-  void onElected() {
-    heard.clear();
-    contacts.clear();
+  synchronized void onElected() {
+    sessions.clear();
   }
 
   /// This controller has become active.
   ///
-  /// @param image the latest before it
-  void begin(ControllerLinks links, MetadataImage image) {
+  /// @param formerId of the active controller before it; negative if there was no other
+  /// @param silentNanos how long that node had been silent at the election
+  /// @param plainWrites whether it had reported [PlainWrites]
+  synchronized void onActive(
+      ControllerLinks links,
+      MetadataImage image,
+      int formerId,
+      long silentNanos,
+      boolean plainWrites) {
+    long now = clock.nanos();
     for (BrokerRegistration broker : image.cluster().brokers().values()) {
-      if (!isFixed && !broker.fenced()) {
-        contacts.putIfAbsent(broker.id(), clock.nanos());
+      if (broker.fenced()) {
+        continue;
       }
-      long longer = first(mayRunKafka.test(broker.id()) ? -1 : links.usualNanos(broker.id()));
-      if (longer > 0 && !broker.fenced() && !heard.containsKey(broker.id())) {
-        extension.extend(broker.id(), broker.epoch(), longer);
+      Session session = sessions.computeIfAbsent(broker.id(), _ -> new Session());
+      if (session.heartbeats == 0) {
+        boolean isFormer = broker.id() == formerId;
+        start(session, broker.id(), isFormer && plainWrites, now);
+        session.linkNanos = links.usualNanos(broker.id());
+        session.startNanos -= isFormer ? length.inheritedNanos(session.facts(), silentNanos) : 0;
       }
+      apply(session, broker.id(), broker.epoch(), now);
     }
   }
 
-  /// How much longer than configured a broker's first session is.
-  ///
-  /// @param linkNanos how long its answers usually take; negative where nobody knows
-  long first(long linkNanos) {
-    if (isFixed || (linkNanos >= 0 && linkNanos <= QUICK_NANOS)) {
-      return 0;
+  /// Records a reason that holds until the broker's next heartbeat.
+  synchronized void addReason(BrokerRegistration broker, Reason reason) {
+    if (sessions.get(broker.id()) instanceof Session session) {
+      session.reasons.add(reason);
+      apply(session, broker.id(), broker.epoch(), clock.nanos());
     }
-    long most = Math.max(0, MOST_NANOS - sessionNanos);
-    return linkNanos < 0 ? most : Math.min(most, FIRST_ROUND_TRIPS * linkNanos);
+  }
+
+  /// The brokers whose shortest session is about to end or has ended, and whose longest has not.
+  synchronized Set<Integer> silent() {
+    Set<Integer> silent = new TreeSet<>();
+    long now = clock.nanos();
+    sessions.forEach((broker, session) -> {
+      long nanos = now - session.startNanos;
+      if (nanos >= length.shortestNanos() * 3 / 5 && nanos < SessionLength.LONGEST_NANOS) {
+        silent.add(broker);
+      }
+    });
+    return length.fixed() ? Set.of() : silent;
+  }
+
+  /// Whether only the broker in this process has sent heartbeats, and so has the longest session.
+  synchronized boolean isAlone() {
+    return !length.fixed()
+        && sessions.containsKey(nodeId)
+        && sessions.entrySet().stream()
+            .allMatch(it -> (it.getKey() == nodeId) == (it.getValue().heartbeats > 0));
+  }
+
+  private void start(Session session, int broker, boolean plainWrites, long nowNanos) {
+    session.startNanos = nowNanos;
+    session.reasons.clear();
+    if (mayRunKafka.test(broker)) {
+      session.reasons.add(Reason.KAFKA_BROKER);
+    }
+    if (plainWrites) {
+      session.reasons.add(Reason.PLAIN_WRITES);
+    }
+  }
+
+  private void apply(Session session, int broker, long brokerEpoch, long nowNanos) {
+    long leftNanos = session.startNanos + length.nanos(session.facts()) - nowNanos;
+    if (leftNanos != length.shortestNanos()) {
+      extension.extend(broker, brokerEpoch, leftNanos - length.shortestNanos());
+    }
   }
 }

@@ -7,10 +7,12 @@ import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
+import io.millrace.metadata.controller.SessionLength.Reason;
 import io.millrace.metadata.impairment.ClusterConditions;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.metadata.placement.LeaderPlanner;
 import io.millrace.metadata.placement.RegionPlacer;
 import io.millrace.metadata.raft.ControllerLinks;
 import io.millrace.metadata.raft.KafkaTime;
@@ -59,6 +61,7 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.raft.MetadataLogConfig;
+import org.apache.kafka.server.common.TopicIdPartition;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
@@ -82,9 +85,6 @@ public final class ControllerHost implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControllerHost.class);
 
-  /// Of a session that is inherited, so much is left at least.
-  private static final int LEAST_LEFT_PART = 10;
-
   private static final ControllerRequestContext NOBODY =
       OwnRequests.context(new RequestHeaderData(), OptionalLong.empty());
 
@@ -93,7 +93,8 @@ public final class ControllerHost implements AutoCloseable {
   private final ClusterConditions conditions = new ClusterConditions();
   private final IsrRequirements requirements;
   private final ImpairedReplicas impaired;
-  private final RestartClaims restartClaims;
+  private final Map<String, ?> staticProperties;
+  private final boolean rebalancesLeaders;
   private final IdleRecords idleRecords;
   private final Supplier<MetadataImage> latestImage;
   private final RunningClock clock;
@@ -122,14 +123,15 @@ public final class ControllerHost implements AutoCloseable {
       long sessionTimeoutNanos,
       boolean sessionIsFixed,
       boolean standalone,
-      RestartClaims restartClaims,
+      boolean rebalancesLeaders,
       Supplier<MetadataImage> image,
       MetricsRegistry metrics,
       QueueDelays queue,
       DelegationTokenCache tokens) {
     this.controller = controller;
     this.latestImage = image;
-    this.restartClaims = restartClaims;
+    this.staticProperties = staticProperties;
+    this.rebalancesLeaders = rebalancesLeaders;
     this.requirements = new IsrRequirements(controller, staticProperties);
     this.impaired = new ImpairedReplicas(controller, conditions, requirements);
     this.idleRecords =
@@ -149,8 +151,7 @@ public final class ControllerHost implements AutoCloseable {
         new BrokerSessionLengths(
             nodeId,
             clock,
-            sessionTimeoutNanos,
-            sessionIsFixed,
+            new SessionLength(sessionTimeoutNanos, sessionIsFixed),
             id ->
                 image.get().cluster().broker(id) instanceof BrokerRegistration registered
                     && Capability.lacksAll(registered),
@@ -242,7 +243,7 @@ public final class ControllerHost implements AutoCloseable {
               settings.isSessionFixed(),
               config.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG)
                   == QuorumSettings.MAX_IDLE_ALONE_MS,
-              new RestartClaims(config),
+              config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG),
               image,
               registry,
               queue,
@@ -322,9 +323,10 @@ public final class ControllerHost implements AutoCloseable {
       silent.stream()
           .map(latestImage.get().cluster()::broker)
           .filter(broker -> broker != null && !broker.fenced())
-          .forEach(sessions::extendToLongest);
+          .forEach(broker -> sessions.addReason(broker, Reason.SLOW_CONTROLLER));
     } else if (!silent.isEmpty()) {
-      requirements.findNeeded(sessions::silent, sessions::extendToLongest);
+      requirements.findNeeded(
+          sessions::silent, broker -> sessions.addReason(broker, Reason.NEEDED_REPLICA));
     }
   }
 
@@ -407,11 +409,28 @@ public final class ControllerHost implements AutoCloseable {
                     .map(BrokerRegistration::id)
                     .toList());
     var claims = LeadershipClaims.AFTER_IMPAIRMENT.in(request);
-    claims.addAll(restartClaims.allowed(request, latestImage.get()));
+    claims.addAll(grantedRestartClaims(request));
     impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired), claims);
     var response = toResponse(reply);
     DirectoryCondition.attach(decided, response);
     return response;
+  }
+
+  /// The broker has waited for its own `leader.return.delay.ms`. A configured
+  /// `leader.imbalance.check.interval.seconds` leaves all elections to that periodic check.
+  private List<TopicIdPartition> grantedRestartClaims(BrokerHeartbeatRequestData request) {
+    if (staticProperties.containsKey(
+        ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG)) {
+      return List.of();
+    }
+    LeaderPlanner planner = leaderPlanner(latestImage.get(), Set.of());
+    return LeadershipClaims.AFTER_RESTART.in(request).stream().filter(planner::grants).toList();
+  }
+
+  /// A planner with this controller's settings, and the directory conditions reported to it.
+  public LeaderPlanner leaderPlanner(MetadataImage image, Set<Integer> restarted) {
+    return new LeaderPlanner(
+        image, staticProperties, rebalancesLeaders, restarted, conditions::isImpaired);
   }
 
   public static BrokerHeartbeatResponseData toResponse(BrokerHeartbeatReply reply) {
@@ -423,12 +442,7 @@ public final class ControllerHost implements AutoCloseable {
 
   /// Begins the brokers' sessions with this controller, which has just been elected. Any thread.
   ///
-  /// Where the active controller before this one was silent on a quick link, and a broker lives in
-  /// its process, that broker's session goes on from its last word, where Kafka's begins anew. What
-  /// is left of it lets a broker that lives speak to its new controller, which it does as soon as
-  /// it knows of it.
-  ///
-  /// @param formerId of that controller, negative where nobody was
+  /// @param formerId of the active controller before it; negative if there was no other
   /// @param plainWrites whether that node had reported [PlainWrites]
   /// @param image the latest, which tells the brokers' epochs
   public void beginSessions(
@@ -441,27 +455,12 @@ public final class ControllerHost implements AutoCloseable {
       // controller its office.
       return;
     }
-    BrokerRegistration former = image.cluster().broker(formerId);
-    boolean inherits =
-        former != null
-            && !former.fenced()
-            && !Capability.lacksAll(former)
-            && sessions.first(links.usualNanos(formerId)) == 0;
-    long ago =
-        Math.min(
-            links.silentNanos(formerId),
-            sessionTimeoutNanos - sessionTimeoutNanos / LEAST_LEFT_PART);
+    long silentNanos = links.silentNanos(formerId);
     controller
         .finalizedFeatures(NOBODY)
         .whenComplete((_, _) -> {
-          sessions.begin(links, image);
-          if (former != null && inherits) {
-            sessions.inherit(former, ago);
-            if (plainWrites) {
-              sessions.extendToLongest(former);
-            }
-            extendNeededSessions();
-          }
+          sessions.onActive(links, image, formerId, silentNanos, plainWrites);
+          extendNeededSessions();
         });
   }
 

@@ -1,4 +1,4 @@
-/// Places the replicas of new partitions, for Kafka's controller.
+/// Places the replicas of new partitions, for Kafka's controller, and plans the moves of leaders.
 @NullMarked
 package io.millrace.metadata.placement;
 

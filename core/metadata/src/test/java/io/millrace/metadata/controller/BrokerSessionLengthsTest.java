@@ -25,7 +25,11 @@ final class BrokerSessionLengthsTest {
 
   private BrokerSessionLengths lengths(boolean isFixed) {
     return new BrokerSessionLengths(
-        CONTROLLER, clock, SESSION, isFixed, _ -> false, (_, _, nanos) -> extended.add(nanos / MS));
+        CONTROLLER,
+        clock,
+        new SessionLength(SESSION, isFixed),
+        _ -> false,
+        (_, _, nanos) -> extended.add(nanos / MS));
   }
 
   private void beat(BrokerSessionLengths lengths, int times, long everyMs) {
@@ -78,15 +82,6 @@ final class BrokerSessionLengthsTest {
     BrokerSessionLengths lengths = lengths(true);
     beat(lengths, 10, 1_700);
     assertThat(extended).isEmpty();
-    assertThat(lengths.first(-1)).isZero();
-  }
-
-  @Test
-  void theFirstSessionFollowsWhatIsKnownOfTheLink() {
-    BrokerSessionLengths lengths = lengths(false);
-    assertThat(lengths.first(5 * MS)).isZero();
-    assertThat(lengths.first(400 * MS)).isEqualTo(3_200 * MS);
-    assertThat(lengths.first(-1)).isEqualTo(7_200 * MS);
   }
 
   @Test
@@ -95,8 +90,7 @@ final class BrokerSessionLengthsTest {
         new BrokerSessionLengths(
             CONTROLLER,
             clock,
-            SESSION,
-            false,
+            new SessionLength(SESSION, false),
             _ -> true,
             (_, _, nanos) -> extended.add(nanos / MS)),
         50,

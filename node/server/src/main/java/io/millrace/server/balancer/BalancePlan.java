@@ -4,6 +4,7 @@ import io.millrace.admin.balance.Balancer;
 import io.millrace.admin.balance.Goals;
 import io.millrace.admin.balance.Layout;
 import io.millrace.admin.balance.Plan;
+import io.millrace.metadata.placement.LeaderPlanner;
 import io.millrace.server.balancer.ClusterState.Partition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 ///
 /// A partition stays as it is while it is moving or lacks an in-sync replica. While a broker with
 /// replicas is unavailable, only full disks are relieved: that broker is expected back, and the
-/// counts without it would mislead.
+/// counts without it would mislead. The same holds during `leader.return.delay.ms`, because a move
+/// can make the restarted broker a leader.
 ///
 /// @param start the changes that have a free slot, the most urgent first
 /// @param elections partitions that get their preferred leaders
@@ -31,13 +33,14 @@ record BalancePlan(
   static final BalancePlan NONE = new BalancePlan(List.of(), List.of(), List.of(), List.of());
 
   /// @param freedBytes see [PendingDeletions]
-  /// @param elects `auto.leader.rebalance.enable`
-  static BalancePlan of(ClusterState cluster, Map<Integer, Long> freedBytes, boolean elects) {
+  static BalancePlan of(
+      ClusterState cluster, Map<Integer, Long> freedBytes, LeaderPlanner leaders) {
     Layout layout = cluster.layout(it -> isPinned(cluster, it), freedBytes);
     boolean degraded =
-        layout.partitions().stream()
-            .flatMap(it -> it.replicas().stream())
-            .anyMatch(it -> !cluster.isAvailable(it));
+        !leaders.restarted().isEmpty()
+            || layout.partitions().stream()
+                .flatMap(it -> it.replicas().stream())
+                .anyMatch(it -> !cluster.isAvailable(it));
     Plan plan =
         Balancer.plan(
             layout, new Goals(!degraded, true, !degraded, cluster.settings().fullPercent()));
@@ -62,9 +65,9 @@ record BalancePlan(
         next.start.add(change);
       }
     }
-    if (elects && pending.isEmpty() && !degraded) {
+    if (pending.isEmpty() && !degraded) {
       for (Partition partition : cluster.partitions()) {
-        if (!partition.state().hasPreferredLeader()
+        if (leaders.elects(partition.id().topic(), partition.state())
             && !layout.pinned().contains(partition.id())
             && slots.tryAcquire(partition, partition.target())) {
           next.elections.add(partition.id());

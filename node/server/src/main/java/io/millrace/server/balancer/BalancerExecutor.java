@@ -9,6 +9,7 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.controller.BalancerRequests;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.placement.LeaderPlanner;
 import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
-import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +71,7 @@ public final class BalancerExecutor implements ImageListener {
   private final EventLoop loop;
   private final int nodeId;
   private final Map<String, ?> properties;
-  private final boolean elects;
+  private final LeaderElections elections;
   private final Supplier<OptionalLong> highWatermark;
   private final Peers brokers;
   private final BalancerRequests requests;
@@ -101,13 +101,18 @@ public final class BalancerExecutor implements ImageListener {
   private String lastLogged = "";
 
   public BalancerExecutor(
-      World world, QuorumNode quorum, int nodeId, AbstractConfig config, Peers brokers) {
+      World world,
+      QuorumNode quorum,
+      int nodeId,
+      AbstractConfig config,
+      Peers brokers,
+      LeaderElections elections) {
     this.world = world;
     this.loop = quorum.metadataLoop();
     this.nodeId = nodeId;
     this.properties = config.originals();
     this.settings = BalancerSettings.of(properties);
-    this.elects = config.getBoolean(ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG);
+    this.elections = elections;
     this.highWatermark = quorum.raft().client()::highWatermark;
     this.brokers = brokers;
     this.requests = new BalancerRequests(quorum.controllerHost());
@@ -258,6 +263,7 @@ public final class BalancerExecutor implements ImageListener {
       }
       Set<TopicPartition> excluded = Set.copyOf(refused);
       Map<Integer, Long> freedBytes = deletions.bytes(image, now());
+      LeaderPlanner leaders = elections.planner(image);
       onWorker(
           () -> {
             ClusterState cluster = ClusterState.of(image, measured, config, excluded);
@@ -266,7 +272,7 @@ public final class BalancerExecutor implements ImageListener {
             return new Plans(
                 repair,
                 balances && !repairing
-                    ? BalancePlan.of(cluster, freedBytes, elects)
+                    ? BalancePlan.of(cluster, freedBytes, leaders)
                     : BalancePlan.NONE,
                 cluster.partitions().stream().anyMatch(ClusterState.Partition::isMoving));
           },

@@ -1,13 +1,16 @@
 package io.millrace.server.balancer;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.millrace.runtime.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The brokers that have registered again, and have not served for `leader.return.delay.ms` yet.
-/// [LeaderRegions] passes it each image. Belongs to the `metadata` loop.
+/// Belongs to the `metadata` loop.
 final class RecentRestarts {
   private final Clock clock;
   private final long delayNanos;
@@ -36,7 +39,11 @@ final class RecentRestarts {
     }
   }
 
-  boolean contains(int broker) {
+  Set<Integer> brokers() {
+    return sinceNanos.keySet().stream().filter(this::contains).collect(toSet());
+  }
+
+  private boolean contains(int broker) {
     return sinceNanos.get(broker) instanceof Long since && clock.nanos() - since < delayNanos;
   }
 }

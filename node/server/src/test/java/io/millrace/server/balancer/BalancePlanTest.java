@@ -32,7 +32,18 @@ class BalancePlanTest {
     assertThat(plan(cluster)).isEqualTo(BalancePlan.NONE);
     second.setLeader(1);
     assertThat(plan(cluster).elections()).containsExactly(orders(1));
-    assertThat(BalancePlan.of(cluster.state(), Map.of(), false)).isEqualTo(BalancePlan.NONE);
+    assertThat(BalancePlan.of(cluster.state(), Map.of(), cluster.leaders(false)))
+        .isEqualTo(BalancePlan.NONE);
+  }
+
+  @Test
+  void noReplicaMovesWhileARestartedBrokerMayNotLead() {
+    var cluster = TestCluster.of(2);
+    cluster.partition(1);
+    cluster.partition(1);
+    assertThat(plan(cluster).start()).isNotEmpty();
+    assertThat(BalancePlan.of(cluster.state(), Map.of(), cluster.leaders(true, 2)).start())
+        .isEmpty();
   }
 
   @Test
@@ -93,6 +104,6 @@ class BalancePlanTest {
   }
 
   private static BalancePlan plan(TestCluster cluster) {
-    return BalancePlan.of(cluster.state(), Map.of(), true);
+    return BalancePlan.of(cluster.state(), Map.of(), cluster.leaders(true));
   }
 }

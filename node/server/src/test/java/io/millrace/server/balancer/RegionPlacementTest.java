@@ -7,6 +7,7 @@ import io.millrace.admin.balance.Goals;
 import io.millrace.admin.balance.Layout;
 import io.millrace.admin.balance.Plan;
 import io.millrace.metadata.image.TestImages;
+import io.millrace.metadata.placement.LeaderPlanner;
 import io.millrace.metadata.placement.RegionPlacer;
 import java.util.Collections;
 import java.util.Iterator;
@@ -104,11 +105,18 @@ class RegionPlacementTest {
     delta.replay(ledInUs(3, 4, 0).setRemovingReplicas(List.of(4)));
     delta.replay(ledInUs(4, 0, 4).setLeader(0));
 
-    var plan = LeaderRegionPlan.of(delta.apply(MetadataProvenance.EMPTY), Map.of("orders", "eu"));
+    var planner =
+        new LeaderPlanner(
+            delta.apply(MetadataProvenance.EMPTY),
+            Map.of("preferred.leader.region", "eu"),
+            true,
+            Set.of(),
+            (_, _) -> false);
+    var first = planner.byRegion(Set.of());
+    var plan = planner.byRegion(first.pending());
 
-    assertThat(plan.reorders())
-        .extracting(it -> it.partition() + " " + it.to())
-        .containsExactly("orders-0 [0, 4]");
+    assertThat(first.elections()).isEmpty();
+    assertThat(plan.reorders()).isEqualTo(Map.of(new TopicPartition("orders", 0), List.of(0, 4)));
     assertThat(plan.elections()).containsExactly(new TopicPartition("orders", 1));
   }
 

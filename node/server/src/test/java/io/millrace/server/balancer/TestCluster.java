@@ -3,6 +3,7 @@ package io.millrace.server.balancer;
 import io.millrace.admin.balance.Volume;
 import io.millrace.config.BalancerSettings;
 import io.millrace.metadata.image.TestImages;
+import io.millrace.metadata.placement.LeaderPlanner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -91,6 +92,10 @@ final class TestCluster {
         Stream.of(brokers.values(), records, partitions)
             .flatMap(Collection::stream)
             .toArray(ApiMessage[]::new));
+  }
+
+  LeaderPlanner leaders(boolean enabled, Integer... restarted) {
+    return new LeaderPlanner(image(), settings, enabled, Set.of(restarted), (_, _) -> false);
   }
 
   ClusterState state() {

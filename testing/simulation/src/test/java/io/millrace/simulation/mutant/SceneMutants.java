@@ -139,6 +139,10 @@ final class SceneMutants {
             "RejoinScenes.aBrokerThatIsCutOffFromALeaderDoesNotLead",
             in("server.rejoin.Rejoin", "reachesLeaders").returns(true)),
         of(
+            "the balancer elects a restarted broker",
+            "RejoinScenes.theBalancerWaitsForARaisedDelayToo",
+            in("server.balancer.RecentRestarts", "contains").returns(false)),
+        of(
             "an isolated coordinator closes the other connection of a member",
             "IsolatedCoordinatorScenes.aMemberKeepsItsOtherConnectionWhileTheOtherNodesPause",
             in("network.request.connection.IsolationDisconnect", "isGroupMember").returns(false)),

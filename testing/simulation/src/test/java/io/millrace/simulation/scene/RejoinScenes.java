@@ -213,6 +213,17 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == PARTITIONS, "it does not lead");
   }
 
+  public static void theBalancerWaitsForARaisedDelayToo() {
+    var scene =
+        withDefaultDelay(
+            "", Map.of("balancer.mode", "automatic", "leader.return.delay.ms", "100000"));
+    scene.start();
+    scene.run(98);
+    Stage.check(scene.leads() == 0, "it leads before clients can know its address");
+    scene.run(5);
+    Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
   public static void aBrokerThatIsNeededLeadsDuringTheDelay() {
     var scene = withDefaultDelay("", Map.of());
     scene.start();
