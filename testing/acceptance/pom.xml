@@ -416,7 +416,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <skip>${acceptance.skip}</skip>
-              <excludedGroups>smoke,exclusive,parity,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>smoke,exclusive,parity,year,${acceptance.excluded},${tests.excluded}</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -427,7 +427,7 @@
               <skip>${acceptance.skip}</skip>
               <forkCount>1</forkCount>
               <groups>exclusive</groups>
-              <excludedGroups>smoke,soak,parity,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>smoke,soak,parity,year,${acceptance.excluded},${tests.excluded}</excludedGroups>
             </configuration>
           </execution>
         </executions>
@@ -479,6 +479,14 @@
         <acceptance.first>parity</acceptance.first>
         <acceptance.jdk.only>false</acceptance.jdk.only>
         <kafkajs.skip>false</kafkajs.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The manual's runbooks in random order in place of the smoke tests; -Dyear.seeds=1-10. -->
+      <id>year</id>
+      <properties>
+        <acceptance.first>year</acceptance.first>
+        <acceptance.jdk.only>false</acceptance.jdk.only>
       </properties>
     </profile>
   </profiles>

@@ -27,6 +27,16 @@ public final class FreePorts {
     return Stream.generate(FreePorts::chooseOne).limit(count).toList();
   }
 
+  /// The first of this many consecutive ports.
+  public static int chooseRange(int count) {
+    while (true) {
+      List<Integer> ports = choose(count);
+      if (ports.getLast() - ports.getFirst() == count - 1) {
+        return ports.getFirst();
+      }
+    }
+  }
+
   public static synchronized int chooseOne() {
     do {
       if (LOCKS.isEmpty() || last + 1 == LOCKS.getLast().getLocalPort() + OFFSET) {

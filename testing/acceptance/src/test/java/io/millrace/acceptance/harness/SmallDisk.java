@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A file system of a few mebibytes, so that a node's disk can be full and nobody else's.
@@ -19,7 +20,7 @@ public final class SmallDisk implements AutoCloseable {
   private static final long MEBIBYTE = 1 << 20;
 
   /// No test takes longer: what is left over by a killed run goes away by itself.
-  private static final String HELD_SECONDS = "1200";
+  private static final String HELD_SECONDS = "3600";
 
   private final Path directory;
   private final List<String> entrance;
@@ -46,8 +47,17 @@ public final class SmallDisk implements AutoCloseable {
 
   /// One from which nothing can be executed, as `/tmp` is on hardened hosts.
   public static SmallDisk withoutExecution() {
+    return required("size=200m,noexec");
+  }
+
+  /// A mount namespace, in which [#mount] adds disks.
+  public static SmallDisk namespace() {
+    return required("size=1m");
+  }
+
+  private static SmallDisk required(String options) {
     List<String> refusals = new ArrayList<>();
-    SmallDisk mounted = mounted("size=200m,noexec", refusals);
+    SmallDisk mounted = mounted(options, refusals);
     if (mounted == null) {
       throw new AssertionError("no file system can be mounted here:\n" + refusals);
     }
@@ -119,6 +129,20 @@ public final class SmallDisk implements AutoCloseable {
   /// The program, which sees the file system.
   public Program inside(Program program) {
     return program.behind(entrance);
+  }
+
+  /// Mounts an empty disk for the programs [#inside]. It hides an earlier one at that path.
+  public void mount(Path path, int mebibytes) {
+    path.toFile().mkdirs();
+    String options = "size=" + mebibytes + "m,mode=700";
+    inside(Program.ofSystem("mount", "mount", "-t", "tmpfs", "-o", options, "none", "" + path))
+        .run()
+        .expectSuccess();
+  }
+
+  /// The path by which this process reaches a file of the namespace.
+  public Path fromOutside(Path path) {
+    return Path.of("/proc/" + Objects.requireNonNull(holder).handle().pid() + "/root" + path);
   }
 
   @Override

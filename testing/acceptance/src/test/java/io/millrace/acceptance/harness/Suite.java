@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,14 @@ public final class Suite {
     long seed = given.isEmpty() ? ThreadLocalRandom.current().nextLong() : Long.parseLong(given);
     System.out.println(concern + ": -Dacceptance.seed=" + seed);
     return new Random(seed);
+  }
+
+  /// The seeds that a property such as `1-50,77` selects; 1 to 10 if it is not set.
+  public static LongStream seeds(String property) {
+    return Stream.of(System.getProperty(property, "1-10").split(","))
+        .map(range -> range.split("-", 2))
+        .flatMapToLong(
+            it -> LongStream.rangeClosed(Long.parseLong(it[0]), Long.parseLong(it[it.length - 1])));
   }
 
   /// The directory of this module.

@@ -2,13 +2,12 @@ package io.millrace.acceptance.parity;
 
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.millrace.acceptance.harness.Suite;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -29,12 +28,7 @@ class ParitySeedsTest {
 
   @TestFactory
   List<DynamicTest> clientsFareNoWorseThanOnKafka() {
-    return Stream.of(System.getProperty("parity.seeds", "1-10").split(","))
-        .map(range -> range.split("-", 2))
-        .flatMapToLong(
-            it -> LongStream.rangeClosed(Long.parseLong(it[0]), Long.parseLong(it[it.length - 1])))
-        .mapToObj(ParitySeedsTest::submit)
-        .toList();
+    return Suite.seeds("parity.seeds").mapToObj(ParitySeedsTest::submit).toList();
   }
 
   private static DynamicTest submit(long seed) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// A commit whose data directories and answers are kept.
 ///
 /// @param files where they lie
-record Release(Path files) {
+public record Release(Path files) {
   private static final Path HOME = Suite.basedir().resolve("src/test/resources/releases");
 
   /// The commit by its short hash.
@@ -31,7 +31,7 @@ record Release(Path files) {
     }
   }
 
-  static Release latest() {
+  public static Release latest() {
     return of("0ee121df6");
   }
 

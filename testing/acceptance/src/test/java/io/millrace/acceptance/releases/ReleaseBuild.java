@@ -20,12 +20,12 @@ import java.util.zip.ZipFile;
 /// Compiles a release from the git history with one run of `javac`, and caches it in the build
 /// directory. The release gets its own version of Kafka's libraries, and today's other
 /// dependencies.
-final class ReleaseBuild {
+public final class ReleaseBuild {
 
   private ReleaseBuild() {}
 
   /// Skips the calling test if the history lacks the commit, as in a shallow clone.
-  static String classPath(Release release) throws IOException {
+  public static String classPath(Release release) throws IOException {
     Program.Ended pom = git("show", release + ":pom.xml");
     assumeTrue(pom.exitCode() == 0, "commit " + release + " is missing: run git fetch --unshallow");
     String libraries = libraries(pom.out().split("</?kafka.version>")[1]);

@@ -1,0 +1,77 @@
+package io.millrace.acceptance.year;
+
+import io.millrace.acceptance.harness.Await;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/// A thread that repeats a client's rounds, and creates the client again after an error, as a
+/// supervisor would.
+final class Application {
+  private static final Duration PAUSE = Duration.ofMillis(400);
+
+  interface Client extends AutoCloseable {
+    /// Does some work that needs the cluster.
+    void round();
+
+    @Override
+    void close();
+  }
+
+  private final Site site;
+  private final String name;
+  private final Thread thread;
+  private final AtomicLong rounds = new AtomicLong();
+  private volatile boolean stopping;
+
+  Application(Site site, String name, Supplier<Client> clients) {
+    this.site = site;
+    this.name = name;
+    thread = Thread.ofPlatform().name(name).daemon().start(() -> run(clients));
+  }
+
+  private void run(Supplier<Client> clients) {
+    while (!stopping) {
+      try (Client client = clients.get()) {
+        while (!stopping) {
+          client.round();
+          rounds.incrementAndGet();
+          LockSupport.parkNanos(PAUSE.toNanos());
+        }
+      } catch (RuntimeException | AssertionError e) {
+        if (!stopping) {
+          site.log("%s restarts after %s", name, e);
+          LockSupport.parkNanos(PAUSE.toNanos());
+        }
+      }
+    }
+  }
+
+  long rounds() {
+    return rounds.get();
+  }
+
+  /// Ends after the current round.
+  void finish() {
+    stopping = true;
+    LockSupport.unpark(thread);
+  }
+
+  /// Ends without waiting for the cluster.
+  void abort() {
+    stopping = true;
+    Await.until(
+        name + " ends",
+        Wait.PATIENCE,
+        () -> {
+          thread.interrupt();
+          return thread.isAlive();
+        },
+        alive -> !alive);
+  }
+
+  void join() {
+    Await.until(name + " ends", Wait.PATIENCE, thread::isAlive, alive -> !alive);
+  }
+}

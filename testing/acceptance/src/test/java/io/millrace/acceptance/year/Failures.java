@@ -1,0 +1,149 @@
+package io.millrace.acceptance.year;
+
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/// Lost processes, disks, brokers and zones, and their repair.
+final class Failures {
+  private Failures() {}
+
+  /// A rolling restart of some or all nodes.
+  static void restart(Site site, Runbook runbook) {
+    List<Host> hosts = site.primary.hosts;
+    hosts.stream()
+        .skip(site.random.nextInt(hosts.size()))
+        .forEach(it -> restart(site, runbook, it));
+  }
+
+  /// The steps of a rolling upgrade for one node, which starts with its [Host#version].
+  static void restart(Site site, Runbook runbook, Host host) {
+    runbook.with("server.properties", host.properties()).with("ID", host.id);
+    if (host.controller && site.primary.controllers().size() == 1) {
+      runbook.run("health --safe-to-stop", "--allow-unavoidable");
+    } else {
+      runbook.run("health --safe-to-stop");
+    }
+    host.stop();
+    host.start().awaitReady();
+  }
+
+  static void crash(Site site, Runbook runbook) {
+    Host host = site.pick(site.primary.hosts);
+    host.kill();
+    host.start().awaitReady();
+  }
+
+  static void replaceDisk(Site site, Runbook runbook) {
+    Cluster cluster = site.primary;
+    boolean quorum = cluster.controllers().size() > 1;
+    Host host = site.pick(cluster.hosts.stream().filter(it -> quorum || !it.controller).toList());
+    int disk = host.broker ? site.random.nextInt(site.shape.disks()) : 0;
+    host.kill();
+    host.replaceDisk(disk);
+    if (host.controller && disk == 0) {
+      host.start("--cluster-id", cluster.id(), "--no-initial-controllers").awaitReady();
+      cluster.remedy("voter_replaced");
+    } else {
+      host.start("--cluster-id", cluster.id()).awaitReady();
+    }
+    Wait.until(
+        "all replicas are in sync",
+        () -> runbook.run("partition status"),
+        it -> it.contains("are healthy"));
+  }
+
+  static void loseFolder(Site site, Runbook runbook) {
+    Host host = site.pick(site.primary.brokers());
+    List<TopicPartition> replicas = site.primary.replicasOn(host);
+    if (replicas.isEmpty()) {
+      return;
+    }
+    String lost = site.pick(replicas).toString();
+    host.stop();
+    site.log("%s loses the folder %s", host, lost);
+    host.folders().filter(it -> it.endsWith(lost)).forEach(Suite::delete);
+    host.start().awaitReady();
+  }
+
+  /// Another program fills a disk, and later removes its file.
+  static void fillDisk(Site site, Runbook runbook) throws IOException {
+    Host host = site.pick(site.primary.brokers());
+    Path disk = site.pick(host.disks().toList());
+    Path file = disk.resolveSibling("core.dump");
+    Files.write(file, new byte[(int) disk.toFile().getUsableSpace() - (1 << 20)]);
+    try {
+      site.primary.awaitProblem("disk_full");
+      site.applications.awaitWrites();
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  /// A broker is down until the repair has replaced its replicas. It returns late, or never.
+  static void loseBroker(Site site, Runbook runbook) throws IOException {
+    Cluster cluster = site.primary;
+    Host host = site.pick(cluster.brokers());
+    boolean returns = host.controller || site.random.nextBoolean();
+    if (!Scaling.isSpare(cluster, host)) {
+      Scaling.addBroker(site, host.zone);
+    }
+    takeAway(site, host, returns);
+    cluster.awaitProblem("broker_away");
+    site.applications.awaitWrites();
+    repair(site, host);
+    if (returns) {
+      host.resume().awaitReady();
+    } else {
+      Wait.until(
+          "health advises to remove " + host,
+          () -> cluster.awaitProblem("broker_away").toString().contains("broker remove"));
+      cluster.remedy("broker_away");
+      cluster.hosts.remove(host);
+    }
+    Scaling.balance(site);
+  }
+
+  /// Kills a node, or suspends it like a virtual machine if it is going to return.
+  static void takeAway(Site site, Host host, boolean returns) {
+    if (returns && site.random.nextBoolean()) {
+      host.suspend();
+    } else {
+      host.kill();
+    }
+  }
+
+  /// Shortens the countdown until the repair has replaced all replicas of an absent broker.
+  static void repair(Site site, Host host) {
+    Cluster cluster = site.primary;
+    cluster.run("config set broker default balancer.repair.after.ms=3000");
+    try {
+      Wait.until(
+          "the replicas of " + host + " are replaced",
+          () -> cluster.replicasOn(host),
+          List::isEmpty);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "\n" + cluster.attempt("health").out(), e);
+    } finally {
+      cluster.run("config unset broker default balancer.repair.after.ms");
+    }
+  }
+
+  static void loseZone(Site site, Runbook runbook) {
+    Cluster cluster = site.primary;
+    List<Host> controllers = cluster.controllers();
+    String zone =
+        site.pick(
+            cluster.brokers().stream()
+                .map(it -> it.zone)
+                .filter(it -> controllers.size() > 1 || !it.equals(controllers.getFirst().zone))
+                .toList());
+    cluster.hosts.stream().filter(it -> it.zone.equals(zone)).forEach(Host::kill);
+    cluster.awaitProblem("broker_away");
+    site.applications.awaitWrites();
+    cluster.resume();
+  }
+}

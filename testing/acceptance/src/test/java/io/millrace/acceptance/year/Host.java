@@ -1,0 +1,182 @@
+package io.millrace.acceptance.year;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// A machine with one node: a loopback address, a configuration folder, and disks in the site's
+/// mount namespace. The output of all its processes is in `node.log`.
+final class Host {
+  final int id;
+  final String address;
+  final String zone;
+  final boolean broker;
+  final boolean controller;
+  Version version;
+
+  private final Site site;
+  private final Path home;
+  private Program.@Nullable Running process;
+  private int logPosition;
+
+  /// @param node an element of `nodes` in the output of `cluster init --json`
+  Host(Site site, JsonNode node, String zone, Version version) {
+    this.site = site;
+    this.zone = zone;
+    this.version = version;
+    id = node.path("id").asInt();
+    address = node.path("host").asText();
+    broker = node.path("roles").asText().contains("broker");
+    controller = node.path("roles").asText().contains("controller");
+    home = site.directory.resolve(address);
+    replaceDisks();
+  }
+
+  /// Copies the files of the folder that `cluster init` wrote for this host.
+  void install(Path folder) throws IOException {
+    Path target = Files.createDirectories(properties().getParent());
+    for (String name : folder.toFile().list()) {
+      Files.copy(
+          folder.resolve(name),
+          target.resolve(name),
+          StandardCopyOption.REPLACE_EXISTING,
+          StandardCopyOption.COPY_ATTRIBUTES);
+    }
+  }
+
+  Path properties() {
+    return home.resolve("etc/server.properties");
+  }
+
+  /// The path of a log directory on the host. The first one also has the metadata.
+  Path disk(int index) {
+    return home.resolve("disk" + index + "/data");
+  }
+
+  /// The log directories, by the paths that the test can open.
+  Stream<Path> disks() {
+    return IntStream.range(0, site.shape.disks()).mapToObj(it -> site.mounts.fromOutside(disk(it)));
+  }
+
+  /// The files and folders in all log directories.
+  Stream<Path> folders() {
+    return disks().flatMap(disk -> Stream.of(disk.toFile().list()).sorted().map(disk::resolve));
+  }
+
+  void replaceDisk(int index) {
+    site.mounts.mount(disk(index).getParent(), site.shape.diskMebibytes());
+    site.mounts.fromOutside(disk(index)).toFile().mkdir();
+  }
+
+  void replaceDisks() {
+    IntStream.range(0, site.shape.disks()).forEach(this::replaceDisk);
+  }
+
+  /// A `millrace` command that runs on this host.
+  Program command(List<String> words) {
+    String options = Objects.requireNonNullElse(System.getenv("MILLRACE_OPTS"), "");
+    return site.mounts
+        .inside(version.command(words.toArray(String[]::new)))
+        .with("MILLRACE_OPTS", options + " -Xmx256m")
+        .with("XDG_DATA_HOME", home.resolve("state").toString())
+        .within(Wait.PATIENCE);
+  }
+
+  /// Starts the node, and does not wait.
+  Host start(String... options) {
+    site.log("%s starts %s %s", this, version, String.join(" ", options));
+    List<String> words = new ArrayList<>(List.of("start", "-c", properties().toString()));
+    words.addAll(List.of(options));
+    logPosition = log().length();
+    var appending = List.of("sh", "-c", "exec \"$@\" >>\"$0\" 2>&1", logFile().toString());
+    process = command(words).behind(appending).start();
+    return this;
+  }
+
+  void awaitReady() {
+    Wait.until(this + " is ready", () -> !isRunning() || output().contains("ready on"));
+    assertThat(isRunning()).as(() -> this + " has exited:\n" + output()).isTrue();
+  }
+
+  boolean isRunning() {
+    return process != null && process.isAlive();
+  }
+
+  /// Whether the process has ended without [#stop] or [#kill].
+  boolean hasCrashed() {
+    return process != null && !process.isAlive();
+  }
+
+  /// The output of the latest process.
+  String output() {
+    return log().substring(logPosition);
+  }
+
+  void suspend() {
+    signal("STOP");
+  }
+
+  /// Continues a suspended node, or starts a stopped one. It does not wait.
+  Host resume() {
+    if (!isRunning()) {
+      return start();
+    }
+    signal("CONT");
+    return this;
+  }
+
+  void stop() {
+    end("TERM");
+  }
+
+  void kill() {
+    end("KILL");
+  }
+
+  private void end(String signal) {
+    try (Program.Running ending = process) {
+      if (isRunning()) {
+        signal(signal);
+        ending.awaitEnd(Wait.PATIENCE);
+      }
+    } finally {
+      process = null;
+    }
+  }
+
+  private void signal(String name) {
+    site.log("%s gets SIG%s", this, name);
+    String pid = Long.toString(process.handle().pid());
+    Program.ofSystem("kill", "procps", "-" + name, pid).run().expectSuccess();
+  }
+
+  private Path logFile() {
+    return home.resolve("node.log");
+  }
+
+  private String log() {
+    try {
+      return Files.exists(logFile()) ? Utils.utf8(Files.readAllBytes(logFile())) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "node " + id + " (" + address + ")";
+  }
+}

@@ -1,0 +1,159 @@
+package io.millrace.acceptance.year;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// What the applications were promised, and where the cluster has broken a promise.
+///
+/// Each record has a unique id in a header. A record is *required* once it is acknowledged or has
+/// been read, and until an operation [releases][#release] it.
+final class Ledger {
+  private static final String ID = "id";
+
+  /// A record at its position, with a hash of its value.
+  record Entry(long id, int partition, long offset, String key, int valueHash) {
+    static Entry of(ConsumerRecord<String, String> record) {
+      return new Entry(
+          Long.parseLong(Utils.utf8(record.headers().lastHeader(ID).value())),
+          record.partition(),
+          record.offset(),
+          record.key(),
+          Objects.hashCode(record.value()));
+    }
+  }
+
+  /// A record that an application is about to send.
+  record Draft(long id, ProducerRecord<String, String> record) {}
+
+  private final Map<String, Map<Long, Entry>> required = new TreeMap<>();
+
+  /// Records of transactions that their producer has not tried to commit.
+  private final Set<Long> uncommitted = new HashSet<>();
+
+  /// Records that may have been written, although no acknowledgement has arrived.
+  private final Set<Long> inDoubt = new HashSet<>();
+
+  private final Set<Long> delivered = new HashSet<>();
+  private final Set<Long> acceptedJobs = new HashSet<>();
+  private final List<String> violations = new ArrayList<>();
+  private long nextId;
+
+  /// @param padding the approximate size of the value; negative for a tombstone
+  synchronized Draft draft(String topic, @Nullable Integer partition, String key, int padding) {
+    long id = nextId++;
+    String value = padding < 0 ? null : "record-" + id + "." + "x".repeat(padding);
+    var record = new ProducerRecord<>(topic, partition, key, value);
+    record.headers().add(ID, Utils.utf8(Long.toString(id)));
+    uncommitted.add(id);
+    return new Draft(id, record);
+  }
+
+  /// Call it before a record is sent outside a transaction, or before its transaction commits.
+  synchronized void attempt(Draft draft) {
+    uncommitted.remove(draft.id());
+    inDoubt.add(draft.id());
+  }
+
+  synchronized void acknowledge(Draft draft, int partition, long offset) {
+    var record = draft.record();
+    inDoubt.remove(draft.id());
+    require(
+        record.topic(),
+        new Entry(draft.id(), partition, offset, record.key(), Objects.hashCode(record.value())));
+  }
+
+  synchronized void require(String topic, Entry entry) {
+    required.computeIfAbsent(topic, _ -> new TreeMap<>()).put(entry.id(), entry);
+  }
+
+  synchronized List<Entry> required(String topic) {
+    return List.copyOf(required.getOrDefault(topic, Map.of()).values());
+  }
+
+  /// These records may be missing from the topic from now on.
+  synchronized void release(String topic, Predicate<Entry> released) {
+    required.getOrDefault(topic, new HashMap<>()).values().removeIf(released);
+  }
+
+  /// A `read_committed` consumer has received this record.
+  synchronized void deliver(Entry entry) {
+    delivered.add(entry.id());
+    if (uncommitted.contains(entry.id())) {
+      violations.add("an uncommitted record was delivered: " + entry);
+    }
+    if (acceptedJobs.contains(entry.id())) {
+      violations.add("an accepted job was delivered again: " + entry);
+    }
+  }
+
+  synchronized void acceptJob(Entry job) {
+    acceptedJobs.add(job.id());
+  }
+
+  /// The queue has moved to a cluster that may repeat its latest jobs.
+  synchronized void forgetAcceptedJobs() {
+    acceptedJobs.clear();
+  }
+
+  synchronized List<Entry> undelivered(String topic) {
+    return required(topic).stream().filter(it -> !delivered.contains(it.id())).toList();
+  }
+
+  /// Compares a whole topic, as a `read_committed` consumer has read it, with its required records.
+  /// A missing record is reported once.
+  ///
+  /// @param compacted whether a later record of the same key excuses a missing one
+  synchronized void compare(String topic, List<Entry> read, boolean compacted) {
+    Map<Long, Entry> found = new HashMap<>();
+    Map<String, Long> latest = new HashMap<>();
+    List<Entry> duplicates = new ArrayList<>();
+    for (Entry entry : read) {
+      if (found.putIfAbsent(entry.id(), entry) != null) {
+        duplicates.add(entry);
+      } else if (inDoubt.contains(entry.id())) {
+        require(topic, entry);
+      }
+      latest.merge(entry.partition() + "/" + entry.key(), entry.offset(), Math::max);
+    }
+    Predicate<Entry> superseded =
+        it ->
+            compacted
+                && !found.containsKey(it.id())
+                && latest.getOrDefault(it.partition() + "/" + it.key(), -1L) > it.offset();
+    List<Entry> missing =
+        required(topic).stream()
+            .filter(it -> !it.equals(found.get(it.id())) && !superseded.test(it))
+            .toList();
+    report(topic, "missing or changed", missing);
+    report(topic, "duplicated", duplicates);
+    report(
+        topic, "uncommitted", read.stream().filter(it -> uncommitted.contains(it.id())).toList());
+    release(topic, Set.copyOf(missing)::contains);
+  }
+
+  private void report(String topic, String fault, List<Entry> entries) {
+    if (!entries.isEmpty()) {
+      violations.add(
+          "%s has %s %s records, from %s to %s"
+              .formatted(topic, entries.size(), fault, entries.getFirst(), entries.getLast()));
+    }
+  }
+
+  /// The violations since the last call.
+  synchronized List<String> takeViolations() {
+    List<String> taken = List.copyOf(violations);
+    violations.clear();
+    return taken;
+  }
+}

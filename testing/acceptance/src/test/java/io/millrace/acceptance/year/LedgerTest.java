@@ -1,0 +1,92 @@
+package io.millrace.acceptance.year;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Smoke;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+@Smoke
+class LedgerTest {
+  private static final String TOPIC = "orders";
+
+  private final Ledger ledger = new Ledger();
+  private long nextOffset;
+
+  @Test
+  void aMissingRecordIsReportedOnce() {
+    var kept = acknowledged("a");
+    acknowledged("b");
+
+    assertThat(compare(false, kept)).singleElement().asString().contains("1 missing", "key=b");
+    assertThat(compare(false, kept)).isEmpty();
+  }
+
+  @Test
+  void aRecordAtAnotherOffsetIsNotTheAcknowledgedOne() {
+    assertThat(compare(false, moved(acknowledged("a"))))
+        .singleElement()
+        .asString()
+        .contains("changed");
+  }
+
+  @Test
+  void aSecondCopyIsADuplicate() {
+    var entry = acknowledged("a");
+
+    assertThat(compare(false, entry, moved(entry)))
+        .singleElement()
+        .asString()
+        .contains("duplicated");
+  }
+
+  @Test
+  void compactionExcusesOnlyRecordsWithALaterOneOfTheirKey() {
+    acknowledged("a");
+    var latest = acknowledged("a");
+    assertThat(compare(true, latest)).isEmpty();
+
+    acknowledged("b");
+    assertThat(compare(true, latest)).singleElement().asString().contains("1 missing", "key=b");
+  }
+
+  @Test
+  void anUnacknowledgedRecordIsRequiredOnceItHasBeenRead() {
+    var draft = ledger.draft(TOPIC, 0, "a", 0);
+    ledger.attempt(draft);
+
+    assertThat(compare(false)).isEmpty();
+    assertThat(compare(false, stored(draft))).isEmpty();
+    assertThat(compare(false)).singleElement().asString().contains("missing");
+  }
+
+  @Test
+  void aRecordOfAnAbortedTransactionMustNotBeRead() {
+    var aborted = stored(ledger.draft(TOPIC, 0, "a", 0));
+    ledger.deliver(aborted);
+
+    assertThat(compare(false, aborted)).hasSize(2).allMatch(it -> it.contains("uncommitted"));
+  }
+
+  private List<String> compare(boolean compacted, Ledger.Entry... read) {
+    ledger.compare(TOPIC, List.of(read), compacted);
+    return ledger.takeViolations();
+  }
+
+  private Ledger.Entry acknowledged(String key) {
+    var draft = ledger.draft(TOPIC, 0, key, 0);
+    var entry = stored(draft);
+    ledger.attempt(draft);
+    ledger.acknowledge(draft, 0, entry.offset());
+    return entry;
+  }
+
+  private Ledger.Entry stored(Ledger.Draft draft) {
+    var record = draft.record();
+    return new Ledger.Entry(draft.id(), 0, nextOffset++, record.key(), record.value().hashCode());
+  }
+
+  private Ledger.Entry moved(Ledger.Entry entry) {
+    return new Ledger.Entry(entry.id(), 0, nextOffset++, entry.key(), entry.valueHash());
+  }
+}

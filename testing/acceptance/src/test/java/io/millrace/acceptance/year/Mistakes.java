@@ -1,0 +1,148 @@
+package io.millrace.acceptance.year;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/// Changes that remove records or offsets by mistake, and their undo.
+final class Mistakes {
+  private static final List<String> NOT_COMPACTED =
+      List.of(Applications.ORDERS, Applications.EVENTS);
+
+  private Mistakes() {}
+
+  static void deleteTopic(Site site, Runbook runbook) throws IOException {
+    String topic = site.pick(Applications.TOPICS);
+    withConsent(site, "loses-records", "topic delete " + topic);
+    if (topic.equals(Applications.JOBS)) {
+      // Share groups repeat jobs that were finished out of order.
+      site.ledger.forgetAcceptedJobs();
+    }
+    awaitEntry(site, topic, "topic_deletion");
+    runbook.with("orders", topic).run("trash list");
+    if (site.random.nextInt(3) == 0) {
+      runbook.interrupt("trash restore");
+      // The repetition is refused if the brokers have completed the first attempt.
+      Wait.until(
+          "the restore is complete",
+          () ->
+              runbook.attempt("trash restore").exitCode() == 0
+                  || entries(site, topic, "topic_deletion").isEmpty());
+    } else {
+      runbook.run("trash restore");
+    }
+    Wait.until(
+        "the topic is back", () -> runbook.attempt("topic describe"), it -> it.exitCode() == 0);
+    Links.replaceFailedMirror(site, topic);
+  }
+
+  static void trim(Site site, Runbook runbook) {
+    String topic = site.pick(NOT_COMPACTED);
+    Links.awaitMirrored(site);
+    var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
+    var first = new TopicPartition(topic, 0);
+    long end = site.primary.offsets(List.of(topic), OffsetSpec.latest()).get(first);
+    long offset = (starts.get(first) + end + 1) / 2;
+    withConsent(
+        site, "loses-records", "topic trim %s:0 --to-offset %s --execute".formatted(topic, offset));
+    restoreAsCopy(site, runbook, topic, "trim");
+    site.ledger.release(topic, it -> it.partition() == 0 && it.offset() < offset);
+  }
+
+  static void shortenRetention(Site site, Runbook runbook) {
+    String topic = site.pick(NOT_COMPACTED);
+    withConsent(site, "loses-records", "config set topic " + topic + " retention.ms=7");
+    awaitEntry(site, topic, "retention");
+    runbook.with("orders", topic).run("config set");
+    site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "retention")::contains);
+    Links.acknowledgeGaps(site);
+  }
+
+  static void compact(Site site, Runbook runbook) {
+    String topic = site.pick(NOT_COMPACTED);
+    site.primary.run("config set topic %s segment.ms=5000", topic);
+    withConsent(site, "loses-records", "config set topic " + topic + " cleanup.policy=compact");
+    awaitEntry(site, topic, "compaction");
+    site.primary.run("config set topic %s cleanup.policy=delete --accept loses-records", topic);
+    site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "compaction")::contains);
+  }
+
+  static void resetOffsets(Site site, Runbook runbook) {
+    String mistake =
+        site.pick(List.of("group delete %s", "group reset-offsets %s --to-earliest"))
+            .formatted(Audit.IDLE_GROUP);
+    withConsent(site, "loses-offsets", mistake);
+    runbook.with("billing", Audit.IDLE_GROUP).run("trash restore billing");
+  }
+
+  /// The command must be refused without consent.
+  private static void withConsent(Site site, String risk, String command) {
+    Program.Ended refused = site.primary.attempt("%s", command);
+    assertThat(refused.exitCode()).as("the exit status without consent").isOne();
+    assertThat(refused.err()).contains(risk);
+    site.primary.run("%s --accept %s", command, risk);
+  }
+
+  /// Restores the removed records as a second topic, which later audits read too.
+  ///
+  /// @return the records of that topic
+  private static Set<Ledger.Entry> restoreAsCopy(
+      Site site, Runbook runbook, String topic, String cause) {
+    String copy = topic + "-restored";
+    if (site.otherTopics.contains(copy)) {
+      assertThat(runbook.with("orders", topic).attempt("trash restore").exitCode())
+          .as("the exit status if the name is in use")
+          .isNotZero();
+      erase(site, copy);
+    }
+    awaitEntry(site, topic, cause);
+    site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
+    runbook.with("orders", topic).run("trash restore");
+    site.otherTopics.add(copy);
+    var restored = Audit.read(site.primary, site.applicationClients(), List.of(copy)).get(copy);
+    runbook.run("topic describe");
+    site.ledger.compare(copy, restored, false);
+    restored.forEach(it -> site.ledger.require(copy, it));
+    return Set.copyOf(restored);
+  }
+
+  /// Deletes a topic on purpose, and waits until no broker has a folder of it.
+  static void erase(Site site, String topic) {
+    site.primary.run("topic delete %s --accept loses-records", topic);
+    site.otherTopics.remove(topic);
+    site.ledger.release(topic, _ -> true);
+    awaitEntry(site, topic, "topic_deletion");
+    new Runbook(site, "operate/trash.md#Trash")
+        .with("orders", topic)
+        .run("trash purge", "--accept", "loses-records");
+    Wait.until(
+        "the folders of " + topic + " are deleted",
+        () ->
+            site.primary.brokers().stream()
+                .flatMap(Host::folders)
+                .filter(it -> it.getFileName().toString().startsWith(topic + "-"))
+                .toList(),
+        List::isEmpty);
+  }
+
+  private static void awaitEntry(Site site, String topic, String cause) {
+    Wait.until("the trash has the " + cause, () -> !entries(site, topic, cause).isEmpty());
+  }
+
+  /// The ids of the trash's entries.
+  static List<String> entries(Site site, String topic, String cause) throws IOException {
+    return site.primary
+        .json("trash list")
+        .path("entries")
+        .valueStream()
+        .filter(it -> it.path("name").asText().equals(topic))
+        .filter(it -> it.path("cause").asText().equals(cause))
+        .map(it -> it.path("id").asText())
+        .toList();
+  }
+}

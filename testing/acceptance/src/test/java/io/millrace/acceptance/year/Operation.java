@@ -1,0 +1,77 @@
+package io.millrace.acceptance.year;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// What can happen in a year. Each operation begins and ends with all nodes running.
+enum Operation {
+  RESTART(Failures::restart, _ -> true, Upgrades.ROLLING),
+  CRASH(Failures::crash, _ -> true, "operate/troubleshooting.md#After a crash"),
+  DELETION(Mistakes::deleteTopic, _ -> true, "operate/recovery.md#A topic was deleted"),
+  TRIM(Mistakes::trim, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
+  RETENTION(
+      Mistakes::shortenRetention,
+      _ -> true,
+      "operate/recovery.md#A retention setting was mistyped"),
+  COMPACTION(Mistakes::compact, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
+  OFFSET_RESET(Mistakes::resetOffsets, _ -> true, "operate/trash.md#Trash"),
+  DEAD_DISK(Failures::replaceDisk, _ -> true, "operate/recovery.md#Replace a disk"),
+  LOST_FOLDER(Failures::loseFolder, _ -> true, "operate/recovery.md#A disk or folder is missing"),
+  FULL_DISK(Failures::fillDisk, it -> it.shape.smallDisks(), "operate/disks.md#Free space"),
+  DEAD_BROKER(Failures::loseBroker, _ -> true, "operate/balance.md#Repair"),
+  DEAD_ZONE(Failures::loseZone, it -> it.shape.zones(), "operate/balance.md#Repair"),
+  UNCLEAN_ELECTION(
+      UncleanElection::run, _ -> true, "operate/recovery.md#A disk or folder is missing"),
+  LOST_QUORUM(
+      Disasters::loseQuorum,
+      it -> it.primary.controllers().size() > 1,
+      "operate/recovery.md#A majority of the controllers is lost"),
+  NEW_BROKER(
+      Scaling::grow, it -> it.primary.brokers().size() < 5, Scaling.ADD_A_BROKER, Scaling.BALANCE),
+  DRAIN(
+      Scaling::drain,
+      it -> !Scaling.spareBrokers(it).isEmpty(),
+      "operate/balance.md#Remove a broker"),
+  NEW_PARTITION(Scaling::addPartitions, _ -> true, Scaling.BALANCE),
+  BACKUP(Disasters::restoreBackup, _ -> true, "operate/backup.md#Backups"),
+  DRILL(Links::drill, it -> it.mirror != null, Links.DRILL),
+  FAILOVER(
+      Links::failOver,
+      it -> it.mirror != null,
+      "operate/links.md#Disaster",
+      Links.WAY_BACK,
+      "operate/links.md#Side topics"),
+
+  /// The first operation of a cluster that starts on the previous release.
+  UPGRADE(Upgrades::upgrade, _ -> false, Upgrades.ROLLING),
+  NEW_PASSWORD(
+      Credentials::changePassword,
+      it -> it.shape.passwords(),
+      "secure/authentication.md#Passwords");
+
+  interface Steps {
+    void run(Site site, Runbook runbook) throws IOException;
+  }
+
+  /// The sections of the manual that it follows. Its steps get the first one.
+  final List<String> sections;
+
+  private final Steps steps;
+  private final Predicate<Site> precondition;
+
+  Operation(Steps steps, Predicate<Site> precondition, String... sections) {
+    this.steps = steps;
+    this.precondition = precondition;
+    this.sections = List.of(sections);
+  }
+
+  static List<Operation> possibleAt(Site site) {
+    return Stream.of(values()).filter(it -> it.precondition.test(site)).toList();
+  }
+
+  void run(Site site) throws IOException {
+    steps.run(site, new Runbook(site, sections.getFirst()));
+  }
+}

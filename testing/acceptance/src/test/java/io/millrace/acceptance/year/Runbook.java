@@ -1,0 +1,122 @@
+package io.millrace.acceptance.year;
+
+import static java.util.stream.Collectors.joining;
+
+import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The commands of a section of the manual, with the test's names in place of the page's.
+final class Runbook {
+  /// A line of a code block without its comment, or code in the text.
+  private static final Pattern COMMAND =
+      Pattern.compile("(?m)^ *millrace (\\S+(?: \\S+)*)|`(?:millrace )?([^`\n]+)`");
+
+  private final Site site;
+  private final String section;
+  private final Map<String, String> names = new HashMap<>();
+
+  /// @param section a key of [#sections]
+  Runbook(Site site, String section) {
+    this.site = site;
+    this.section = section;
+  }
+
+  /// The text below each heading of the pages for operators, by keys such as
+  /// `operate/recovery.md#Replace a disk`.
+  static Map<String, String> sections() {
+    Path docs = Suite.basedir().resolve("../../docs").normalize();
+    Map<String, String> sections = new TreeMap<>();
+    for (Path page :
+        Stream.of("start", "operate", "secure")
+            .flatMap(it -> Suite.walk(docs.resolve(it)))
+            .filter(it -> it.toString().endsWith(".md"))
+            .toList()) {
+      try {
+        String key = "";
+        boolean code = false;
+        for (String line : Files.readAllLines(page)) {
+          code ^= line.strip().startsWith("```");
+          if (!code && line.startsWith("#")) {
+            key = docs.relativize(page) + "#" + line.replaceFirst("#+ ", "");
+          }
+          sections.merge(key, line + "\n", String::concat);
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return sections;
+  }
+
+  /// Replaces a word, or a part of one between punctuation, in later commands.
+  Runbook with(String printed, Object actual) {
+    names.put(printed, actual.toString());
+    return this;
+  }
+
+  /// The words of the first printed command that begins with `start`, followed by the options.
+  List<String> command(String start, String... options) {
+    String printed =
+        COMMAND
+            .matcher(Clients.at(sections(), section))
+            .results()
+            .map(it -> Objects.requireNonNullElse(it.group(1), it.group(2)))
+            .filter(it -> it.startsWith(start))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError(section + " has no command " + start));
+    return Stream.concat(
+            Stream.of(printed.replace("'", "").split(" ")).map(this::rename), Stream.of(options))
+        .toList();
+  }
+
+  private String rename(String word) {
+    if (names.isEmpty()) {
+      return word;
+    }
+    String any = names.keySet().stream().map(Pattern::quote).collect(joining("|"));
+    return Pattern.compile("(?<!\\w)(" + any + ")(?!\\w)")
+        .matcher(word)
+        .replaceAll(it -> Matcher.quoteReplacement(names.get(it.group())));
+  }
+
+  /// Runs a [#command] that must succeed, by default against the primary, and returns its output.
+  String run(String start, String... options) {
+    return attempt(start, options).expectSuccess().out();
+  }
+
+  Program.Ended attempt(String start, String... options) {
+    return site.primary.attempt(command(start, options));
+  }
+
+  /// As [#run], for a command that contacts no cluster.
+  String runOffline(String start, String... options) {
+    return site.run(command(start, options), "").expectSuccess().out();
+  }
+
+  /// Starts a command as a process, and kills it soon after it has printed its plan.
+  void interrupt(String start) {
+    List<String> words = site.primary.addressed(command(start));
+    site.log("millrace %s, which is killed", String.join(" ", words));
+    try (var process = site.process(Version.CURRENT, words).start()) {
+      Await.until(
+          "the plan is printed",
+          Wait.PATIENCE,
+          () -> !process.isAlive() || !process.out().isEmpty(),
+          printed -> printed);
+    }
+  }
+}

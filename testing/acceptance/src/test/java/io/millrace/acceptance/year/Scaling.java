@@ -1,0 +1,72 @@
+package io.millrace.acceptance.year;
+
+import java.io.IOException;
+import java.util.List;
+
+/// Adds and removes brokers and partitions, and moves replicas.
+final class Scaling {
+  static final String BALANCE = "operate/balance.md#Scaling, rebalancing and repair";
+  static final String ADD_A_BROKER = "start/cluster.md#Add a broker";
+
+  private Scaling() {}
+
+  /// Whether the other brokers can take this one's replicas, and keep them in three zones.
+  static boolean isSpare(Cluster cluster, Host host) {
+    return cluster.brokers().size() > 3
+        && cluster.brokers().stream().anyMatch(it -> it != host && it.zone.equals(host.zone));
+  }
+
+  static List<Host> spareBrokers(Site site) {
+    return site.primary.brokers().stream().filter(it -> isSpare(site.primary, it)).toList();
+  }
+
+  static void grow(Site site, Runbook runbook) throws IOException {
+    addBroker(site, site.pick(site.primary.brokers()).zone);
+    balance(site);
+  }
+
+  static void addBroker(Site site, String zone) throws IOException {
+    Cluster cluster = site.primary;
+    String output =
+        new Runbook(site, ADD_A_BROKER)
+            .with("h4=zone-a", cluster.newHost(zone))
+            .with("prod", cluster.folder)
+            .runOffline("cluster init", "--json");
+    cluster.install(output, Version.CURRENT).forEach(it -> it.start().awaitReady());
+  }
+
+  static void balance(Site site) {
+    site.primary.awaitHealthy();
+    new Runbook(site, BALANCE).run("partition balance --execute");
+  }
+
+  /// A controller stays, and gets replicas again.
+  static void drain(Site site, Runbook runbook) {
+    Host host = site.pick(spareBrokers(site));
+    runbook.with("4", host.id);
+    if (site.random.nextInt(3) == 0) {
+      runbook.interrupt("broker drain");
+    }
+    runbook.run("broker drain");
+    Wait.until(host + " has no replicas", () -> site.primary.replicasOn(host), List::isEmpty);
+    Audit.checkDisks(site.primary);
+    if (host.controller) {
+      runbook.run("broker uncordon", Integer.toString(host.id));
+      balance(site);
+    } else {
+      host.stop();
+      site.primary.awaitProblem("broker_away");
+      runbook.run("broker remove");
+      site.primary.hosts.remove(host);
+    }
+  }
+
+  static void addPartitions(Site site, Runbook runbook) {
+    String topic = site.pick(Applications.TOPICS);
+    int count = site.primary.administrator().describe(topic).partitions().size();
+    site.primary.run("topic alter %s --partitions %s", topic, count + 1);
+    Wait.until(
+        "the new partition has records",
+        () -> site.ledger.required(topic).stream().anyMatch(it -> it.partition() == count));
+  }
+}

@@ -1,0 +1,121 @@
+package io.millrace.acceptance.year;
+
+import io.millrace.acceptance.harness.Clients;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/// Creates the clusters, users and topics of a [Shape].
+final class Setup {
+  /// A topic with one partition that takes a third of a small disk.
+  static final String ARCHIVE = "archive";
+
+  private static final int MEBIBYTE = 1 << 20;
+  private static final int ARCHIVE_MEBIBYTES = 28;
+  private static final int OTHER_FILES_MEBIBYTES = 64;
+
+  private Setup() {}
+
+  static void install(Site site) throws IOException {
+    Shape shape = site.shape;
+    Files.writeString(keyFile(site), "Q".repeat(43) + "=\n");
+    List<String> settings = storeSettings(site, "store");
+    if (shape.linked()) {
+      site.mirror = site.newCluster("standby");
+      List<String> mirrorSettings = storeSettings(site, "standby-store");
+      settings.addAll(Links.remote(site, site.mirror, 1));
+      mirrorSettings.addAll(Links.remote(site, site.primary, shape.brokers()));
+      site.mirror.init(1, 0, mirrorSettings, Version.CURRENT);
+    }
+    Version version = shape.previousRelease() ? Version.PREVIOUS : Version.CURRENT;
+    site.primary.init(shape.brokers(), shape.dedicatedControllers(), settings, version);
+    site.clusters().forEach(it -> it.hosts.forEach(Host::start));
+    for (Cluster cluster : site.clusters()) {
+      cluster.hosts.forEach(Host::awaitReady);
+      cluster.awaitHealthy();
+      addCredentials(site, cluster);
+      String principal = (shape.passwords() ? "" : "CN=") + Applications.USER;
+      cluster.run("acl allow %s producer topic *", principal);
+      cluster.run("acl allow %s all transactional-id %s", principal, Applications.USER);
+      cluster.run("acl allow %s consumer topic * group *", principal);
+    }
+    createTopics(site);
+    if (shape.smallDisks() && shape.disks() > 1) {
+      fillDisksUnevenly(site);
+    }
+    if (shape.linked()) {
+      Links.create(site);
+    }
+  }
+
+  static Path keyFile(Site site) {
+    return site.directory.resolve("backup.keys");
+  }
+
+  static List<String> storeSettings(Site site, String store) throws IOException {
+    List<String> settings = new ArrayList<>(List.of("backup.key.file=" + keyFile(site)));
+    if (site.shape.tiered()) {
+      settings.add("tier.store=file:" + Files.createDirectories(site.directory.resolve(store)));
+    }
+    return settings;
+  }
+
+  static void addCredentials(Site site, Cluster cluster) {
+    if (site.shape.passwords()) {
+      site.run(cluster.addressed(List.of("user", "add", Applications.USER)), site.password)
+          .expectSuccess();
+    } else {
+      site.run(List.of("cert", "create", Applications.USER, "--dir", "" + cluster.folder), "")
+          .expectSuccess();
+    }
+  }
+
+  /// The topics that are tiered, if the cluster has a store.
+  static List<String> tieredTopics(Site site) {
+    return site.shape.tiered() ? List.of(Applications.ORDERS, Applications.STOCK) : List.of();
+  }
+
+  private static void createTopics(Site site) {
+    for (String topic : Applications.TOPICS) {
+      boolean compacted = topic.equals(Applications.STOCK);
+      boolean tiered = tieredTopics(site).contains(topic);
+      boolean rolling = site.random.nextBoolean() || compacted || tiered;
+      site.primary.run(
+          "topic create %s -p 2 -c min.cleanable.dirty.ratio=0.01%s%s%s",
+          topic,
+          rolling ? " -c segment.ms=5000" : "",
+          compacted ? " -c cleanup.policy=compact" : "",
+          tiered ? " -c remote.storage.enable=true -c local.retention.bytes=1" : "");
+    }
+    site.primary.run("config set group %s share.auto.offset.reset=earliest", Applications.QUEUE);
+    Clients clients = site.applicationClients();
+    for (String codec : Writer.CODECS) {
+      try (var writer = new Writer(clients, site.ledger, Applications.TOPICS, codec, false)) {
+        writer.round();
+      }
+    }
+  }
+
+  /// Leaves each broker with one disk on which another copy of the archive would not fit.
+  private static void fillDisksUnevenly(Site site) throws IOException {
+    site.primary.run("topic create %s -p 1", ARCHIVE);
+    site.otherTopics.add(ARCHIVE);
+    try (var writer =
+        new Writer(site.applicationClients(), site.ledger, List.of(), "none", false)) {
+      for (int i = 0; i < 2 * ARCHIVE_MEBIBYTES; i++) {
+        writer.write(List.of(site.ledger.draft(ARCHIVE, 0, "page", MEBIBYTE / 2)));
+      }
+    }
+    var archive = new TopicPartition(ARCHIVE, 0);
+    for (Host host : site.primary.brokers()) {
+      if (!site.primary.replicasOn(host).contains(archive)) {
+        Path disk = site.pick(host.disks().toList());
+        Files.write(
+            disk.resolveSibling("other-program.dat"), new byte[OTHER_FILES_MEBIBYTES * MEBIBYTE]);
+      }
+    }
+  }
+}

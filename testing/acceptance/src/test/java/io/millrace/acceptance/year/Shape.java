@@ -1,0 +1,67 @@
+package io.millrace.acceptance.year;
+
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.common.utils.Utils;
+
+/// The installation that a seed operates.
+///
+/// @param dedicatedControllers 0 if the first brokers are the controllers
+/// @param disks the number of log directories of each node
+/// @param smallDisks whether the disks are small enough to fill
+/// @param passwords whether the applications use a password instead of a certificate
+/// @param linked whether a second cluster mirrors the first
+/// @param previousRelease whether the latest release writes and starts the cluster
+record Shape(
+    int brokers,
+    int dedicatedControllers,
+    boolean zones,
+    int disks,
+    boolean smallDisks,
+    boolean passwords,
+    boolean tiered,
+    boolean linked,
+    boolean previousRelease) {
+
+  /// @param overrides such as `brokers=4,tiered=true`; the other components stay as drawn
+  static Shape draw(RandomGenerator random, String overrides) {
+    Map<String, String> given = Utils.parseMap(overrides, "=", ",");
+    var draw = new Draw(random, given);
+    var shape =
+        new Shape(
+            draw.number("brokers", 3, 4, 4, 5),
+            draw.number("dedicatedControllers", 0, 0, 1, 3),
+            draw.oneIn("zones", 2),
+            draw.number("disks", 1, 2),
+            draw.oneIn("smallDisks", 2),
+            draw.oneIn("passwords", 2),
+            draw.oneIn("tiered", 2),
+            draw.oneIn("linked", 4),
+            draw.oneIn("previousRelease", 5));
+    if (!given.isEmpty()) {
+      throw new IllegalArgumentException(given.keySet() + " is not in " + shape);
+    }
+    return shape;
+  }
+
+  /// The zone of the broker or dedicated controller with this index; empty without zones.
+  String zone(int index) {
+    return zones ? "zone-" + "abc".charAt(index % 3) : "";
+  }
+
+  int diskMebibytes() {
+    return smallDisks ? 96 : 1 << 20;
+  }
+
+  private record Draw(RandomGenerator random, Map<String, String> given) {
+    int number(String name, int... choices) {
+      int drawn = choices[random.nextInt(choices.length)];
+      return given.containsKey(name) ? Integer.parseInt(given.remove(name)) : drawn;
+    }
+
+    boolean oneIn(String name, int seeds) {
+      boolean drawn = random.nextInt(seeds) == 0;
+      return given.containsKey(name) ? Boolean.parseBoolean(given.remove(name)) : drawn;
+    }
+  }
+}

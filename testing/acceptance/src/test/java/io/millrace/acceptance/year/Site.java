@@ -1,0 +1,113 @@
+package io.millrace.acceptance.year;
+
+import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
+import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.SmallDisk;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that the team operates, and the ledger of its applications.
+final class Site implements AutoCloseable {
+  final Shape shape;
+  final Path directory;
+  final SmallDisk mounts = SmallDisk.namespace();
+
+  /// Every host uses this port and the next four.
+  final int port = FreePorts.chooseRange(5);
+
+  final Commands commands;
+  final Ledger ledger = new Ledger();
+  final Applications applications = new Applications(this);
+
+  /// The cluster that the applications use.
+  Cluster primary;
+
+  /// The other cluster of the link.
+  @Nullable Cluster mirror;
+
+  /// Topics that the first cluster has besides the applications'.
+  final Set<String> otherTopics = new TreeSet<>();
+
+  /// The acknowledged offsets of [Audit#IDLE_GROUP].
+  final Map<TopicPartition, Long> committed = new HashMap<>();
+
+  String password = "first-secret";
+
+  /// Each operation gets its own, so that its choices do not depend on earlier ones.
+  RandomGenerator random;
+
+  private final List<Cluster> clusters = new ArrayList<>();
+  private final long startNs = System.nanoTime();
+
+  Site(Shape shape, Path directory, RandomGenerator random) {
+    this.shape = shape;
+    this.directory = directory;
+    this.random = random;
+    commands = new Commands(Map.of("XDG_CONFIG_HOME", directory.toString()));
+    primary = newCluster("prod");
+  }
+
+  Cluster newCluster(String name) {
+    clusters.add(new Cluster(this, name, clusters.size() + 1));
+    return clusters.getLast();
+  }
+
+  /// The primary, and its mirror if it has one.
+  List<Cluster> clusters() {
+    return Stream.concat(Stream.of(primary), Stream.ofNullable(mirror)).toList();
+  }
+
+  /// Kafka's clients with the applications' credentials.
+  Clients applicationClients() {
+    return shape.passwords()
+        ? primary.withPassword(Applications.USER, password)
+        : primary.withCertificate(Applications.USER);
+  }
+
+  /// Runs and logs a command on the administrator's machine.
+  Program.Ended run(List<String> words, String input) {
+    log("millrace %s", String.join(" ", words));
+    Program.Ended ended = commands.run(words, input);
+    if (ended.exitCode() != 0) {
+      log("  exits with %s: %s", ended.exitCode(), ended.err().strip());
+    }
+    return ended;
+  }
+
+  /// A command on the administrator's machine as a process of its own.
+  Program process(Version version, List<String> words) {
+    return version
+        .command(words.toArray(String[]::new))
+        .with("XDG_CONFIG_HOME", directory.toString())
+        .within(Wait.PATIENCE);
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  void log(String format, Object... arguments) {
+    String line = format.formatted(arguments).replace(directory + "/", "");
+    System.out.printf("%6.1f  %s%n", (System.nanoTime() - startNs) / 1e9, line);
+  }
+
+  @Override
+  public void close() {
+    try (mounts;
+        commands) {
+      clusters.forEach(Cluster::close);
+      applications.abort();
+    }
+  }
+}
