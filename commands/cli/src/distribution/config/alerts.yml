@@ -316,6 +316,13 @@ groups:
         annotations:
           summary: 'Node {{ $labels.instance }} cannot copy or delete remote segments of {{ $value }} partitions.'
 
+      - alert: KafkaCertificateExpiresSoon
+        expr: min by (strimzi_io_cluster, subject, serial) (millrace_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The certificate of {{ $labels.subject }} (serial {{ $labels.serial }}) expires in {{ $value | humanizeDuration }}.'
+
       - alert: KafkaNodeBusy
         expr: >
           min by (strimzi_io_cluster, instance) (kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent

@@ -9,7 +9,7 @@ public final class NoResponseException extends NetworkException {
 
   private final transient PeerFailure failure;
 
-  NoResponseException(String target, PeerFailure failure) {
+  public NoResponseException(String target, PeerFailure failure) {
     super(target + " did not respond: " + failure.reason());
     this.failure = failure;
   }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -194,6 +196,10 @@ public final class PeerConnection {
   /// response, a second attempt follows and no request fails.
   public void preferFastTls() {
     prefersFastTls = tls != null;
+  }
+
+  Predicate<SSLSession> revoked() {
+    return tls == null ? TlsSettings.NONE_REVOKED : tls.get().engines().revoked();
   }
 
   /// Where it leads to, `host:port`.

@@ -6,8 +6,11 @@ import io.millrace.runtime.Connection;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.ReceiveBuffer;
+import io.millrace.runtime.TlsSettings;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.clients.NodeApiVersions;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -37,6 +40,7 @@ final class PeerSession implements ConnectionHandler {
   private long heardNanos;
   private @Nullable EncodedRequest lastEncoded;
   private short lastEncodedVersion;
+  private Predicate<SSLSession> checkedRevocations = TlsSettings.NONE_REVOKED;
 
   PeerSession(
       PeerConnection owner, Clock clock, byte[] clientId, PeerTraffic traffic, boolean fastTls) {
@@ -130,6 +134,9 @@ final class PeerSession implements ConnectionHandler {
   @Override
   public int onReceive(ReceiveBuffer in) {
     heardNanos = clock.nanos();
+    if (!ended && isNewlyRevoked()) {
+      owner.lose(new PeerFailure(Kind.CLOSED, "the peer's certificate is revoked"));
+    }
     while (!ended && in.readableBytes() >= 4) {
       int size = in.bytes().getInt(in.readIndex());
       if (size < 4 || size > owner.largestResponseBytes()) {
@@ -159,6 +166,14 @@ final class PeerSession implements ConnectionHandler {
       in.readIndex(in.writeIndex());
     }
     return 0;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isNewlyRevoked() {
+    Predicate<SSLSession> revoked = owner.revoked();
+    boolean changed = revoked != checkedRevocations;
+    checkedRevocations = revoked;
+    return changed && socket().tls() instanceof SSLSession session && revoked.test(session);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.millrace.runtime;
 
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 
 /// The TLS configuration of one listener, for accepted and outgoing connections. Immutable.
@@ -12,6 +14,8 @@ import javax.net.ssl.TrustManagerFactory;
 /// @param clientCertificate applies to accepted connections
 public record TlsSettings(
     String name, Engines engines, Provider provider, ClientCertificate clientCertificate) {
+
+  public static final Predicate<SSLSession> NONE_REVOKED = _ -> false;
 
   /// Whether clients present a certificate.
   public enum ClientCertificate {
@@ -25,6 +29,12 @@ public record TlsSettings(
     SSLEngine server();
 
     SSLEngine client(String host, int port);
+
+    /// Matches the sessions whose peer has a revoked certificate. It is another object after each
+    /// change.
+    default Predicate<SSLSession> revoked() {
+      return NONE_REVOKED;
+    }
   }
 
   /// The TLS implementations that the configuration permits.

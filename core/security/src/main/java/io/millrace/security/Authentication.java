@@ -1,5 +1,6 @@
 package io.millrace.security;
 
+import io.millrace.security.certificate.Certificates;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +79,12 @@ public final class Authentication {
     KafkaPrincipal principal =
         connectionPrincipals.build(new SslAuthenticationContext(tls, address, listener));
     if (!principal.equals(KafkaPrincipal.ANONYMOUS)) {
-      observer.signedIn(principal, address, listener, "TLS");
+      observer.signedIn(
+          principal,
+          address,
+          listener,
+          "TLS",
+          Certificates.ofPeer(tls).stream().findFirst().orElse(null));
     }
     return principal;
   }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clientId as the client calls itself; null when it does not
 /// @param software as ApiVersions named it, or [ClientInformation#EMPTY]
 /// @param requestName for the audit log: the name of the API, or the path of a management operation
+/// @param certificate the serial number of the client's certificate; null if it has none
 public record Caller(
     ApiKeys api,
     KafkaPrincipal principal,
@@ -25,7 +26,8 @@ public record Caller(
     InetAddress address,
     @Nullable String clientId,
     ClientInformation software,
-    String requestName) {
+    String requestName,
+    @Nullable String certificate) {
 
   /// Known by its identity, so that nobody can claim to be it.
   private static final KafkaPrincipal THIS_NODE = new KafkaPrincipal("Node", "this");
@@ -38,7 +40,7 @@ public record Caller(
       InetAddress address,
       @Nullable String clientId,
       ClientInformation software) {
-    this(api, principal, listener, protocol, address, clientId, software, api.name);
+    this(api, principal, listener, protocol, address, clientId, software, api.name, null);
   }
 
   /// Computed on each call.
@@ -48,11 +50,18 @@ public record Caller(
 
   /// The same caller under another [#requestName].
   public Caller named(String name) {
-    return new Caller(api, principal, listener, protocol, address, clientId, software, name);
+    return new Caller(
+        api, principal, listener, protocol, address, clientId, software, name, certificate);
   }
 
   public Caller withClientId(String id) {
-    return new Caller(api, principal, listener, protocol, address, id, software, requestName);
+    return new Caller(
+        api, principal, listener, protocol, address, id, software, requestName, certificate);
+  }
+
+  public Caller withCertificate(@Nullable String serial) {
+    return new Caller(
+        api, principal, listener, protocol, address, clientId, software, requestName, serial);
   }
 
   /// This node itself, for what a client's request makes it do on its own account.
@@ -69,7 +78,8 @@ public record Caller(
 
   /// The same client, whose request leads to a request of another API.
   public Caller asking(ApiKeys other) {
-    return new Caller(other, principal, listener, protocol, address, clientId, software);
+    return new Caller(
+        other, principal, listener, protocol, address, clientId, software, other.name, certificate);
   }
 
   /// The client whose request a broker has forwarded.

@@ -1,6 +1,7 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
+import io.millrace.security.certificate.Revocations;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -18,10 +19,17 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 /// Names stay unless the settings let them change, as in Kafka. Other nodes must go on trusting
 /// this one, and it them: each of them has its own certificates changed at another moment. Kafka
 /// tries a handshake between the old and the new for that, which an expired certificate cannot
-/// pass; here such a one can be replaced.
+/// pass; here an expired or revoked one can be replaced, and so can one that belongs to another
+/// host.
 ///
 /// @param configs with `ssl.allow.dn.changes` and `ssl.allow.san.changes`
-record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> configs) {
+/// @param advertisedHost empty if it is unknown
+record CertificateChange(
+    TlsStores before,
+    TlsStores after,
+    Map<String, ?> configs,
+    String advertisedHost,
+    Revocations revocations) {
 
   /// The extended key usages serverAuth and anyExtendedKeyUsage.
   private static final List<String> SERVER_USAGES = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
@@ -37,6 +45,9 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
     if (next.isEmpty()) {
       return;
     }
+    if (revocations.refusal(next).orElse(null) instanceof String revoked && !next.equals(old)) {
+      throw new ConfigException(revoked);
+    }
     checkNames(old.getFirst(), next.getFirst());
     TlsTrials.requireUsable(after);
     boolean serves = permitsServers(next.getFirst());
@@ -44,18 +55,19 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
       throw new ConfigException("the new certificate lacks the extended key usage serverAuth");
     }
     if (ofNodes && serves) {
-      checkOtherNodes(before.settings(), after.settings(), isOver(old));
+      checkOtherNodes(
+          before.settings(), after.settings(), isOver(old) || revocations.refusal(old).isPresent());
     }
   }
 
-  private static void checkOtherNodes(TlsSettings old, TlsSettings next, boolean oldHasExpired) {
+  private static void checkOtherNodes(TlsSettings old, TlsSettings next, boolean oldIsInvalid) {
     TlsTrials.requireConnection(
         old,
         next.withoutClientAuth(next.name()),
         "Other nodes would not trust the new certificate");
     TlsTrials.requireConnection(
         next, next, "The new trust store does not trust the new certificate");
-    if (!oldHasExpired) {
+    if (!oldIsInvalid) {
       TlsTrials.requireConnection(
           next, old, "The certificates of other nodes would not be trusted");
     }
@@ -84,7 +96,10 @@ record CertificateChange(TlsStores before, TlsStores after, Map<String, ?> confi
     }
     Set<List<?>> missing = new HashSet<>(alternativeNames(old));
     missing.removeAll(alternativeNames(next));
-    if (isOff(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG) && !missing.isEmpty()) {
+    boolean correctsHost = !before.isValidFor(advertisedHost) && after.isValidFor(advertisedHost);
+    if (isOff(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG)
+        && !missing.isEmpty()
+        && !correctsHost) {
       throw new ConfigException(
           "the new certificate lacks the alternative names "
               + missing.stream().map(name -> String.valueOf(name.getLast())).sorted().toList()

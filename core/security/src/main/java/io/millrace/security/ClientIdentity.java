@@ -17,6 +17,7 @@ public final class ClientIdentity {
   private final InetAddress address;
 
   private KafkaPrincipal principal;
+  private @Nullable String certificate;
 
   private ClientInformation software = ClientInformation.EMPTY;
 
@@ -54,6 +55,11 @@ public final class ClientIdentity {
     principal = proved;
   }
 
+  /// Sets the serial number of the client's certificate, before its first request.
+  public void certificate(String serial) {
+    certificate = serial;
+  }
+
   public ClientInformation software() {
     return software;
   }
@@ -86,6 +92,7 @@ public final class ClientIdentity {
             && last.principal() == principal
             && Objects.equals(last.clientId(), clientId)
         ? last
-        : new Caller(api, principal, listener, protocol, address, clientId, software);
+        : new Caller(
+            api, principal, listener, protocol, address, clientId, software, api.name, certificate);
   }
 }

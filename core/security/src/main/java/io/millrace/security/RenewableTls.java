@@ -1,10 +1,13 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
+import io.millrace.security.certificate.Certificates;
+import io.millrace.security.certificate.Revocations;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +24,12 @@ public final class RenewableTls implements Supplier<TlsSettings> {
 
   private final String listener;
   private final boolean ofNodes;
+  private final Supplier<Revocations> revocations;
   private volatile TlsStores stores;
+  private volatile String advertisedHost = "";
 
   /// Why the last try changed nothing, so that the log tells of it once.
-  private @Nullable String refusal;
+  private volatile @Nullable String refusal;
 
   /// @param listener its name
   /// @param ofNodes whether other nodes use it
@@ -32,9 +37,41 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   ///   has not
   /// @throws KafkaException naming the setting or file that cannot be used
   public RenewableTls(String listener, boolean ofNodes, Map<String, ?> configs) {
+    this(listener, ofNodes, configs, () -> Revocations.NONE);
+  }
+
+  /// The same for a listener that refuses revoked certificates.
+  public RenewableTls(
+      String listener, boolean ofNodes, Map<String, ?> configs, Supplier<Revocations> revocations) {
+    this.revocations = revocations;
     this.listener = listener;
     this.ofNodes = ofNodes;
-    this.stores = TlsStores.read(listener, ofTls(configs));
+    this.stores = TlsStores.read(listener, ofTls(configs), revocations);
+  }
+
+  /// Sets the host that peers compare with the certificate.
+  public void advertise(String host) {
+    advertisedHost = host;
+  }
+
+  /// A sentence if the certificate lacks the advertised host.
+  public Optional<String> hostMismatch() {
+    return chain().stream()
+        .findFirst()
+        .filter(_ -> !advertisedHost.isEmpty() && !stores.isValidFor(advertisedHost))
+        .map(it ->
+            "%s is not valid for the advertised host %s, only for %s"
+                .formatted(Certificates.describe(it), advertisedHost, Certificates.hosts(it)));
+  }
+
+  /// Why the current files are not in use.
+  public Optional<String> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  /// The certificates in the trust store.
+  public List<X509Certificate> trusted() {
+    return stores.trusted();
   }
 
   /// The listener's certificate, followed by its issuers; empty if there is no key store.
@@ -108,8 +145,8 @@ public final class RenewableTls implements Supplier<TlsSettings> {
     if (!last.isOutdated(configs)) {
       return last;
     }
-    TlsStores next = TlsStores.read(listener, configs);
-    new CertificateChange(last, next, configs).check(ofNodes);
+    TlsStores next = TlsStores.read(listener, configs, revocations);
+    new CertificateChange(last, next, configs, advertisedHost, revocations.get()).check(ofNodes);
     return next;
   }
 

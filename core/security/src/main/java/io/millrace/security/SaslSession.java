@@ -6,9 +6,12 @@ import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
@@ -69,6 +72,7 @@ public final class SaslSession {
   /// Who has signed in before, and since when.
   private @Nullable KafkaPrincipal principal;
 
+  private @Nullable String scramName;
   private long knownSinceNanos;
 
   /// When the last re-authentication began; null before the first.
@@ -288,12 +292,21 @@ public final class SaslSession {
               + signedIn);
     }
     principal = signedIn;
+    if (ScramMechanism.isScram(server.getMechanismName())) {
+      scramName = byToken ? triedUser() : server.getAuthorizationID();
+    }
     identity.signIn(signedIn);
     knownSinceNanos = clock.nanos();
     knownForMs = forMs;
     state = State.KNOWN;
     exchange = null;
     firstToken = null;
+  }
+
+  /// Whether the client has authenticated, or is authenticating, with one of these SCRAM user names
+  /// or delegation token ids.
+  public boolean usesAny(Set<String> names) {
+    return Stream.of(scramName, triedUser()).filter(Objects::nonNull).anyMatch(names::contains);
   }
 
   /// The user that the client tries to be; null where it has named none.

@@ -6,6 +6,9 @@ import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.TlsSettings.BoringSslAllowed;
 import io.millrace.runtime.TlsSettings.ClientCertificate;
 import io.millrace.runtime.TlsSettings.EnginesOnly;
+import io.millrace.security.certificate.Certificates;
+import io.millrace.security.certificate.Revocations;
+import io.millrace.security.certificate.RevokingTrustManager;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -18,9 +21,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
@@ -42,8 +50,14 @@ final class TlsStores {
   private final TlsSettings settings;
 
   /// The engines that a Kafka broker would use.
-  private record KafkaEngines(SslEngineFactory factory, String endpointIdentification)
+  private record KafkaEngines(
+      SslEngineFactory factory, String endpointIdentification, Supplier<Revocations> revocations)
       implements TlsSettings.Engines {
+    @Override
+    public Predicate<SSLSession> revoked() {
+      return revocations.get();
+    }
+
     @Override
     public SSLEngine server() {
       return factory.createServerSslEngine("", -1);
@@ -65,7 +79,8 @@ final class TlsStores {
   /// @param configs of one listener: what has `listener.name.<name>.` in front counts before what
   ///   has not
   /// @throws KafkaException naming the setting or file that cannot be used
-  static TlsStores read(String listener, Map<String, ?> configs) {
+  static TlsStores read(
+      String listener, Map<String, ?> configs, Supplier<Revocations> revocations) {
     Map<String, Object> translated = TlsProperties.forKafka(configs);
     List<String> dropped = new ArrayList<>(list(configs, SslConfigs.SSL_CIPHER_SUITES_CONFIG));
     dropped.removeAll(list(translated, SslConfigs.SSL_CIPHER_SUITES_CONFIG));
@@ -80,15 +95,39 @@ final class TlsStores {
     stores.configure(translated);
     var engines =
         new KafkaEngines(
-            stores, text(configs, SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG));
+            stores,
+            text(configs, SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG),
+            revocations);
     engines.client("", -1); // Fails on an unknown protocol, also without a key store.
     try {
+      refuseRevoked(configs, stores, revocations);
       return new TlsStores(
           stores,
           new TlsSettings(
               listener, engines, provider(configs, stores), clientCertificate(configs)));
     } catch (GeneralSecurityException e) {
       throw new KafkaException("The key store cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /// Kafka's factory has no accessible hook for its trust manager, so its context is initialized
+  /// again. Plug-ins and other providers are left as they are.
+  private static void refuseRevoked(
+      Map<String, ?> configs, SslEngineFactory stores, Supplier<Revocations> revocations)
+      throws GeneralSecurityException {
+    if (!TlsProperties.hasCustomFactory(configs)
+        && configs.get(SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG) == null
+        && stores instanceof DefaultSslEngineFactory kafka
+        && kafka.sslContext().getProvider().getName().equals("SunJSSE")
+        && trust(configs, stores.truststore()).getTrustManagers()[0]
+            instanceof X509ExtendedTrustManager jdk) {
+      KeyStore keystore = stores.keystore();
+      kafka
+          .sslContext()
+          .init(
+              keystore == null ? null : keys(configs, keystore).getKeyManagers(),
+              new TrustManager[] {new RevokingTrustManager(jdk, revocations)},
+              null);
     }
   }
 
@@ -151,6 +190,28 @@ final class TlsStores {
   /// The listener's certificate first, then those that vouch for it; empty where it has none.
   List<X509Certificate> chain() {
     return chains(stores.keystore()).stream().findFirst().orElse(List.of());
+  }
+
+  /// Whether any of the key store's certificates has this host.
+  boolean isValidFor(String host) {
+    return chains(stores.keystore()).stream()
+        .anyMatch(it -> Certificates.isValidFor(it.getFirst(), host));
+  }
+
+  /// The certificates in the trust store; empty if the JDK's own is used.
+  List<X509Certificate> trusted() {
+    KeyStore store = stores.truststore();
+    List<X509Certificate> trusted = new ArrayList<>();
+    try {
+      for (String alias : store == null ? List.<String>of() : Collections.list(store.aliases())) {
+        if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+          trusted.add(certificate);
+        }
+      }
+    } catch (KeyStoreException e) {
+      throw new IllegalStateException("a trust store that was loaded", e);
+    }
+    return trusted;
   }
 
   private static List<List<X509Certificate>> chains(@Nullable KeyStore store) {

@@ -2,6 +2,7 @@ package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.real.tls.TrialHandshake;
+import io.millrace.security.certificate.Certificates;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
@@ -59,7 +60,9 @@ final class TlsTrials {
             "the certificate of "
                 + subject
                 + " expired at "
-                + certificate.getNotAfter().toInstant());
+                + certificate.getNotAfter().toInstant()
+                + "; "
+                + Certificates.RENEW);
       } catch (CertificateNotYetValidException _) {
         throw new ConfigException(
             "the certificate of "

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -171,6 +172,27 @@ public final class ConfigView implements ImageListener {
     List<ConfigProblem> all = new ArrayList<>(problems.list());
     all.addAll(RangeChecks.problems(config.values(), node.roles()));
     return all;
+  }
+
+  /// Refuses new values that would have no effect. Those that an earlier release has stored may
+  /// stay.
+  ///
+  /// @throws ConfigException naming the settings
+  public void requireEffective(ConfigResource resource, Map<String, String> proposed) {
+    Properties stored = stored(resource);
+    List<String> fixed =
+        proposed.keySet().stream()
+            .filter(key ->
+                DynamicSettings.isReadAtStart(key)
+                    && !Objects.equals(proposed.get(key), stored.get(key)))
+            .sorted()
+            .toList();
+    if (!fixed.isEmpty()) {
+      throw new ConfigException(
+          "These settings cannot change at run time: "
+              + fixed
+              + ". Set them in each node's properties file, and restart the nodes.");
+    }
   }
 
   /// The keys of this broker's stored settings that it could not apply.

@@ -34,6 +34,16 @@ final class DynamicSettings {
         .orElse(FIXED.contains(key) || key.contains("sasl."));
   }
 
+  /// Whether this is one of the settings outside Kafka's lists that a node reads only at its start.
+  /// Kafka would store it, as it does the settings of plug-ins.
+  static boolean isReadAtStart(String key) {
+    return KeyPolicy.isOfAuthorizer(key)
+        || (SettingCatalog.KEYS.containsKey(key)
+            && !ModuleKeys.isDynamic(key)
+            && !AddedTopicSettings.KEYS.containsKey(key)
+            && !DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS.contains(key));
+  }
+
   static ConfigResource cluster() {
     return new ConfigResource(ConfigResource.Type.BROKER, "");
   }

@@ -10,6 +10,7 @@ import io.millrace.metadata.config.LeaderReturnDelay;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.http.UrlAuthority;
 import io.millrace.runtime.budget.Budgets;
+import io.millrace.security.certificate.CrlFile;
 import io.millrace.spi.TopicGrowth;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -76,6 +77,12 @@ public final class ModuleKeys {
     MetricsSecurity.define(all);
     AddedTopicSettings.define(all);
     RebootstrapSettings.define(all);
+    text(
+        all,
+        CrlFile.SETTING,
+        "",
+        null,
+        "A PEM or DER file with certificate revocation lists, for all TLS listeners. It is read again when it changes.");
     text(
         all,
         LOG_FORMAT,

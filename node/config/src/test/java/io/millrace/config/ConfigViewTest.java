@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,18 @@ class ConfigViewTest {
   @Test
   void aValueInTheFileThatWouldBeRefusedAsAChangeBlocksNoOtherChange() {
     view(Map.of("log.flush.interval.ms", "-1")).validate(Map.of("max.connections", "10"), false);
+  }
+
+  @Test
+  void refusesANewValueForASettingThatIsReadAtTheStartButToleratesAStoredOne() {
+    var brokers = new ConfigResource(Type.BROKER, "");
+    set(Type.BROKER, "", "super.users", "User:a");
+
+    view.requireEffective(
+        brokers, Map.of("super.users", "User:a", "balancer.mode", "repair", "of.a.plugin", "1"));
+    view.requireEffective(brokers, Map.of());
+    assertThatThrownBy(() -> view.requireEffective(brokers, Map.of("super.users", "User:b")))
+        .hasMessageContaining("cannot change at run time: [super.users]");
   }
 
   @Test

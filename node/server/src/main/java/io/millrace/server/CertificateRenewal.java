@@ -5,31 +5,27 @@ import io.millrace.config.EffectiveConfig;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
+import io.millrace.server.certificate.CertificateWatch;
+import io.millrace.server.certificate.NodeRevocations;
 
-/// Looks for new certificates: after each change of this node's own settings, also where it brings
-/// no new value, and each minute for files that were written anew.
-final class CertificateRenewal implements ConfigView.Listener {
+/// Looks for new certificates and a new CRL: after each change of this node's own settings, also
+/// where it brings no new value, and every ten seconds for files that were written anew.
+record CertificateRenewal(
+    World world,
+    ConfigView configs,
+    ListenerSecurity security,
+    NodeRevocations revocations,
+    CertificateWatch watch)
+    implements ConfigView.Listener {
 
-  private static final long INTERVAL_MS = 60_000;
+  private static final long INTERVAL_MS = 10_000;
 
-  private final World world;
-  private final ConfigView configs;
-  private final ListenerSecurity security;
-
-  private CertificateRenewal(World world, ConfigView configs, ListenerSecurity security) {
-    this.world = world;
-    this.configs = configs;
-    this.security = security;
-  }
-
-  /// @param loop that the minutes are counted on
-  static void begin(World world, EventLoop loop, ConfigView configs, ListenerSecurity security) {
-    if (security.hasTls()) {
-      CertificateRenewal renewal = new CertificateRenewal(world, configs, security);
-      configs.addCheck(proposed -> security.checkCertificates(proposed.values()));
-      configs.addListener(renewal);
-      new PeriodicTask(INTERVAL_MS, renewal::renew).start(loop);
-    }
+  /// @param loop that the intervals are counted on
+  void begin(EventLoop loop) {
+    configs.addCheck(proposed -> security.checkCertificates(proposed.values()));
+    configs.addListener(this);
+    watch.logChanges();
+    new PeriodicTask(INTERVAL_MS, this::renew).start(loop);
   }
 
   @Override
@@ -38,6 +34,13 @@ final class CertificateRenewal implements ConfigView.Listener {
   }
 
   private void renew() {
-    world.workers().execute(() -> security.renewCertificates(configs.current().values()));
+    world
+        .workers()
+        .execute(() -> {
+          security.renewCertificates(configs.current().values());
+          revocations.reloadCrl(security.listeners());
+          revocations.persist();
+          watch.logChanges();
+        });
   }
 }

@@ -34,7 +34,7 @@ final class ImageRoute {
       ConfigView settings,
       ConnectionLimitsFollower limits,
       ImageListener quotas,
-      ImageListener users,
+      List<ImageListener> credentials,
       ImageListener rights,
       EnvelopeRoute envelopes,
       ChangeLines changes,
@@ -54,8 +54,8 @@ final class ImageRoute {
     quorum.addListener(limits);
     // A client that was given a quota is held to it from its next request on.
     quorum.addListener(quotas);
-    // A user who was added signs in by the next attempt.
-    quorum.addListener(users);
+    // A user who was added signs in by the next attempt, and a revoked certificate does not.
+    credentials.forEach(quorum::addListener);
     // The rights on a topic hold before a client can see the topic.
     quorum.addListener(rights);
     // Hears of the active controller only, to which clients' requests are forwarded.

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.admin.credential.CertificateStatus.Finding;
 import io.millrace.config.KafkaValues;
 import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
@@ -8,6 +9,7 @@ import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.peer.ClusterPeers;
 import io.millrace.peer.PeerCredentials;
 import io.millrace.peer.Peers;
+import io.millrace.runtime.Disk;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
 import io.millrace.security.Authentication;
@@ -17,7 +19,13 @@ import io.millrace.security.NodeCredentials;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
+import io.millrace.security.certificate.CrlFile;
+import io.millrace.security.certificate.Revocations;
+import io.millrace.server.certificate.CertificateChecks;
+import io.millrace.server.certificate.NodeRevocations;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +34,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -48,6 +58,7 @@ public final class ListenerSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerSecurity.class);
 
   private final NodeConfig config;
+  private final Supplier<Revocations> revocations;
   private final Map<ListenerName, SecurityProtocol> protocols;
   private final Map<ListenerName, RenewableTls> known = new LinkedHashMap<>();
   private final CredentialProvider users =
@@ -58,7 +69,8 @@ public final class ListenerSecurity {
   private final List<SaslMechanisms> signIns = new ArrayList<>();
   private final List<LoginCredentials> logins = new ArrayList<>();
 
-  ListenerSecurity(NodeConfig config) {
+  ListenerSecurity(NodeConfig config, Supplier<Revocations> revocations) {
+    this.revocations = revocations;
     this.config = config;
     this.protocols = config.values().effectiveListenerSecurityProtocolMap();
   }
@@ -66,9 +78,11 @@ public final class ListenerSecurity {
   /// Opens the stores, JAAS configurations and classes that a start would open for the listeners,
   /// and runs the same trial handshakes. Binds no port.
   ///
+  /// @return the problems of the certificates that do not prevent a start
   /// @throws NodeStartException as a start would
-  public static void check(NodeConfig config) throws NodeStartException {
-    ListenerSecurity security = new ListenerSecurity(config);
+  public static List<Finding> check(NodeConfig config, Disk disk, long nowMs)
+      throws NodeStartException {
+    ListenerSecurity security = new ListenerSecurity(config, () -> Revocations.NONE);
     try {
       security.tls(config.listeners().controllerNames().getFirst());
       security.tls(config.listeners().interBroker());
@@ -77,6 +91,11 @@ public final class ListenerSecurity {
         security.authentication(listener.name());
         security.sasl(listener.name(), () -> Runnable::run);
       }
+      CrlFile crl = NodeRevocations.crlFile(disk, config);
+      if (crl != null) {
+        crl.reload(security.listeners().stream().flatMap(it -> it.trusted().stream()).toList());
+      }
+      return security.checks(Node.hostName(config), crl).findings(nowMs);
     } catch (KafkaException | IllegalArgumentException | SecurityException e) {
       throw new NodeStartException(RenewableTls.reason(e), e);
     } finally {
@@ -104,7 +123,7 @@ public final class ListenerSecurity {
     if (read == null) {
       try {
         ListenerTls configured = new ListenerTls(config, listener);
-        read = configured.read();
+        read = configured.read(revocations);
         configured.verify(read);
       } catch (KafkaException | IllegalArgumentException e) {
         throw new NodeStartException(
@@ -130,6 +149,34 @@ public final class ListenerSecurity {
         .filter(known::containsKey)
         .min(Comparator.comparing(this::isOfNodes))
         .map(known::get);
+  }
+
+  /// The chain and the trusted certificates with which this node connects to brokers.
+  List<X509Certificate> interBrokerCertificates() {
+    RenewableTls tls = known.get(config.listeners().interBroker());
+    return tls == null
+        ? List.of()
+        : Stream.concat(tls.chain().stream(), tls.trusted().stream()).toList();
+  }
+
+  Collection<RenewableTls> listeners() {
+    return known.values();
+  }
+
+  /// Tells each listener its advertised host, and returns the checks of their certificates.
+  CertificateChecks checks(String hostName, @Nullable CrlFile crl) {
+    List<Endpoint> advertised =
+        new ArrayList<>(config.listeners().advertisedBroker(Map.of(), hostName));
+    advertised.addAll(config.listeners().advertisedController(Map.of(), hostName));
+    List<RenewableTls> betweenNodes = new ArrayList<>();
+    known.forEach((name, tls) -> {
+      var listener = new ListenerTls(config, name);
+      tls.advertise(listener.verifiedHost(advertised));
+      if (listener.servesOtherNodes()) {
+        betweenNodes.add(tls);
+      }
+    });
+    return new CertificateChecks(known.values(), betweenNodes, crl, revocations);
   }
 
   boolean hasTls() {

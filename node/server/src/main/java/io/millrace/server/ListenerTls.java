@@ -4,9 +4,16 @@ import io.millrace.config.KafkaValues;
 import io.millrace.config.NodeConfig;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.TlsProperties;
+import io.millrace.security.certificate.Revocations;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -23,7 +30,38 @@ public record ListenerTls(NodeConfig config, ListenerName listener) {
   ///
   /// @throws KafkaException naming the setting or file that cannot be used
   public RenewableTls read() {
-    return new RenewableTls(listener.value(), connectsNodes(), settings(config.values()));
+    return read(() -> Revocations.NONE);
+  }
+
+  RenewableTls read(Supplier<Revocations> revocations) {
+    return new RenewableTls(
+        listener.value(), connectsNodes(), settings(config.values()), revocations);
+  }
+
+  /// The host that peers compare with the certificate; empty if the listener's settings turn that
+  /// off.
+  String verifiedHost(List<Endpoint> advertised) {
+    Object algorithm =
+        settings(config.values()).get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
+    if (Objects.toString(algorithm, "").isEmpty()) {
+      return "";
+    }
+    InetSocketAddress voter = config.quorumVoters().get(config.nodeId());
+    if (voter != null && listener.equals(config.listeners().controllerNames().getFirst())) {
+      return voter.getHostString();
+    }
+    return advertised.stream()
+        .filter(it -> ListenerName.normalised(it.listener()).equals(listener))
+        .map(Endpoint::host)
+        .findFirst()
+        .orElse("");
+  }
+
+  /// Whether other nodes connect to this listener now.
+  boolean servesOtherNodes() {
+    return hasOtherNodes()
+        && (listener.equals(config.listeners().interBroker())
+            || listener.equals(config.listeners().controllerNames().getFirst()));
   }
 
   /// Runs the trial handshakes that a start requires.

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.change.ChangePlan;
+import io.millrace.admin.credential.CredentialOperations;
 import io.millrace.admin.health.ApplicationWarning;
 import io.millrace.admin.replica.ReplicaPlan;
 import io.millrace.admin.report.BrokerReports;
@@ -38,6 +39,11 @@ import io.millrace.management.VoterRackProbe;
 import io.millrace.management.clients.ApplicationChecks;
 import io.millrace.management.clients.ClientReports;
 import io.millrace.management.clients.TransactionHealth;
+import io.millrace.management.credential.DerivedTokens;
+import io.millrace.management.credential.DisconnectHandler;
+import io.millrace.management.credential.LocalCredentials;
+import io.millrace.management.credential.NodeFanOut;
+import io.millrace.management.credential.RevokeHandler;
 import io.millrace.management.hot.HotPartitions;
 import io.millrace.management.lag.GroupFigures;
 import io.millrace.management.lag.GroupReports;
@@ -63,6 +69,9 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
+import io.millrace.server.certificate.CertificateWatch;
+import io.millrace.server.certificate.NodeRevocations;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.ChangeAdapter;
 import io.millrace.spi.management.ChangeCoordinator;
@@ -92,6 +101,10 @@ final class ManagementAssembly {
   private final LocalApis apis;
   private final EventLoop loop;
   private final OperationDispatcher dispatcher;
+
+  /// What a dedicated controller serves to brokers.
+  private final OperationDispatcher internal;
+
   private final HealthService health;
   private final AccessCheck access;
   private final LagHandler lag;
@@ -114,7 +127,8 @@ final class ManagementAssembly {
     this.nodeId = configs.node().nodeId();
     this.peers = peers.brokers();
     this.image = image;
-    this.access = new AccessCheck(authorization);
+    this.access =
+        new AccessCheck(authorization, configs.node().properties().getOrDefault("super.users", ""));
 
     loop = world.backgroundLoop("management");
     this.apis = configs.node().roles().broker() ? local : throughBroker();
@@ -127,6 +141,11 @@ final class ManagementAssembly {
     dispatcher =
         new OperationDispatcher(
             new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
+    internal =
+        configs.node().roles().broker()
+            ? dispatcher
+            : new OperationDispatcher(
+                new OperationRegistry(fanOut(REPORT_TIMEOUT_MS)), authorization, loop, changes);
     var lookups =
         new LagLookups(
             image,
@@ -174,6 +193,37 @@ final class ManagementAssembly {
   private LocalApis throughBroker() {
     BrokerFanOut brokers = fanOut(DirectoryProbe.TIMEOUT_MS);
     return (_, request) -> brokers.send(brokers.firstBroker(), request);
+  }
+
+  void registerCredentials(
+      QuorumNode quorum,
+      Peers controllers,
+      RequestPath path,
+      CertificateWatch certificates,
+      NodeRevocations revocations) {
+    var local =
+        new LocalCredentials(
+            nodeId, () -> certificates.status(loop), revocations, image, path, loop);
+    var nodes =
+        new NodeFanOut(
+            fanOut(NodeFanOut.TIMEOUT_MS), controllers, quorum, world.loops().getFirst());
+    var tokens = new DerivedTokens(configs.node(), apis, local, nodes);
+    var rows = new MetadataRows(quorum.controllerChannel(), loop);
+    var revoke = new RevokeHandler(configs.node(), rows, local, nodes, tokens);
+    OperationRegistry registry = dispatcher.registry();
+    local.register(internal.registry());
+    revoke.registerReports(registry);
+    if (configs.node().roles().broker()) {
+      registry.change(CredentialOperations.REVOKE, revoke);
+      registry.change(
+          CredentialOperations.DISCONNECT,
+          new DisconnectHandler(configs.node(), local, nodes, tokens));
+    }
+  }
+
+  ApiTable aroundController(ApiTable table) {
+    return table.intercept(
+        Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, internal, _ -> null));
   }
 
   /// A dedicated controller serves no operation to clients, but its console reads the reports.

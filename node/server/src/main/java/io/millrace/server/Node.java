@@ -178,7 +178,7 @@ public final class Node implements AutoCloseable {
   }
 
   /// Asked for only where it is advertised: a name service may be slow to answer.
-  private static String hostName(NodeConfig config) {
+  static String hostName(NodeConfig config) {
     if (!config.listeners().advertiseHostName()) {
       return "localhost";
     }

@@ -39,6 +39,8 @@ import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.balancer.Balancers;
+import io.millrace.server.certificate.CertificateWatch;
+import io.millrace.server.certificate.NodeRevocations;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.clock.ClockCheck;
@@ -48,8 +50,10 @@ import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.http.SyncState;
 import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.OperationDispatcher;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +163,8 @@ public final class NodeAssembly {
   /// @throws NodeStartException when it cannot start; nothing is left open then
   public void open(Runnable onReady) throws NodeStartException {
     try {
-      ListenerSecurity security = new ListenerSecurity(config);
+      var revocations = new NodeRevocations(world, config, path);
+      ListenerSecurity security = new ListenerSecurity(config, revocations);
       this.security = security;
       ClusterPeers peers = security.peers(world);
       NodeAudit observed = NodeAudit.of(world, config, peers.brokers(), this::seen);
@@ -175,7 +180,6 @@ public final class NodeAssembly {
       clusterId = identity.clusterId();
       LogDirectories logs = openDirectories();
       metadataDisk = DiskSupervisor.monitorMetadata(world.disk(), config);
-      CertificateRenewal.begin(world, dutyLoop, configs, security);
       QuorumNode quorumNode =
           QuorumNode.open(
               world,
@@ -186,6 +190,14 @@ public final class NodeAssembly {
               logs.notes().unbrokenBrokerEpoch(),
               onFault);
       quorum = quorumNode;
+      var watch =
+          new CertificateWatch(security.checks(hostName, revocations.crl()), path, world.clock());
+      metrics.add(watch);
+      if (security.hasTls()) {
+        revocations.open(
+            new MetadataRows(quorumNode.controllerChannel(), dutyLoop), security.listeners());
+        new CertificateRenewal(world, configs, security, revocations, watch).begin(dutyLoop);
+      }
       NodeAuthorizer rights =
           NodeAuthorizer.of(
                   world,
@@ -200,8 +212,8 @@ public final class NodeAssembly {
           security.userFollower(
               config.roles().controller() ? quorumNode.controllerHost().delegationTokens() : null,
               onFault);
-      assemble(identity, logs, quorumNode, peers, users, rights, onReady);
-      serveManagement(quorumNode, peers, observed);
+      assemble(identity, logs, quorumNode, peers, List.of(revocations, users), rights, onReady);
+      serveManagement(quorumNode, peers, observed, watch, revocations);
     } catch (ConfigException e) {
       abandon();
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
@@ -234,7 +246,12 @@ public final class NodeAssembly {
     metrics.add(observed.figures());
   }
 
-  private void serveManagement(QuorumNode quorumNode, ClusterPeers peers, NodeAudit observed) {
+  private void serveManagement(
+      QuorumNode quorumNode,
+      ClusterPeers peers,
+      NodeAudit observed,
+      CertificateWatch certificates,
+      NodeRevocations revocations) {
     BrokerAssembly brokerSide = broker;
     var assembled =
         new ManagementAssembly(
@@ -250,8 +267,10 @@ public final class NodeAssembly {
     management = assembled;
     NodeApis nodeApis = Invariant.present(apis, "APIs");
     observe(observed);
+    assembled.registerCredentials(quorumNode, peers.controllers(), path, certificates, revocations);
     if (brokerSide == null) {
       assembled.registerForConsole();
+      controllerApis = assembled.aroundController(table(ListenerRole.CONTROLLER));
     } else {
       assembled.registerBuiltIn(
           brokerSide, path, nodeApis.fetchSessions(), observed, format, metrics::add);
@@ -307,7 +326,7 @@ public final class NodeAssembly {
       LogDirectories logs,
       QuorumNode quorumNode,
       ClusterPeers peers,
-      ImageListener users,
+      List<ImageListener> credentials,
       NodeAuthorizer rights,
       Runnable onReady) {
     ClientClusterView clients =
@@ -387,7 +406,7 @@ public final class NodeAssembly {
         configs,
         limits,
         quotas,
-        users,
+        credentials,
         rights.follower(),
         nodeApis.envelopes(),
         new ChangeLines(config.nodeId(), broker == null ? Lags.NONE : Lags.of(broker.partitions())),
@@ -511,6 +530,10 @@ public final class NodeAssembly {
 
   Supplier<TlsSettings> certificates(ListenerName listener) throws NodeStartException {
     return Invariant.present(Invariant.present(security, "security").tls(listener), "TLS listener");
+  }
+
+  List<X509Certificate> interBrokerCertificates() {
+    return Invariant.present(security, "security").interBrokerCertificates();
   }
 
   UserRequests userRequests() {

@@ -11,6 +11,8 @@ import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.server.http.NodeRoutes;
 import io.millrace.spi.management.OperationDispatcher;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,6 +72,11 @@ public final class NodeView {
   /// The certificates of a listener for clients; empty where none has any.
   public Optional<Supplier<TlsSettings>> certificates() {
     return assembly.certificates();
+  }
+
+  /// Changes when the node has loaded new TLS files for its connections to brokers.
+  public List<X509Certificate> interBrokerCertificates() {
+    return assembly.interBrokerCertificates();
   }
 
   /// See [NodeMetrics#collect].

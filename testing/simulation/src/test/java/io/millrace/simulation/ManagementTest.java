@@ -8,6 +8,7 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkOperations.LinkName;
@@ -50,6 +51,10 @@ public class ManagementTest {
           "action=delete-topic&name=orders",
           "acl-check",
           "principal=User:alice&operation=read&type=topic&name=orders",
+          "certificates/revoke",
+          "serial=0A1B&issuer=CN%3Dca",
+          "users/disconnect",
+          "user=alice",
           "rebalances",
           "group=billing",
           "topic-traffic",
@@ -178,7 +183,9 @@ public class ManagementTest {
       if (operation.kind() != Operation.Kind.INTERNAL
           && !needsLink(operation)
           && !needsTrashEntry(operation)
-          && call(broker, operation) instanceof ClusterReport<?> report) {
+          && call(broker, operation) instanceof ClusterReport<?> report
+          // Without TLS, no node is asked.
+          && !operation.equals(CertificateStatus.OPERATION)) {
         expect(
             report.unavailable().keySet().equals(down)
                 && report.brokers().size() == NODES - down.size(),

@@ -1,12 +1,16 @@
 package io.millrace.cli.acl;
 
+import io.millrace.admin.acl.AccessQuery;
 import io.millrace.admin.acl.AclWords;
 import io.millrace.admin.acl.Bundle;
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.health.Observations;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.TerminalText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -17,6 +21,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,7 +85,27 @@ final class AclAdd extends AdminCommand {
     AclText.print(console, json.wanted(), missing, acts ? "added" : "would be added");
     wanted.removeAll(new LinkedHashSet<>(missing));
     AclText.print(console, json.wanted(), wanted, "exists");
+    if (permission == AclPermissionType.DENY) {
+      warnOfSuperUser(admin, AclWords.principal(user));
+    }
     return ExitCode.OK;
+  }
+
+  /// Kafka and earlier releases do not report their super users.
+  private void warnOfSuperUser(Admin admin, String principal) {
+    var query = new AccessQuery(principal, "describe", "cluster", Resource.CLUSTER_NAME, null);
+    if (principal.equals("User:*")) {
+      console.note("Deny rules have no effect on super users.");
+    } else if (Observations.await(
+            new ManagementClient(admin, client.timeoutSeconds() * 1_000)
+                .read(AccessQuery.OPERATION, query))
+        .known()
+        .filter(AccessQuery.Decision::superUser)
+        .isPresent()) {
+      console.note(
+          TerminalText.oneLine(principal)
+              + " is a super user, so this rule has no effect. Withdraw its credential (millrace cert revoke, millrace user remove --disconnect), or remove it from super.users and restart the nodes.");
+    }
   }
 
   Set<AclBinding> wanted() {

@@ -12,6 +12,8 @@ public final class CertCommands {
   public static CommandLine commandLine(Console console) {
     return CommandGroup.of("cert", "Create certificates without a PKI, and check those in use.")
         .addSubcommand(new CertCreate(console))
+        .addSubcommand(new CertList(console))
+        .addSubcommand(new CertRevoke(console))
         .addSubcommand(new CertShow(console))
         .addSubcommand(new CertCheck(console));
   }

@@ -6,10 +6,15 @@ import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.cert.Authority;
+import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Hosts;
+import io.millrace.toolkit.cert.IssuedCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -81,6 +86,7 @@ final class CertCreate implements Callable<Integer> {
           file + " exists",
           "add --replace to overwrite it, or inspect it: millrace cert show " + file);
     }
+    Optional<X509Certificate> replaced = IssuedCertificates.leaf(file);
     Authority authority = new Authority(directory);
     boolean first = !authority.exists();
     authority.create("Millrace CA");
@@ -96,7 +102,17 @@ final class CertCreate implements Callable<Integer> {
     } else {
       tell(authority, file, first);
     }
+    replaced.ifPresent(this::noteReplaced);
     return ExitCode.OK;
+  }
+
+  private void noteReplaced(X509Certificate old) {
+    Facts facts = Facts.of(old, Instant.now());
+    if (facts.daysLeft() >= 0 && !new IssuedCertificates(directory).isMarkedRevoked(old)) {
+      console.note(
+          "The old key stays valid until %s. To revoke it: millrace cert revoke %s --dir %s --execute"
+              .formatted(facts.until(), facts.serial(), directory));
+    }
   }
 
   private void tell(Authority authority, Path file, boolean first) {

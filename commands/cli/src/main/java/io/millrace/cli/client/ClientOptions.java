@@ -9,6 +9,7 @@ import io.millrace.security.TlsProperties;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.client.CertificateFailures;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.client.PortProbe;
 import io.millrace.toolkit.input.NodeProperties;
@@ -130,7 +131,9 @@ public final class ClientOptions {
             servers.onStall();
             quorum.onStall();
           });
-      explanation = failure -> servers.explain(quorum.explain(failure));
+      explanation =
+          failure ->
+              CertificateFailures.explain(servers.explain(quorum.explain(failure)), complete);
       return complete;
     } catch (ConfigException e) {
       throw Failures.of("client properties", e);
@@ -168,6 +171,11 @@ public final class ClientOptions {
         ExitCode.UNREACHABLE,
         "timed out after " + limit.toSeconds() + " s waiting for " + bootstrap,
         "check the cluster with millrace health, or raise --timeout");
+  }
+
+  /// Whether the user gave `-b` or `--profile`. Call it before any other method.
+  public boolean namesCluster() {
+    return profile != null || !bootstrap.isEmpty();
   }
 
   /// Whether the user gave `--timeout`.

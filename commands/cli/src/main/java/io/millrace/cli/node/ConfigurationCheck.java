@@ -1,5 +1,6 @@
 package io.millrace.cli.node;
 
+import io.millrace.admin.credential.CertificateStatus.Finding;
 import io.millrace.config.AuditSettings;
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.ModuleKeys;
@@ -45,7 +46,7 @@ final class ConfigurationCheck {
     }
     NodeProcess.exports(config);
     checkStore(config);
-    checkSecurity(config);
+    List<Finding> certificates = checkSecurity(config);
     checkLogFile(config, ModuleKeys.LOG_FILE);
     checkLogFile(config, AuditSettings.FILE);
     Set<Path> directories = new LinkedHashSet<>(config.logDirs());
@@ -62,14 +63,22 @@ final class ConfigurationCheck {
       console.line("  " + directory + "  " + (obstacle == null ? state(directory) : obstacle));
     }
     config.warnings().forEach(warning -> console.line("  warning: " + warning));
+    certificates.forEach(it -> console.line("  warning: " + it.text() + ". " + it.remedy()));
     return usable ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private static void checkSecurity(NodeConfig config) {
+  private static List<Finding> checkSecurity(NodeConfig config) {
     try {
-      ListenerSecurity.check(config);
+      List<Finding> findings =
+          ListenerSecurity.check(config, LocalFiles.disk(), System.currentTimeMillis());
+      if (findings.stream().filter(Finding::error).findFirst().orElse(null)
+          instanceof Finding error) {
+        throw CommandFailure.failed(
+            "other nodes could not connect to this one: " + error.text(), error.remedy());
+      }
       WebConsole.check(config);
       PluginChecks.instantiateAll(config.values());
+      return findings;
     } catch (ConfigException | NodeStartException | IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the node cannot start: " + e.getMessage(), "", e);
     }

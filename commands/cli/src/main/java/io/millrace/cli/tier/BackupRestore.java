@@ -16,6 +16,7 @@ import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
 import io.millrace.toolkit.TerminalText;
 import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.client.PortProbe;
 import io.millrace.toolkit.tier.OpenStore;
 import io.millrace.toolkit.tier.RestoreTarget;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ final class BackupRestore extends RestoreCommand {
       names = "--skip",
       paramLabel = "KIND",
       split = ",",
-      description = "Leave out topics, settings, acls, users, quotas or offsets.")
+      description = "Leave out topics, settings, acls, users, quotas, offsets or revocations.")
   List<String> skipped = new ArrayList<>();
 
   BackupRestore(Console console) {
@@ -178,6 +179,10 @@ final class BackupRestore extends RestoreCommand {
     list("creates", names(plan.missing()));
     list("keeps a different", plan.different());
     console.flush();
+    if (PortProbe.usesTls(clientConfig)) {
+      console.note(
+          "A new cluster accepts the certificates that were revoked after this backup. Find them with millrace cert list --profile NAME, and revoke them again.");
+    }
   }
 
   private void list(String action, List<String> items) {

@@ -56,6 +56,7 @@ final class MetricsReference extends MetricSink {
               "operate/configuration.md#several-nodes"),
           new Section("Client state", "millrace_budget", "limits.md#client-state"),
           new Section("Quotas", "kafka_server_quota", "secure/quotas.md"),
+          new Section("Certificates", "millrace_certificate", "secure/certificates.md#expiry"),
           new Section("Audit log", "millrace_audit", "secure/audit.md"),
           new Section("Export", "millrace_(export|client_telemetry)", "operate/export.md"),
           new Section(
@@ -68,6 +69,7 @@ final class MetricsReference extends MetricSink {
   private static final List<Map.Entry<String, String>> LABELS =
       List.of(
           entry("millrace_budget_owner_used", "budget owner"),
+          entry("millrace_certificate_.*", "holder subject serial issuer"),
           entry("millrace_link_state", "link state"),
           entry("millrace_link_.*", "link"),
           entry("millrace_share_limit_reached", "limit"),

@@ -3,6 +3,7 @@ package io.millrace.toolkit.cert;
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
 import io.millrace.security.RenewableTls;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.server.ListenerTls;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
@@ -92,6 +93,6 @@ public record Advertised(
 
   /// Whether clients that compare names accept the certificate.
   public boolean fits() {
-    return Hosts.of(certificate).stream().anyMatch(name -> Hosts.matches(name, host));
+    return Certificates.isValidFor(certificate, host);
   }
 }

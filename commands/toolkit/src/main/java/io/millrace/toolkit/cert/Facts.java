@@ -1,5 +1,6 @@
 package io.millrace.toolkit.cert;
 
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.Json;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -35,7 +36,7 @@ public record Facts(
     return new Facts(
         certificate.getSubjectX500Principal().getName(),
         serial(certificate),
-        Hosts.of(certificate),
+        Certificates.hosts(certificate),
         certificate.getIssuerX500Principal().getName(),
         certificate.getNotBefore().toInstant(),
         until,
@@ -45,8 +46,7 @@ public record Facts(
 
   /// The serial number in hexadecimal, as `openssl x509 -serial` prints it.
   public static String serial(X509Certificate certificate) {
-    String digits = certificate.getSerialNumber().abs().toString(16).toUpperCase(Locale.ROOT);
-    return digits.length() % 2 == 0 ? digits : "0" + digits;
+    return Certificates.serial(certificate);
   }
 
   /// A day that has begun counts: a new certificate has all of its days.

@@ -48,6 +48,20 @@ public final class IssuedCertificates {
     }
   }
 
+  /// Notes that a cluster has revoked the certificate, which shows if a restore undoes that.
+  public void markRevoked(X509Certificate certificate) throws IOException {
+    record(certificate);
+    OwnerFile.write(revocationMark(certificate), "");
+  }
+
+  public boolean isMarkedRevoked(X509Certificate certificate) {
+    return Files.exists(revocationMark(certificate));
+  }
+
+  private Path revocationMark(X509Certificate certificate) {
+    return copies.resolve(Facts.serial(certificate) + ".revoked");
+  }
+
   /// All known certificates except those of CAs, by subject and then by expiry.
   public List<Entry> all() {
     Map<X509Certificate, List<Path>> found = new LinkedHashMap<>();
@@ -74,7 +88,7 @@ public final class IssuedCertificates {
   }
 
   /// Empty for a missing file, a bare key, or the certificate of a CA.
-  private static Optional<X509Certificate> leaf(Path file) {
+  public static Optional<X509Certificate> leaf(Path file) {
     try {
       return Optional.of(Pem.certificates(file).getFirst())
           .filter(certificate -> certificate.getBasicConstraints() < 0);

@@ -1,6 +1,7 @@
 package io.millrace.toolkit.client;
 
 import io.millrace.admin.topic.OffsetUnavailable;
+import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import java.util.Map;
@@ -38,6 +39,20 @@ public final class Failures {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailure(ExitCode.FAILED, what + ": interrupted", "", e);
+    }
+  }
+
+  /// The same for a management operation that release 0.8 has added.
+  public static <T> T awaitSince08(String what, KafkaFuture<T> future) {
+    try {
+      return await(what, future);
+    } catch (CommandFailure failure) {
+      if (failure.getCause() instanceof Throwable cause && BrokerFanOut.isUnsupported(cause)) {
+        throw CommandFailure.failed(
+            what + ": a broker runs a release before 0.8, and cannot enforce this",
+            "upgrade all nodes, and repeat the command");
+      }
+      throw failure;
     }
   }
 

@@ -27,6 +27,7 @@ public enum TableRegistry {
   DEAD_LETTER_AUTHORS("0.4", BY_OWNER, "metadata.config.DeadLetterSettings"),
   /// Empty while no replica needs a repair.
   REPAIR("0.7", BY_OWNER, "admin.report.RepairStatus"),
+  REVOKED_CERTIFICATES("0.8", NEVER, "metadata.identity.CertificateId"),
 
   /// The next write removes the rows of topics that can no longer be restored.
   COMMITS_IN_DELETED_TOPICS("0.5", BY_OWNER, "trash.feature.InterruptedTransactions"),

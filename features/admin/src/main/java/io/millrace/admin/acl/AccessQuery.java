@@ -30,7 +30,9 @@ public record AccessQuery(
           new TypeReference<>() {});
 
   /// The authorizer's response.
-  public record Decision(boolean allowed) {}
+  ///
+  /// @param superUser whether `super.users` lists the principal, so that no ACL applies to it
+  public record Decision(boolean allowed, boolean superUser) {}
 
   /// A node's authorizer.
   @FunctionalInterface
@@ -51,7 +53,8 @@ public record AccessQuery(
     return new Decision(
         Verdict.candidates(parsed, resource()).stream()
             .anyMatch(
-                it -> authorizer.allows(user, address(), parsed, it.resourceType(), it.name())));
+                it -> authorizer.allows(user, address(), parsed, it.resourceType(), it.name())),
+        false);
   }
 
   /// The result according to these ACLs alone.

@@ -15,6 +15,9 @@ public record ClusterReport<T>(
   /// The reason for a broker that is not running.
   public static final String FENCED = "the broker is fenced";
 
+  /// The reason for a broker of an earlier release.
+  public static final String UNSUPPORTED = "the broker does not support this operation";
+
   public static <T> ClusterReport<T> of(int broker, T report) {
     return new ClusterReport<>(new TreeMap<>(Map.of(broker, report)), new TreeMap<>());
   }

@@ -38,7 +38,8 @@ public record Diagnosis(
           RegionHealth::check,
           StorageHealth::check,
           Diagnosis::checkHotPartitions,
-          Diagnosis::checkFeatures);
+          Diagnosis::checkFeatures,
+          CertificateHealth::checkClient);
 
   public static final Skipped HIDDEN_TOPICS =
       new Skipped("partitions", "the user may not describe all topics");
@@ -112,11 +113,15 @@ public record Diagnosis(
   }
 
   /// The result of `health --strict`. A skipped check might have found a problem, but those of
-  /// applications never count.
+  /// applications never count. Nor does that of certificates, which a rolling upgrade from release
+  /// 0.7 skips.
   public boolean strictlyHealthy() {
     return healthy()
         && whole()
-        && skipped.stream().allMatch(it -> it.check.equals(ApplicationWarning.CHECK));
+        && skipped.stream()
+            .allMatch(it ->
+                it.check.equals(ApplicationWarning.CHECK)
+                    || it.check.equals(CertificateHealth.NAME));
   }
 
   /// The verdict of `health --strict` in a line.

@@ -31,6 +31,7 @@ public record FeatureCheck<Q, R>(
         ImpairedDiskHealth.check(),
         CoordinatorHealth.check(),
         SettingHealth.check(),
+        CertificateHealth.check(),
         ApplicationWarning.check());
     return all;
   }

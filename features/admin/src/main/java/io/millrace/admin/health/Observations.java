@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
@@ -110,6 +111,8 @@ public final class Observations {
   private static String reason(Throwable failure) {
     return switch (failure) {
       case TimeoutException _ -> "the request timed out";
+      case SslAuthenticationException _ when failure.getCause() instanceof Throwable cause ->
+          failure.getMessage() + ": " + cause.getMessage();
       // Other brokers take the name of a management operation for the name of a topic.
       case InvalidTopicException _, TopicAuthorizationException _ ->
           "the broker does not support this check";

@@ -48,7 +48,7 @@ final class RestoreHealth {
     return Problem.of(
         ProblemKind.METADATA_RESTORED,
         "the metadata was restored and may have outdated settings, so retention and compaction are paused",
-        "Check the settings, users and ACLs, and end hanging transactions with `"
+        "Check the settings, users, ACLs and revoked certificates, and end hanging transactions with `"
             + ABORT
             + "`."
             + " Then run: millrace config set broker default metadata.restore.confirmed="

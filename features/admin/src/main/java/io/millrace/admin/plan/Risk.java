@@ -39,6 +39,9 @@ public record Risk(
     WEAKENS_GUARANTEE,
     /// Records become readable for more principals.
     EXPOSES_DATA,
+    /// A node, or the caller, can no longer authenticate.
+    LOSES_ACCESS,
+
     /// The facts that the review needs are unavailable.
     UNKNOWN;
 

@@ -1,9 +1,11 @@
 package io.millrace.admin.recovery;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.recovery.BackupItem.Acl;
 import io.millrace.admin.recovery.BackupItem.Offset;
 import io.millrace.admin.recovery.BackupItem.Quota;
+import io.millrace.admin.recovery.BackupItem.Revocation;
 import io.millrace.admin.recovery.BackupItem.Setting;
 import io.millrace.admin.recovery.BackupItem.Topic;
 import io.millrace.admin.recovery.BackupItem.User;
@@ -12,18 +14,22 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
 /// The items of a backup, or some of them.
+///
+/// @param revocations omitted if empty, since release 0.7 rejects unknown parameters
 public record BackupContents(
     List<User> users,
     List<Acl> acls,
     List<Quota> quotas,
     List<Setting> settings,
     List<Topic> topics,
-    List<Offset> offsets) {
+    List<Offset> offsets,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Revocation> revocations) {
   /// The request of a change is one protocol string of at most 32,767 bytes.
   private static final int PART_BYTES = 30_000;
 
@@ -34,6 +40,7 @@ public record BackupContents(
     settings = List.copyOf(settings);
     topics = List.copyOf(topics);
     offsets = List.copyOf(offsets);
+    revocations = List.copyOf(Objects.requireNonNullElse(revocations, List.of()));
   }
 
   public static BackupContents of(List<? extends BackupItem> items) {
@@ -43,7 +50,8 @@ public record BackupContents(
         select(items, Quota.class),
         select(items, Setting.class),
         select(items, Topic.class),
-        select(items, Offset.class));
+        select(items, Offset.class),
+        select(items, Revocation.class));
   }
 
   private static <T> List<T> select(List<? extends BackupItem> items, Class<T> type) {
@@ -53,7 +61,7 @@ public record BackupContents(
   /// Whether the item protects or configures topics, and so is restored before them.
   public static boolean precedesTopics(BackupItem item) {
     return switch (item) {
-      case User _, Acl _, Quota _ -> true;
+      case Revocation _, User _, Acl _, Quota _ -> true;
       case Setting setting -> setting.isBrokerDefault();
       case Topic _, Offset _ -> false;
     };
@@ -61,7 +69,7 @@ public record BackupContents(
 
   /// In the order of a restore. A group's settings may name a topic.
   public List<BackupItem> items() {
-    return Stream.of(users, acls, quotas, topics, settings, offsets)
+    return Stream.of(revocations, users, acls, quotas, topics, settings, offsets)
         .<BackupItem>flatMap(List::stream)
         .sorted(Comparator.comparing(item -> !precedesTopics(item)))
         .toList();
@@ -102,6 +110,7 @@ public record BackupContents(
     kinds.put("users", users);
     kinds.put("quotas", quotas);
     kinds.put("offsets", offsets);
+    kinds.put("revocations", revocations);
     return kinds;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.admin.recovery;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.metadata.identity.CertificateId;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// One unit of a [Backup]. A restore creates it if it is absent, and never changes it otherwise.
@@ -145,6 +147,30 @@ public sealed interface BackupItem {
     @Override
     public String describe() {
       return "offset of group " + group + " in " + partition;
+    }
+  }
+
+  /// A revoked certificate.
+  ///
+  /// @param subject empty if it is unknown
+  record Revocation(String serial, String issuer, String subject) implements BackupItem {
+    public Revocation {
+      requirePresent(serial, issuer, subject);
+    }
+
+    public static List<Revocation> all(MetadataImage image) {
+      return CertificateId.REVOKED.rows(image).entrySet().stream()
+          .map(row -> new Revocation(row.getKey().serial(), row.getKey().issuer(), row.getValue()))
+          .toList();
+    }
+
+    public CertificateId id() {
+      return CertificateId.parse(serial, issuer);
+    }
+
+    @Override
+    public String describe() {
+      return ("revocation of certificate " + serial + " " + subject).strip();
     }
   }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// order, so slow operations need their own instance. Thread-safe.
 public final class BrokerFanOut implements AutoCloseable {
 
-  public static final String UNSUPPORTED = "the broker does not support this operation";
+  public static final String UNSUPPORTED = ClusterReport.UNSUPPORTED;
 
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.network.management.BrokerFanOut");
@@ -137,7 +137,8 @@ public final class BrokerFanOut implements AutoCloseable {
     };
   }
 
-  private static String reason(int broker, Throwable failure) {
+  /// The entry of [ClusterReport#unavailable] for a failed call.
+  public static String reason(int broker, Throwable failure) {
     return switch (ErrorResponses.unwrap(failure)) {
       case Throwable refusal when isUnsupported(refusal) -> UNSUPPORTED;
       case ApiException expected -> String.valueOf(expected.getMessage());

@@ -1,5 +1,6 @@
 package io.millrace.spi.management;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.api.Operation;
@@ -55,7 +56,8 @@ public final class ChangeCoordinator {
       String principal,
       String address,
       String listener,
-      @Nullable String clientId) {}
+      @Nullable String clientId,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String certificate) {}
 
   private record Key(String principal, String id) {}
 
@@ -90,17 +92,32 @@ public final class ChangeCoordinator {
       return applyOnce(context, entry, id, request);
     }
     Caller caller = context.caller();
+    String path = entry.operation().path();
+    String json = ApiJson.write(request);
+    // Release 0.7 rejects the certificate before it applies anything.
+    return forward(coordinator, caller, path, id, json)
+        .exceptionallyCompose(failure ->
+            ErrorResponses.unwrap(failure) instanceof InvalidRequestException rejected
+                    && String.valueOf(rejected.getMessage())
+                        .startsWith("Unknown parameter 'certificate'")
+                ? forward(coordinator, caller.withCertificate(null), path, id, json)
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<String> forward(
+      int coordinator, Caller caller, String path, String id, String request) {
     return brokers.call(
         coordinator,
         FORWARD,
         new Forwarded(
-            entry.operation().path(),
+            path,
             id,
-            ApiJson.write(request),
+            request,
             caller.principal().toString(),
             caller.address().getHostAddress().split("%", 2)[0],
             caller.listener().value(),
-            caller.clientId()));
+            caller.clientId(),
+            caller.certificate()));
   }
 
   Caller originalCaller(Caller broker, Forwarded change) {
@@ -114,13 +131,14 @@ public final class ChangeCoordinator {
     }
     try {
       return new Caller(
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          new KafkaPrincipal(principal[0], principal[1]),
-          new ListenerName(change.listener),
-          broker.protocol(),
-          InetAddress.ofLiteral(change.address),
-          change.clientId,
-          ClientInformation.EMPTY);
+              ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+              new KafkaPrincipal(principal[0], principal[1]),
+              new ListenerName(change.listener),
+              broker.protocol(),
+              InetAddress.ofLiteral(change.address),
+              change.clientId,
+              ClientInformation.EMPTY)
+          .withCertificate(change.certificate);
     } catch (IllegalArgumentException e) {
       throw new InvalidRequestException("Invalid address.", e);
     }

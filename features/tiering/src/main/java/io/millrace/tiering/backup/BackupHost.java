@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.peer.BrokerClient;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.BrokerFanOut;
 import java.util.Collection;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public record BackupHost(
     Supplier<MetadataImage> image,
     Function<ApiMessage, CompletableFuture<ApiMessage>> apis,
     BrokerFanOut brokers,
+    MetadataRows rows,
     BackupSecrets secrets,
     boolean hasAuthorizer) {
   public static final int TIMEOUT_MS = 8_000;

@@ -32,6 +32,7 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
     items.addAll(topics(image));
     items.addAll(acls(image));
     items.addAll(quotas(image));
+    items.addAll(BackupItem.Revocation.all(image));
     addUsers(items, omitted);
     addSettings(items, omitted);
     items.sort(Comparator.comparing(BackupItem::describe));

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
+import io.millrace.metadata.identity.CertificateId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,11 @@ import org.apache.kafka.controller.RestoredUsers;
 record ItemWriter(BackupHost host) {
   CompletableFuture<?> write(BackupContents items) {
     var offsets = new OffsetWriter(host);
-    return all(items.users(), this::createUser)
+    var revocations =
+        items.revocations().stream().map(it -> CertificateId.REVOKED.put(it.id(), it.subject()));
+    return host.rows()
+        .write(revocations.toList())
+        .thenCompose(_ -> all(items.users(), this::createUser))
         .thenCompose(_ -> all(items.acls(), this::createAcl))
         .thenCompose(_ -> all(items.quotas(), this::setQuota))
         .thenCompose(_ -> all(byResource(items, true), this::configure))

@@ -37,7 +37,7 @@ record RestoreHandler(Supplier<BackupHost> hosts)
   /// The node sends the requests, so the caller's permissions are checked here.
   private static void authorize(OperationContext context, BackupItem item) {
     switch (item) {
-      case BackupItem.User _, BackupItem.Acl _ ->
+      case BackupItem.User _, BackupItem.Acl _, BackupItem.Revocation _ ->
           context.require(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
       case BackupItem.Setting setting when setting.type() == ConfigResource.Type.GROUP ->
           context.require(AclOperation.ALTER_CONFIGS, ResourceType.GROUP, setting.resource());

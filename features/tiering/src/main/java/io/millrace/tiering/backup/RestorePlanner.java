@@ -8,6 +8,7 @@ import io.millrace.admin.recovery.RecoveryOperations.RestorePlan;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.controller.TopicOrigin;
+import io.millrace.metadata.identity.CertificateId;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,6 +96,8 @@ final class RestorePlanner {
                     RestoredUsers.encode(it.toRecord(user.name(), mechanism)),
                     secrets.credential(user).orElse(null)));
       }
+      case BackupItem.Revocation revocation ->
+          CertificateId.REVOKED.contains(image, revocation.id()) ? State.EQUAL : State.MISSING;
       case BackupItem.Acl acl -> acls.contains(acl) ? State.EQUAL : State.MISSING;
       case BackupItem.Quota quota -> {
         Map<String, @Nullable String> entity = new HashMap<>();

@@ -10,6 +10,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.OperationRegistry;
 import io.millrace.tiering.backup.BackupHost;
@@ -55,6 +56,7 @@ final class RecoveryAssembly implements FeatureInstance {
         broker.localApis(),
         new BrokerFanOut(
             broker.nodeId(), quorum::image, broker.brokers(), loop, BackupHost.TIMEOUT_MS),
+        new MetadataRows(quorum.controllerChannel(), loop),
         new BackupSecrets(settings.cipher()),
         !broker
             .properties()

@@ -6,6 +6,7 @@ import io.millrace.metadata.table.Codec;
 import io.millrace.metadata.table.MetadataTable;
 import io.millrace.metadata.table.Put;
 import io.millrace.metadata.table.TableRegistry;
+import io.millrace.spi.MetadataRows;
 import io.millrace.trash.TrashRules.Deletion;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -11,6 +11,7 @@ import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.TopicDeletion.Copies;
 import io.millrace.metadata.table.Put;
 import io.millrace.runtime.Clock;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.Feature;
 import io.millrace.spi.FeatureInstance;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationRegistry;
 import io.millrace.trash.Trash;

@@ -5,6 +5,7 @@ import io.millrace.metadata.table.MetadataTable;
 import io.millrace.metadata.table.PartitionKey;
 import io.millrace.metadata.table.Put;
 import io.millrace.metadata.table.TableRegistry;
+import io.millrace.spi.MetadataRows;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;

@@ -23,6 +23,7 @@ public record AuditedRefusals(NodeView node) implements RefusalLog {
     var event =
         new RefusedRequest(
             user == null ? null : user.toString(),
+            null,
             address.getHostAddress(),
             NodeRights.LISTENER.value(),
             NodeRights.CLIENT,

@@ -4,6 +4,7 @@ import io.millrace.admin.client.ClusterClients;
 import io.millrace.security.NodeCredentials;
 import io.millrace.security.TlsProperties;
 import io.millrace.server.NodeView;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
   private final NodeView node;
   private final IdleClient<Admin> admin =
       new IdleClient<>(IDLE, this::open, open -> open.close(Duration.ZERO));
+
+  private List<X509Certificate> certificates = List.of();
 
   public NodeClients(NodeView node) {
     this.node = node;
@@ -92,7 +95,13 @@ public final class NodeClients implements ClusterClients, AutoCloseable {
   }
 
   @Override
-  public Admin admin() {
+  public synchronized Admin admin() {
+    // Kafka's clients read their stores only once.
+    List<X509Certificate> current = node.interBrokerCertificates();
+    if (!current.equals(certificates)) {
+      certificates = current;
+      admin.close();
+    }
     return admin.get();
   }
 

@@ -3,6 +3,7 @@ package io.millrace.export.delivery;
 import io.millrace.network.http.ClientTls;
 import io.millrace.network.http.OutboundHttp;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -10,15 +11,22 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Posts gzip-compressed requests to one receiver. Redirects are not followed, because they could
 /// send the credentials elsewhere. Thread-safe.
 public final class HttpSender {
 
+  private static final Logger LOG = LoggerFactory.getLogger(HttpSender.class);
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final int MOST_ANSWER_BYTES = 4 << 20;
@@ -28,7 +36,9 @@ public final class HttpSender {
 
   private final String url;
   private final Map<String, String> headers;
-  private final @Nullable SSLContext tls;
+  private final Map<String, Object> ssl;
+  private @Nullable SSLContext tls;
+  private List<Long> storeTimes;
   private @Nullable OutboundHttp client;
 
   /// @param retryAfterMs the delay that `Retry-After` requests, or 0
@@ -47,6 +57,8 @@ public final class HttpSender {
   public HttpSender(String url, Map<String, String> headers, Map<String, Object> ssl) {
     this.url = url.strip().replaceFirst("/+$", "");
     this.headers = Map.copyOf(headers);
+    this.ssl = ssl;
+    this.storeTimes = storeTimes();
     this.tls = ssl.isEmpty() ? null : ClientTls.context(ssl);
   }
 
@@ -86,8 +98,28 @@ public final class HttpSender {
     return packed.toByteArray();
   }
 
-  /// Made when first needed: its classes take their time.
+  private List<Long> storeTimes() {
+    return Stream.of(
+            SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG)
+        .filter(ssl::containsKey)
+        .map(key -> new File(String.valueOf(ssl.get(key))).lastModified())
+        .toList();
+  }
+
+  /// Made when first needed, since its classes take their time, and again when a store has changed.
   private synchronized OutboundHttp client() {
+    List<Long> times = storeTimes();
+    if (!times.equals(storeTimes)) {
+      storeTimes = times;
+      try {
+        tls = ClientTls.context(ssl);
+        client = null;
+      } catch (KafkaException e) {
+        LOG.error(
+            "The new TLS files of an exporter cannot be used, the former ones stay: {}",
+            e.getMessage());
+      }
+    }
     if (client == null) {
       client = new OutboundHttp(tls, CONNECT, ANSWER, MOST_ANSWER_BYTES);
     }

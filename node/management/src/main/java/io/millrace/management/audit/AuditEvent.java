@@ -40,6 +40,7 @@ final class AuditEvent {
 
   AuditEvent by(Caller caller) {
     return with("user", caller.principal().toString())
+        .with("certificate", caller.certificate())
         .from(caller.address(), caller.listener().value())
         .with("client", caller.clientId())
         .with("request", caller.requestName());

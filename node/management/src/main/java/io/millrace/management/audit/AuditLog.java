@@ -9,10 +9,12 @@ import io.millrace.security.Caller;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.Repeats;
 import io.millrace.security.SignInObserver;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.spi.management.ChangeHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -107,12 +109,20 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
 
   @Override
   public void signedIn(
-      KafkaPrincipal principal, InetAddress address, String listener, String mechanism) {
+      KafkaPrincipal principal,
+      InetAddress address,
+      String listener,
+      String mechanism,
+      @Nullable X509Certificate certificate) {
     write(
         event("sign-in")
             .with("user", principal.toString())
             .from(address, listener)
             .with("mechanism", mechanism)
+            .with("certificate", certificate == null ? null : Certificates.serial(certificate))
+            .with(
+                "issuer",
+                certificate == null ? null : certificate.getIssuerX500Principal().getName())
             .with("result", "NONE"));
   }
 

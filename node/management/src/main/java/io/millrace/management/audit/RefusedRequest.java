@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param call the HTTP call, if the request came through the console's listener
 public record RefusedRequest(
     @Nullable String user,
+    @Nullable String certificate,
     @Nullable String address,
     @Nullable String listener,
     @Nullable String client,
@@ -24,11 +25,12 @@ public record RefusedRequest(
     implements Repeats.Event<RefusedRequest> {
 
   private static final RefusedRequest OF_MANY =
-      new RefusedRequest(null, null, null, null, null, null, null, null, null, null);
+      new RefusedRequest(null, null, null, null, null, null, null, null, null, null, null);
 
   static RefusedRequest of(Caller caller, AclOperation operation, ResourceType type, String name) {
     return new RefusedRequest(
         caller.principal().toString(),
+        caller.certificate(),
         caller.address().getHostAddress(),
         caller.listener().value(),
         caller.clientId(),
@@ -44,12 +46,14 @@ public record RefusedRequest(
   public RefusedRequest broader() {
     return request == null
         ? OF_MANY
-        : new RefusedRequest(user, address, listener, null, null, null, null, null, null, null);
+        : new RefusedRequest(
+            user, certificate, address, listener, null, null, null, null, null, null, null);
   }
 
   AuditEvent in(AuditEvent event) {
     return event
         .with("user", user)
+        .with("certificate", certificate)
         .with("address", address)
         .with("listener", listener)
         .with("client", client)

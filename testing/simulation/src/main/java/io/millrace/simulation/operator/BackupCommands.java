@@ -52,7 +52,11 @@ final class BackupCommands {
                   case BackupItem.Topic topic -> shared.contains(topic.name());
                   case BackupItem.Offset offset -> shared.contains(offset.partition().topic());
                   case BackupItem.Acl acl -> shared.contains(acl.resource());
-                  case BackupItem.User _, BackupItem.Quota _, BackupItem.Setting _ -> false;
+                  case BackupItem.User _,
+                      BackupItem.Quota _,
+                      BackupItem.Setting _,
+                      BackupItem.Revocation _ ->
+                      false;
                 }),
         null,
         List.of());

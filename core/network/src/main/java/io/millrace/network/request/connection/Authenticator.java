@@ -6,7 +6,10 @@ import io.millrace.security.ClientIdentity;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslSession;
+import io.millrace.security.certificate.Certificates;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -20,6 +23,7 @@ final class Authenticator {
   private final Connection transport;
   private @Nullable ClientIdentity identity;
   private @Nullable SaslSession sasl;
+  private boolean hasCertificate;
 
   Authenticator(LoopContext context, ListenerSettings listener, Connection transport) {
     this.context = context;
@@ -34,9 +38,18 @@ final class Authenticator {
     KafkaPrincipal principal =
         listener.authentication().principal(transport.tls(), peer(), listener.name().value());
     identity = new ClientIdentity(principal, listener.name(), listener.protocol(), peer());
+    List<X509Certificate> chain = Certificates.ofPeer(transport.tls());
+    hasCertificate = !chain.isEmpty();
+    if (hasCertificate) {
+      identity.certificate(Certificates.serial(chain.getFirst()));
+    }
     if (listener.sasl() instanceof SaslListener mechanisms) {
       sasl = new SaslSession(mechanisms, listener.authentication(), identity, transport.tls());
     }
+  }
+
+  boolean hasCertificate() {
+    return hasCertificate;
   }
 
   InetAddress peer() {

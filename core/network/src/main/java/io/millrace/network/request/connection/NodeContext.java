@@ -15,6 +15,7 @@ import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.security.RefusedSignIn;
 import io.millrace.security.Repeats;
+import io.millrace.security.certificate.Revocations;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ final class NodeContext {
   private final AtomicLong connectionIds = new AtomicLong();
   private volatile @Nullable RebootstrapRule rebootstrap;
   private volatile Authorization authorization = Authorization.ALLOW_ALL;
+  private volatile Revocations revocations = Revocations.NONE;
   private volatile boolean serving;
   private volatile boolean servingControllers;
 
@@ -98,6 +100,14 @@ final class NodeContext {
 
   void setAuthorization(Authorization started) {
     authorization = started;
+  }
+
+  void setRevocations(Revocations current) {
+    revocations = current;
+  }
+
+  Revocations revocations() {
+    return revocations;
   }
 
   boolean mayActAsNode(Caller caller) {

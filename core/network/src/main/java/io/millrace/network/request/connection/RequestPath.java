@@ -12,11 +12,16 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.budget.Budget;
 import io.millrace.security.Authorization;
+import io.millrace.security.SaslSession;
+import io.millrace.security.certificate.Certificates;
+import io.millrace.security.certificate.Revocations;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -124,6 +129,39 @@ public final class RequestPath implements NodeContext.Loops {
         connection.close();
       }
     });
+  }
+
+  /// Refuses these certificates, and closes their connections. Any thread.
+  public void setRevocations(Revocations revocations) {
+    node.setRevocations(revocations);
+    forEachConnection(WireConnection::closeIfRevoked);
+  }
+
+  /// Closes the connections of these SCRAM users and delegation tokens. Any thread.
+  public void disconnect(Set<String> scramNames) {
+    forEachConnection(connection -> {
+      if (connection.sasl() instanceof SaslSession sasl && sasl.usesAny(scramNames)) {
+        connection.closeUnauthenticated("the user or delegation token was removed");
+      }
+    });
+  }
+
+  /// Passes the certificate chain of each connected client to `visitor`, on all loops at once, and
+  /// then runs `done`. Nodes are omitted: their connections outlast a renewal. Any thread.
+  public void forEachCertificate(Consumer<List<X509Certificate>> visitor, Runnable done) {
+    var scanning = new AtomicInteger(connections.size());
+    onEachLoop(loop ->
+        loop.scan(
+            connection -> {
+              if (connection.hasCertificate() && !connection.isNode()) {
+                visitor.accept(Certificates.ofPeer(connection.transport().tls()));
+              }
+            },
+            () -> {
+              if (scanning.decrementAndGet() == 0) {
+                done.run();
+              }
+            }));
   }
 
   /// Disconnects the clients that [IsolationDisconnect] permits, each with a request in flight:

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -236,6 +237,9 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   private int authenticate() {
+    if (closeIfRevoked()) {
+      return CONTINUE;
+    }
     try {
       authenticator.begin();
       transitionTo(State.RECEIVING);
@@ -453,6 +457,27 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     }
   }
 
+  boolean closeIfRevoked() {
+    Optional<String> refusal = context.node().revocations().refusal(transport.tls());
+    refusal.ifPresent(this::closeUnauthenticated);
+    return refusal.isPresent();
+  }
+
+  /// The client's credentials are no longer valid, so no further request is handled. A pending
+  /// management change may be the cause, and still gets its response.
+  void closeUnauthenticated(String reason) {
+    if (refused(reason)) {
+      context.warn(LOG, "closing {}: {}", id, reason);
+    }
+    if (state == State.RECEIVING
+        && api == ApiKeys.INCREMENTAL_ALTER_CONFIGS
+        && !responses.isEmpty()) {
+      transitionTo(State.CLOSING);
+    } else if (state != State.CLOSING) {
+      close();
+    }
+  }
+
   /// The broker is isolated: closes the connection if that is harmless.
   void onIsolation(IsolationDisconnect.Round round) {
     if (listener.role() == ListenerRole.BROKER
@@ -585,6 +610,10 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   boolean isAuthenticated() {
     return authenticator.isAuthenticated();
+  }
+
+  boolean hasCertificate() {
+    return authenticator.hasCertificate();
   }
 
   Admission admission() {

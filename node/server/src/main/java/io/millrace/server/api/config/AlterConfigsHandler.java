@@ -70,7 +70,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
         changes.requireMayAlterBrokers(caller);
         Map<String, String> proposed = new LinkedHashMap<>();
         resource.configs().forEach(config -> proposed.put(config.name(), config.value()));
-        changes.checkBroker(key(resource), proposed);
+        changes.checkBroker(caller, key(resource), proposed);
       }
       case TOPIC, CLIENT_METRICS, GROUP -> {
         // The controller checks these.

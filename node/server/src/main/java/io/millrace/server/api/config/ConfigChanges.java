@@ -60,13 +60,17 @@ record ConfigChanges(ConfigView configs, Authorization authorization) {
   /// Checks all settings that a broker resource would have.
   ///
   /// @throws InvalidRequestException naming what is wrong
-  void checkBroker(ConfigResource resource, Map<String, String> proposed) {
+  void checkBroker(Caller caller, ConfigResource resource, Map<String, String> proposed) {
     boolean thisBroker = !resource.name().isEmpty();
     if (thisBroker) {
       requireThisNode(resource.name());
     }
     try {
       configs.validate(proposed, thisBroker);
+      // The node itself restores backups, which may contain such settings.
+      if (!caller.isNode()) {
+        configs.requireEffective(resource, proposed);
+      }
     } catch (ApiException e) {
       throw e;
     } catch (RuntimeException e) {

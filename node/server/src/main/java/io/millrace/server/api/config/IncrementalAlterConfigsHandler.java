@@ -91,7 +91,8 @@ public final class IncrementalAlterConfigsHandler
         if (!resource.resourceName().isEmpty()) {
           changes.requireThisNode(resource.resourceName());
         }
-        changes.checkBroker(key(resource), changes.applied(key(resource), resource.configs()));
+        changes.checkBroker(
+            caller, key(resource), changes.applied(key(resource), resource.configs()));
       }
       case BROKER_LOGGER, TOPIC, CLIENT_METRICS, GROUP -> {
         // Checked where they are applied.

@@ -1,4 +1,4 @@
-package io.millrace.trash.feature;
+package io.millrace.spi;
 
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
@@ -12,14 +12,17 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Writes to the trash's tables in the metadata. Thread-safe; results arrive on the loop.
-record MetadataRows(ControllerChannel controller, EventLoop loop) {
+/// Writes to metadata tables. Thread-safe; results arrive on the loop.
+public record MetadataRows(ControllerChannel controller, EventLoop loop) {
   private static final int PUTS_PER_UPDATE = 1_000;
 
   /// A controller without these tables ignores the rows, and the result is a success.
-  CompletableFuture<Void> write(List<Put> puts) {
-    return TrashCalls.all(
-        puts.stream().gather(Gatherers.windowFixed(PUTS_PER_UPDATE)).map(this::send));
+  public CompletableFuture<Void> write(List<Put> puts) {
+    return CompletableFuture.allOf(
+        puts.stream()
+            .gather(Gatherers.windowFixed(PUTS_PER_UPDATE))
+            .map(this::send)
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Void> send(List<Put> batch) {

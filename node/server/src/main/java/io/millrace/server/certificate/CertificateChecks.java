@@ -1,0 +1,166 @@
+package io.millrace.server.certificate;
+
+import io.millrace.admin.credential.CertificateStatus;
+import io.millrace.admin.credential.CertificateStatus.Finding;
+import io.millrace.admin.credential.CertificateStatus.Holder;
+import io.millrace.admin.credential.CertificateStatus.InUse;
+import io.millrace.security.RenewableTls;
+import io.millrace.security.certificate.Certificates;
+import io.millrace.security.certificate.CrlFile;
+import io.millrace.security.certificate.Revocations;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the certificates that a node depends on, and their problems. Thread-safe.
+///
+/// @param betweenNodes the listeners to which other nodes connect
+public record CertificateChecks(
+    Collection<RenewableTls> listeners,
+    Collection<RenewableTls> betweenNodes,
+    @Nullable CrlFile crl,
+    Supplier<Revocations> revocations) {
+  private static final long NOTICE_MS = Duration.ofDays(30).toMillis();
+  private static final int MAX_CLIENTS = 20;
+
+  private static final Comparator<X509Certificate> BY_EXPIRY =
+      Comparator.comparing(X509Certificate::getNotAfter)
+          .thenComparing(X509Certificate::getSerialNumber);
+
+  /// The certificates that expire first among the connected clients, and the issuers of all.
+  static final class Clients {
+    final TreeSet<X509Certificate> first = new TreeSet<>(BY_EXPIRY);
+    final Set<X500Principal> issuers = new HashSet<>();
+
+    synchronized void add(List<X509Certificate> chain) {
+      chain.stream().limit(2).forEach(it -> issuers.add(it.getIssuerX500Principal()));
+      if (first.add(chain.getFirst()) && first.size() > MAX_CLIENTS) {
+        first.removeLast();
+      }
+    }
+  }
+
+  /// The problems of the node's own certificates and files.
+  public List<Finding> findings(long nowMs) {
+    return status(new Clients(), nowMs).findings();
+  }
+
+  CertificateStatus status(Clients connected, long nowMs) {
+    List<InUse> certificates = new ArrayList<>();
+    Set<Finding> findings = new LinkedHashSet<>();
+    inUse(connected)
+        .forEach((certificate, holder) -> {
+          certificates.add(
+              new InUse(
+                  holder,
+                  certificate.getSubjectX500Principal().getName(),
+                  Certificates.serial(certificate),
+                  certificate.getIssuerX500Principal().getName(),
+                  certificate.getNotAfter().toInstant().toEpochMilli()));
+          expiry(certificate, holder, nowMs).ifPresent(findings::add);
+        });
+    for (RenewableTls tls : listeners) {
+      tls.hostMismatch()
+          .ifPresent(text ->
+              findings.add(
+                  new Finding(
+                      betweenNodes.contains(tls), text, "Install this host's own certificate")));
+      revocations
+          .get()
+          .refusal(tls.chain())
+          .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
+      tls.refusal()
+          .ifPresent(text ->
+              findings.add(
+                  new Finding(
+                      false,
+                      "the new TLS files are not in use: " + text,
+                      "Correct them before the next restart")));
+    }
+    if (crl != null) {
+      crl.problem(nowMs)
+          .ifPresent(text ->
+              findings.add(
+                  new Finding(
+                      false,
+                      text,
+                      "Install a current CRL. The entries that the node has read still apply")));
+      var listed = new Revocations(Set.of(), crl.revoked());
+      listeners.stream()
+          .flatMap(tls -> listed.refusal(tls.chain()).stream())
+          .forEach(text ->
+              findings.add(
+                  new Finding(
+                      false,
+                      text + " by the CRL file",
+                      "Install a new certificate: this node accepts its own, but others do not")));
+    }
+    return new CertificateStatus(
+        certificates, List.copyOf(findings), revocations.get().ofCluster().size());
+  }
+
+  /// Omits the trusted CAs that nobody uses, and those that have been reissued.
+  private Map<X509Certificate, Holder> inUse(Clients connected) {
+    Map<X509Certificate, Holder> all = new LinkedHashMap<>();
+    for (RenewableTls tls : listeners) {
+      List<X509Certificate> chain = tls.chain();
+      List<X509Certificate> trusted = tls.trusted();
+      chain.stream().limit(1).forEach(own -> all.put(own, Holder.NODE));
+      for (X509Certificate issued : chain) {
+        Stream.concat(chain.stream(), trusted.stream())
+            .filter(it -> Certificates.isIssuedBy(issued, it))
+            .max(BY_EXPIRY)
+            .ifPresent(issuer -> all.putIfAbsent(issuer, Holder.CA));
+      }
+      for (X500Principal name : connected.issuers) {
+        trusted.stream()
+            .filter(it -> it.getSubjectX500Principal().equals(name))
+            .max(BY_EXPIRY)
+            .ifPresent(issuer -> all.putIfAbsent(issuer, Holder.CA));
+      }
+    }
+    connected.first.forEach(client -> all.putIfAbsent(client, Holder.CLIENT));
+    return all;
+  }
+
+  private static Optional<Finding> expiry(X509Certificate certificate, Holder holder, long nowMs) {
+    Instant end = certificate.getNotAfter().toInstant();
+    long leftMs = end.toEpochMilli() - nowMs;
+    if (leftMs > NOTICE_MS) {
+      return Optional.empty();
+    }
+    String text =
+        Certificates.describe(certificate) + (leftMs < 0 ? " expired at " : " expires at ") + end;
+    return Optional.of(
+        switch (holder) {
+          case NODE ->
+              new Finding(
+                  leftMs < 0,
+                  text,
+                  "Run millrace cert renew, and install the new files. No restart is needed");
+          case CA ->
+              new Finding(
+                  false, text + ", and is a CA", "Replace the CA: see docs/secure/certificates.md");
+          case CLIENT ->
+              new Finding(
+                  false,
+                  text + ", and is connected",
+                  "Renew it, as with millrace cert create NAME --replace: it cannot reconnect after that time");
+        });
+  }
+}
