@@ -230,7 +230,9 @@ public record ClusterHealth(
     var snapshot =
         new HealthSnapshot(
             cluster,
-            regions ? Observations.withVoterRacks(admin, quorum, cluster) : quorum,
+            regions || (allRespond && !cluster.regions().isEmpty())
+                ? Observations.withVoterRacks(admin, quorum, cluster)
+                : quorum,
             policies.minInSync(),
             policies.minRacks(),
             policies.leaderRegions(),

@@ -35,6 +35,7 @@ public record Diagnosis(
           DiskHealth::check,
           InternalTopicHealth::check,
           MinRacksHealth::check,
+          ZoneHealth::check,
           RegionHealth::check,
           StorageHealth::check,
           Diagnosis::checkHotPartitions,
