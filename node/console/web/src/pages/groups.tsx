@@ -52,7 +52,7 @@ export function Groups() {
                 ? `No group has “${plain(q)}” in its name.`
                 : only
                   ? 'No group is lagging.'
-                  : 'No consumer groups yet. A consumer with a group.id appears here.'}
+                  : 'No consumer groups yet, or none that you may see. A consumer with a group.id appears here.'}
             </Empty>
           )
         }

@@ -68,7 +68,7 @@ export function Topics() {
               ) : question.only === 'trouble' ? (
                 'None. All replicas are in sync, and all groups keep up.'
               ) : (
-                'There is no topic yet. Create one, or let a producer write: it appears here.'
+                'There is no topic yet, or none that you may see. A new one appears here.'
               )}
             </Empty>
           )

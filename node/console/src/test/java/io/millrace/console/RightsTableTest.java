@@ -155,6 +155,20 @@ class RightsTableTest {
   }
 
   @Test
+  void theOverviewClaimsNothingThatTheVisitorMayNotSee(@TempDir Path dir) throws Exception {
+    try (Node node = start(dir);
+        NodeClients clients = new NodeClients(node.view())) {
+      clients.admin().createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+      Routes routes =
+          WebConsole.routes(node.view(), clients, RecordSettings.of(Map.of()), "1", "password");
+
+      assertThat(ask(node, routes, "stranger", "overview").text)
+          .contains("There is no topic that you may see.")
+          .doesNotContain("All is well");
+    }
+  }
+
+  @Test
   void theTrashNeedsThePermissionsOfTheOriginal(@TempDir Path dir) throws Exception {
     try (Node node = start(dir);
         NodeClients clients = new NodeClients(node.view())) {

@@ -110,7 +110,7 @@ final class Overview implements CallHandler {
     }
     call.answer(
         new All(
-            verdict(diagnosis, count, complete),
+            verdict(diagnosis, count, complete, sight),
             troubles.stream().limit(MOST_TROUBLES).toList(),
             sight.cluster() ? cluster.traffic().flow() : Traffic.unknown(),
             sight.cluster() ? cluster.traffic().load() : null,
@@ -125,7 +125,7 @@ final class Overview implements CallHandler {
     return group.reason() != null && (group.members() > 0 || group.kind().equals("share"));
   }
 
-  private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete) {
+  private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete, Sight sight) {
     int unwritable = diagnosis.unwritable().size();
     if (!diagnosis.healthy()) {
       return new Verdict(
@@ -134,6 +134,15 @@ final class Overview implements CallHandler {
               ? "Writes to %,d of %,d partitions are refused."
                   .formatted(unwritable, diagnosis.partitions())
               : "All partitions are available, but an outage is likely soon.");
+    }
+    // The ACLs may hide topics, and the problems of the cluster.
+    if (troubles == 0 && diagnosis.partitions() == 0 && !sight.allTopics()) {
+      return new Verdict(
+          sight.cluster() ? "ok" : "warn",
+          "There is no topic that you may see. An administrator can grant access with an ACL.");
+    }
+    if (troubles == 0 && !sight.cluster()) {
+      return new Verdict("ok", "Your topics are served. You may not see the rest of the cluster.");
     }
     if (troubles == 0 && !complete) {
       return new Verdict("ok", "Everything is served.");

@@ -5,6 +5,7 @@ import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// What a visitor may know of.
@@ -18,6 +19,11 @@ record Sight(Visitor visitor, boolean everything) {
 
   boolean topic(String name) {
     return everything || visitor.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+  }
+
+  /// Only a wildcard ACL matches this name.
+  boolean allTopics() {
+    return topic(ResourcePattern.WILDCARD_RESOURCE);
   }
 
   /// Of a diagnosis of the visitor's topics.
