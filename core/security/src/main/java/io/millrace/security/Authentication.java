@@ -31,14 +31,17 @@ public final class Authentication {
 
   private final KafkaPrincipalBuilder principals;
   private final SignInObserver observer;
+  private final @Nullable ClientListener clients;
 
   private Authentication(
       KafkaPrincipalBuilder connectionPrincipals,
       KafkaPrincipalBuilder principals,
-      SignInObserver observer) {
+      SignInObserver observer,
+      @Nullable ClientListener clients) {
     this.connectionPrincipals = connectionPrincipals;
     this.principals = principals;
     this.observer = observer;
+    this.clients = clients;
   }
 
   /// @param settings of the listener
@@ -60,12 +63,24 @@ public final class Authentication {
             kerberos ? KerberosTickets.names(settings) : null,
             SslPrincipalMapper.fromRules(tlsRules));
     KafkaPrincipalBuilder configured = PrincipalBuilders.of(settings, standard);
-    return new Authentication(sasl ? standard : configured, configured, SignInObserver.NONE);
+    return new Authentication(sasl ? standard : configured, configured, SignInObserver.NONE, null);
   }
 
   /// The same, with somebody who hears who signs in.
   public Authentication observedBy(SignInObserver other) {
-    return new Authentication(connectionPrincipals, principals, other);
+    return new Authentication(connectionPrincipals, principals, other, clients);
+  }
+
+  /// The same, with the checks and the counts of a broker's listener.
+  public Authentication at(ClientListener listener) {
+    return new Authentication(connectionPrincipals, principals, observer, listener);
+  }
+
+  /// Counts an authenticated client as connected, until the result is run.
+  ///
+  /// @param mechanism empty without SASL
+  public Runnable connect(ClientIdentity identity, String mechanism, @Nullable SSLSession tls) {
+    return clients == null ? () -> {} : clients.connect(identity, mechanism, tls);
   }
 
   /// The principal of a client: by default the name in its certificate, or ANONYMOUS.
@@ -78,6 +93,9 @@ public final class Authentication {
     }
     KafkaPrincipal principal =
         connectionPrincipals.build(new SslAuthenticationContext(tls, address, listener));
+    if (clients != null) {
+      clients.requireOwnCa(principal, tls);
+    }
     if (!principal.equals(KafkaPrincipal.ANONYMOUS)) {
       observer.signedIn(
           principal,

@@ -27,7 +27,7 @@ import org.apache.kafka.common.utils.Utils;
 ///
 /// @param key PEM text with the private key
 /// @param chain PEM text with the certificates
-record PemKeyStore(String key, String chain) {
+public record PemKeyStore(String key, String chain) {
 
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
@@ -42,7 +42,7 @@ record PemKeyStore(String key, String chain) {
   ///
   /// @throws CertificateException if a certificate cannot be parsed
   /// @throws ConfigException for a key in OpenSSL's legacy encryption
-  PemKeyStore normalized() throws CertificateException {
+  public PemKeyStore normalized() throws CertificateException {
     List<X509Certificate> written = new ArrayList<>();
     CertificateFactory x509 = CertificateFactory.getInstance("X.509");
     for (MatchResult block : CERTIFICATE.matcher(chain).results().toList()) {
@@ -138,7 +138,7 @@ record PemKeyStore(String key, String chain) {
     return Base64.getMimeDecoder().decode(block.group(1));
   }
 
-  private static String encode(String label, byte[] content) {
+  static String encode(String label, byte[] content) {
     return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
         .formatted(label, Base64.getMimeEncoder().encodeToString(content));
   }

@@ -79,6 +79,10 @@ public final class RenewableTls implements Supplier<TlsSettings> {
     return stores.chain();
   }
 
+  TlsStores stores() {
+    return stores;
+  }
+
   /// Runs a trial handshake with a client that trusts the certificate.
   ///
   /// @throws KafkaException with the reason why it fails

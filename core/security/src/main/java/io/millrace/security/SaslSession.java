@@ -73,6 +73,8 @@ public final class SaslSession {
   private @Nullable KafkaPrincipal principal;
 
   private @Nullable String scramName;
+  private String usedMechanism = "";
+
   private long knownSinceNanos;
 
   /// When the last re-authentication began; null before the first.
@@ -160,6 +162,11 @@ public final class SaslSession {
   /// Whether tokens come without requests around them, as after version 0 of SaslHandshake.
   public boolean takesBareTokens() {
     return bare && state == State.TALKING;
+  }
+
+  /// Empty until the client has authenticated.
+  public String usedMechanism() {
+    return usedMechanism;
   }
 
   /// The mechanisms that the client may choose from.
@@ -295,6 +302,7 @@ public final class SaslSession {
     if (ScramMechanism.isScram(server.getMechanismName())) {
       scramName = byToken ? triedUser() : server.getAuthorizationID();
     }
+    usedMechanism = server.getMechanismName();
     identity.signIn(signedIn);
     knownSinceNanos = clock.nanos();
     knownForMs = forMs;

@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
@@ -48,6 +50,7 @@ final class TlsStores {
 
   private final SslEngineFactory stores;
   private final TlsSettings settings;
+  private final Trust trust;
 
   /// The engines that a Kafka broker would use.
   private record KafkaEngines(
@@ -69,7 +72,18 @@ final class TlsStores {
     }
   }
 
-  private TlsStores(SslEngineFactory stores, TlsSettings settings) {
+  /// @param own has the configured trust store alone
+  /// @param ownCas null without the setting for application CAs, and present while their file is
+  ///   empty
+  /// @param allCas null if a plug-in or the JDK's default decides
+  private record Trust(
+      SslEngineFactory own,
+      ApplicationCas applications,
+      @Nullable TrustManagerFactory ownCas,
+      @Nullable TrustManagerFactory allCas) {}
+
+  private TlsStores(SslEngineFactory stores, TlsSettings settings, Trust trust) {
+    this.trust = trust;
     this.stores = stores;
     this.settings = settings;
   }
@@ -91,8 +105,14 @@ final class TlsStores {
       requireReadable(configs, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
       requireReadable(configs, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
     }
-    SslEngineFactory stores = factory(configs);
-    stores.configure(translated);
+    SslEngineFactory own = factory(configs);
+    own.configure(translated);
+    ApplicationCas applications = ApplicationCas.read(configs);
+    SslEngineFactory stores = own;
+    if (!applications.pem().isEmpty()) {
+      stores = factory(configs);
+      stores.configure(applications.addTo(translated, own.truststore()));
+    }
     var engines =
         new KafkaEngines(
             stores,
@@ -103,8 +123,16 @@ final class TlsStores {
       refuseRevoked(configs, stores, revocations);
       return new TlsStores(
           stores,
-          new TlsSettings(
-              listener, engines, provider(configs, stores), clientCertificate(configs)));
+          new TlsSettings(listener, engines, provider(configs, stores), clientCertificate(configs)),
+          new Trust(
+              own,
+              applications,
+              text(configs, ApplicationCas.LOCATION).isBlank()
+                  ? null
+                  : trust(configs, own.truststore()),
+              TlsProperties.hasCustomFactory(configs) || stores.truststore() == null
+                  ? null
+                  : trust(configs, stores.truststore())));
     } catch (GeneralSecurityException e) {
       throw new KafkaException("The key store cannot be used: " + e.getMessage(), e);
     }
@@ -184,7 +212,30 @@ final class TlsStores {
 
   /// Whether the settings or the files are others by now. Blocks for the files' time stamps.
   boolean isOutdated(Map<String, Object> configs) {
-    return stores.shouldBeRebuilt(TlsProperties.forKafka(configs));
+    return trust.own.shouldBeRebuilt(TlsProperties.forKafka(configs))
+        || !trust.applications.equals(ApplicationCas.read(configs));
+  }
+
+  /// False only if a client with this chain is known to be rejected.
+  boolean trusts(List<X509Certificate> chain) {
+    return trust.allCas == null || validates(trust.allCas, chain);
+  }
+
+  /// Whether there may be [ApplicationCas], and the trust store alone rejects this chain.
+  boolean needsApplicationCa(List<X509Certificate> chain) {
+    return trust.ownCas != null && !validates(trust.ownCas, chain);
+  }
+
+  private static boolean validates(TrustManagerFactory cas, List<X509Certificate> chain) {
+    try {
+      ((X509TrustManager) cas.getTrustManagers()[0])
+          .checkClientTrusted(
+              chain.toArray(X509Certificate[]::new),
+              chain.getFirst().getPublicKey().getAlgorithm());
+      return true;
+    } catch (CertificateException _) {
+      return false;
+    }
   }
 
   /// The listener's certificate first, then those that vouch for it; empty where it has none.

@@ -37,6 +37,7 @@ import io.millrace.linking.state.BrokerOperations.BrokerStatus;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PartitionChanges;
 import io.millrace.linking.state.PeerOperations;
+import io.millrace.linking.sync.ConnectedClients;
 import io.millrace.linking.sync.DeadLetterAuthors;
 import io.millrace.linking.sync.OffsetImporter;
 import io.millrace.linking.sync.OffsetRewinder;
@@ -145,6 +146,12 @@ record LinkApi(LinkHost host, OperationRegistry registry) {
   }
 
   private void registerSync(LinkCoordinator coordinator) {
+    read(
+        ConnectedClients.OF_BROKER,
+        (_, _) -> host.onWorker(() -> ConnectedClients.of(host.broker())));
+    read(
+        ConnectedClients.OF_CLUSTER,
+        (_, request) -> host.brokers().collect(ConnectedClients.OF_BROKER, request));
     read(
         DeadLetterAuthors.READ,
         (context, request) ->

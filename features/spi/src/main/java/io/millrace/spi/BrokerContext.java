@@ -10,6 +10,8 @@ import io.millrace.replication.Partitions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
+import io.millrace.security.ClientListener;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -43,6 +45,7 @@ public record BrokerContext(
     Supplier<MetadataImage> clientImage,
     Consumer<CommitFence> addCommitFence,
     Authorization authorization,
+    List<ClientListener> listeners,
     Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
     EventLoop dutyLoop) {
 

@@ -11,6 +11,7 @@ import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.network.http.UrlAuthority;
 import io.millrace.runtime.budget.Budgets;
 import io.millrace.security.certificate.CrlFile;
+import io.millrace.security.ApplicationCas;
 import io.millrace.spi.TopicGrowth;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -83,6 +84,13 @@ public final class ModuleKeys {
         "",
         null,
         "A PEM or DER file with certificate revocation lists, for all TLS listeners. It is read again when it changes.");
+    text(
+        all,
+        ApplicationCas.LOCATION,
+        "",
+        null,
+        "A PEM file of further CAs, such as another cluster's, for the listeners that nodes do not"
+            + " use. Their certificates are rejected if they name a super user.");
     text(
         all,
         LOG_FORMAT,

@@ -87,7 +87,7 @@ final class BoundListeners {
               listener.name(),
               listener.protocol(),
               listener.role(),
-              security.authentication(listener.name()).observedBy(signIns),
+              security.bind(listener).observedBy(signIns),
               security.sasl(listener.name(), world),
               config.sockets().requestMaxBytes(),
               config.sockets().maxIdleMs());

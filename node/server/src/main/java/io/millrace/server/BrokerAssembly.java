@@ -25,6 +25,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
+import io.millrace.security.ClientListener;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.disk.DiskSupervisor;
@@ -100,6 +101,7 @@ final class BrokerAssembly {
       ClusterPeers peers,
       ClientClusterView clients,
       Authorization authorization,
+      List<ClientListener> listeners,
       List<FeatureInstance> extensions,
       UserRequests local,
       ClockCheck clocks,
@@ -191,6 +193,7 @@ final class BrokerAssembly {
             clients::image,
             clients::addCommitFence,
             authorization,
+            listeners,
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));

@@ -13,6 +13,7 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.TlsSettings;
 import io.millrace.runtime.World;
 import io.millrace.security.Authentication;
+import io.millrace.security.ClientListener;
 import io.millrace.security.LoginCredentials;
 import io.millrace.security.LoginQueue;
 import io.millrace.security.NodeCredentials;
@@ -30,12 +31,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Endpoint;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.metadata.publisher.ScramPublisher;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.security.CredentialProvider;
@@ -66,6 +70,7 @@ public final class ListenerSecurity {
           ScramMechanism.mechanismNames(),
           new DelegationTokenCache(ScramMechanism.mechanismNames()));
 
+  private final List<ClientListener> clientListeners = new ArrayList<>();
   private final List<SaslMechanisms> signIns = new ArrayList<>();
   private final List<LoginCredentials> logins = new ArrayList<>();
 
@@ -281,6 +286,34 @@ public final class ListenerSecurity {
   Authentication authentication(ListenerName listener) {
     return Authentication.of(
         protocols.getOrDefault(listener, SecurityProtocol.PLAINTEXT), settings(listener));
+  }
+
+  /// The authentication of a listener that is being bound.
+  Authentication bind(Listener listener) throws NodeStartException {
+    ListenerName name = listener.name();
+    if (listener.role() != ListenerRole.BROKER) {
+      return authentication(name);
+    }
+    String superUsers =
+        Objects.toString(
+            config.values().originals().get(StandardAuthorizer.SUPER_USERS_CONFIG), "");
+    var clients =
+        new ClientListener(
+            name.value(),
+            listener.protocol(),
+            settings(name).get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
+                    instanceof List<?> enabled
+                ? enabled
+                : List.of(),
+            Stream.of(superUsers.split(";")).map(String::strip).collect(Collectors.toSet()),
+            tls(name) instanceof RenewableTls tls ? tls : null);
+    clientListeners.add(clients);
+    return authentication(name).at(clients);
+  }
+
+  /// The broker's bound listeners.
+  List<ClientListener> clientListeners() {
+    return List.copyOf(clientListeners);
   }
 
   /// The ways to other nodes.

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.config.KafkaValues;
 import io.millrace.config.NodeConfig;
+import io.millrace.security.ApplicationCas;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.TlsProperties;
 import io.millrace.security.certificate.Revocations;
@@ -103,6 +104,11 @@ public record ListenerTls(NodeConfig config, ListenerName listener) {
     if (TlsProperties.hasCustomFactory(settings)) {
       values.originalsWithPrefix(prefix).forEach(settings::putIfAbsent);
       values.originals().forEach(settings::putIfAbsent);
+    }
+    settings.remove(ApplicationCas.LOCATION);
+    if (!connectsNodes()
+        && values.originals().get(ApplicationCas.LOCATION) instanceof String file) {
+      settings.put(ApplicationCas.LOCATION, file);
     }
     // As in Kafka, SASL clients need a certificate only if the listener's own setting says so.
     String key = BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;

@@ -377,6 +377,7 @@ public final class NodeAssembly {
               peers,
               clients,
               rights.authorization(),
+              Invariant.present(security, "security").clientListeners(),
               extensions,
               userRequests,
               clocks,

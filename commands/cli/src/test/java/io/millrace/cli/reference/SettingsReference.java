@@ -36,6 +36,7 @@ final class SettingsReference {
           new Section("Balancer", "balancer", "operate/balance.md"),
           new Section("Queues", "share|errors", "use/queues.md#group-settings"),
           new Section("Metrics", "metrics", "operate/monitoring.md"),
+          new Section("Other clusters' CAs", "ssl.application", "secure/two-clusters.md"),
           new Section("Certificates", "ssl", "secure/certificates.md#a-companys-crl"),
           new Section("Audit log", "audit", "secure/audit.md"),
           new Section(

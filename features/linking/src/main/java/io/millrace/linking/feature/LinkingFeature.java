@@ -96,6 +96,8 @@ public final class LinkingFeature implements Feature {
             broker.growth(),
             broker.transactions(),
             leases,
+            broker.authorization(),
+            broker.listeners(),
             () -> broker.settings().get().topicDefaults(),
             broker.localApis());
     var links =

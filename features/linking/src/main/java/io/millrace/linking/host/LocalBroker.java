@@ -6,7 +6,10 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
 import io.millrace.runtime.World;
+import io.millrace.security.Authorization;
+import io.millrace.security.ClientListener;
 import io.millrace.spi.TopicGrowth;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,5 +30,7 @@ public record LocalBroker(
     TopicGrowth growth,
     TransactionCoordinator transactions,
     CommitLeases leases,
+    Authorization authorization,
+    List<ClientListener> listeners,
     Supplier<Map<String, String>> topicDefaults,
     Function<ApiMessage, CompletableFuture<ApiMessage>> apis) {}

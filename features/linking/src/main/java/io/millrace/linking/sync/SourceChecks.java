@@ -13,12 +13,14 @@ import io.millrace.linking.state.Link;
 import io.millrace.metadata.table.Codec;
 import io.millrace.metadata.table.MetadataTable;
 import io.millrace.metadata.table.TableRegistry;
+import io.millrace.network.request.ErrorResponses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /// Repeats the checks that need the source, and keeps their findings in the ledger for the plan of
 /// a failover. A check that fails leaves its last findings in place.
@@ -28,6 +30,7 @@ public final class SourceChecks {
   private static final String TOPICS = "topics";
   private static final String GROUPS = "groups";
   private static final String USERS = "users";
+  private static final String CLIENTS = "clients";
   private static final String WAY_BACK = "way-back";
 
   /// The key that shows that the way back has worked. A link may be one-way on purpose.
@@ -35,6 +38,8 @@ public final class SourceChecks {
 
   /// After a finding, because the source logs each denial.
   private static final long BACKOFF_NANOS = 60_000_000_000L;
+
+  private static final long CLIENTS_INTERVAL_NANOS = 15_000_000_000L;
 
   private final LinkHost host;
   private final Link link;
@@ -47,6 +52,7 @@ public final class SourceChecks {
 
   public CompletableFuture<?> run(RemoteMetadata source) {
     maybeCheckWayBack();
+    maybeCheckClients();
     return CompletableFuture.allOf(
         maybeRun(TOPICS, new TopicVisibility(host, link)::check),
         maybeRun(USERS, new SourceUsers(host, link)::refresh),
@@ -71,6 +77,25 @@ public final class SourceChecks {
             dueNanos.remove(WAY_BACK);
           }
         });
+  }
+
+  /// The round does not wait for this check either. Its failure counts only until it has run once.
+  private void maybeCheckClients() {
+    if (host.nanos() < dueNanos.getOrDefault(CLIENTS, Long.MIN_VALUE)) {
+      return;
+    }
+    dueNanos.put(CLIENTS, host.nanos() + CLIENTS_INTERVAL_NANOS);
+    new SourceClients(host, link)
+        .check()
+        .exceptionallyCompose(failure -> {
+          if (ErrorResponses.unwrap(failure) instanceof AuthorizationException) {
+            dueNanos.put(CLIENTS, host.nanos() + BACKOFF_NANOS);
+          }
+          return hasRun(CLIENTS)
+              ? CompletableFuture.failedFuture(failure)
+              : completedFuture(SourceClients.unchecked(failure));
+        })
+        .thenCompose(risks -> record(host, link, CLIENTS, risks));
   }
 
   private List<Risk> brokenWayBack() {
@@ -139,7 +164,7 @@ public final class SourceChecks {
   public List<Risk> findings() {
     return Stream.concat(
             checks(link.name()).parts(host.image()).stream().flatMap(it -> findings(it).stream()),
-            Stream.of(TOPICS, GROUPS, USERS, GROUP_SETTINGS)
+            Stream.of(TOPICS, GROUPS, USERS, CLIENTS, GROUP_SETTINGS)
                 .filter(check -> !hasRun(check))
                 .map(check ->
                     Risk.of(

@@ -36,6 +36,9 @@ public record SyncReview(LinkHost host, Link link) {
                 orUnknown(groups.missing()),
                 orUnknown(new GroupSettingsSync(groups).read()),
                 new SourceUsers(host, link).currentRisks(),
+                link.state().isSwitching()
+                    ? completedFuture(List.of())
+                    : new SourceClients(host, link).check().exceptionally(SourceClients::unchecked),
                 completedFuture(deadLetters()),
                 completedFuture(deadLetterAuthors()))));
   }

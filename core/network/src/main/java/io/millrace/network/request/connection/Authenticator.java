@@ -75,6 +75,13 @@ final class Authenticator {
         : sasl.hasSignedIn();
   }
 
+  /// Counts the client among its listener's, until the result is run.
+  Runnable connect() {
+    return listener
+        .authentication()
+        .connect(identity(), sasl == null ? "" : sasl.usedMechanism(), transport.tls());
+  }
+
   /// Records a failed authentication.
   ///
   /// @return whether to log it now; otherwise it is logged later, in a sum

@@ -28,6 +28,7 @@ final class ClientAccount {
   private boolean identified;
   private boolean node;
   private boolean changed;
+  private @Nullable Runnable disconnect;
 
   // The values from which the application was derived.
   private @Nullable String clientId;
@@ -90,6 +91,9 @@ final class ClientAccount {
     usage.onSoftware(software);
     identified = authenticator.isAuthenticated();
     node = node || (identified && software.softwareName().equals(NODE_SOFTWARE) && mayBeNode());
+    if (identified && !node && !isOperator()) {
+      disconnect = authenticator.connect();
+    }
     publish();
   }
 
@@ -127,5 +131,9 @@ final class ClientAccount {
 
   void close() {
     context.applications().disconnect(usage);
+    if (disconnect != null) {
+      disconnect.run();
+      disconnect = null;
+    }
   }
 }
