@@ -1,6 +1,9 @@
 package io.millrace.cli.cert;
 
 import io.millrace.cli.command.CommandGroup;
+import io.millrace.cli.init.CaReplacement;
+import io.millrace.cli.init.CertRenew;
+import io.millrace.cli.init.CertTrust;
 import io.millrace.toolkit.Console;
 import picocli.CommandLine;
 
@@ -14,6 +17,9 @@ public final class CertCommands {
         .addSubcommand(new CertCreate(console))
         .addSubcommand(new CertList(console))
         .addSubcommand(new CertRevoke(console))
+        .addSubcommand(new CertRenew(console))
+        .addSubcommand(new CertTrust(console))
+        .addSubcommand(CaReplacement.commandLine(console))
         .addSubcommand(new CertShow(console))
         .addSubcommand(new CertCheck(console));
   }

@@ -1,6 +1,11 @@
 package io.millrace.cli.cert;
 
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
+import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.JsonOption;
+import io.millrace.cli.command.PlanOutput;
+import io.millrace.cli.init.CertificateName;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -34,9 +39,6 @@ import picocli.CommandLine.Parameters;
 final class CertCreate implements Callable<Integer> {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}");
 
-  /// More than 100 years would not fit into some clients' clocks.
-  private static final int MOST_DAYS = 36_500;
-
   private final Console console;
 
   @Parameters(
@@ -64,6 +66,7 @@ final class CertCreate implements Callable<Integer> {
   @Option(names = "--replace", description = "Replace an existing NAME.pem.")
   boolean replace;
 
+  @Mixin AcceptOption accept = new AcceptOption();
   @Mixin JsonOption json = new JsonOption();
 
   CertCreate(Console console) {
@@ -72,13 +75,11 @@ final class CertCreate implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!NAME.matcher(name).matches() || name.equals("ca") || name.equals("ca-key")) {
+    if (!NAME.matcher(name).matches() || CertificateName.isReserved(name)) {
       throw CommandFailure.usage(
           "'" + name + "' cannot be a certificate's name", "letters, digits, and . _ - within");
     }
-    if (days < 1 || days > MOST_DAYS) {
-      throw CommandFailure.usage("--days " + days + " is not allowed", "from 1 to " + MOST_DAYS);
-    }
+    Authority.requireValidity(days);
     hosts.forEach(Hosts::alternativeName);
     Path file = directory.resolve(name + ".pem");
     if (Files.exists(file) && !replace) {
@@ -87,10 +88,21 @@ final class CertCreate implements Callable<Integer> {
           "add --replace to overwrite it, or inspect it: millrace cert show " + file);
     }
     Optional<X509Certificate> replaced = IssuedCertificates.leaf(file);
+    var meaning = CertificateName.of(directory, name, hosts);
+    if (meaning.superUser()) {
+      Risk risk =
+          Risk.of(
+              Risk.Kind.EXPOSES_DATA,
+              "certificate " + name,
+              "CN=%s is a super user of the cluster: no ACL limits this key. Give an application another name, and renew nodes with millrace cert renew."
+                  .formatted(meaning.commonName()));
+      accept.require(Review.of(replace && meaning.renewal() ? risk : risk.requiringConsent()));
+      PlanOutput.print(console, Review.of(risk));
+    }
     Authority authority = new Authority(directory);
     boolean first = !authority.exists();
     authority.create("Millrace CA");
-    authority.issue(name, hosts, days);
+    authority.issue(meaning.commonName(), hosts, days, file);
     if (json.wanted()) {
       console.json(
           Json.object(

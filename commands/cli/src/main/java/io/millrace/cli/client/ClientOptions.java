@@ -13,6 +13,7 @@ import io.millrace.toolkit.client.CertificateFailures;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.client.PortProbe;
 import io.millrace.toolkit.input.NodeProperties;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -73,6 +74,7 @@ public final class ClientOptions {
   @Nullable CommandSpec command;
 
   private Profile profiled = new Profile("", "", Map.of());
+  private @Nullable Path nodeFile;
   private volatile UnaryOperator<CommandFailure> explanation = UnaryOperator.identity();
 
   /// For a command that connects to several clusters.
@@ -82,6 +84,11 @@ public final class ClientOptions {
     options.timeoutSeconds = timeoutSeconds;
     options.resolve();
     return options;
+  }
+
+  /// Connects like this broker if nothing else names a cluster, as on the broker's own host.
+  public void defaultToNode(@Nullable Path serverProperties) {
+    nodeFile = serverProperties;
   }
 
   /// Properties for a client of Kafka's, once at least one bootstrap server accepts a connection: a
@@ -106,7 +113,13 @@ public final class ClientOptions {
       }
     }
     if (!profiled.commandConfig().isEmpty()) {
-      config.putAll(NodeProperties.read(Path.of(profiled.commandConfig())));
+      Path named = Path.of(profiled.commandConfig());
+      if (named.endsWith("admin.properties") && Files.notExists(named)) {
+        throw CommandFailure.usage(
+            "the profile's file " + named + " does not exist",
+            "if its directory has moved, run: millrace cluster init --dir NEW_DIRECTORY");
+      }
+      config.putAll(NodeProperties.read(named));
     }
     config.putAll(SettingUnits.convert(profiled.properties()));
     if (file != null) {
@@ -225,6 +238,13 @@ public final class ClientOptions {
         profiled = profiles.named(profiles.current());
         bootstrap = profiled.bootstrap();
       }
+    }
+    if (bootstrap.isEmpty()
+        && nodeFile != null
+        && nothingSaysHow()
+        && NodeProfile.of(NodeProperties.read(nodeFile)) instanceof Profile node) {
+      profiled = node;
+      bootstrap = node.bootstrap();
     }
     if (bootstrap.isEmpty()) {
       bootstrap = "127.0.0.1:9092";

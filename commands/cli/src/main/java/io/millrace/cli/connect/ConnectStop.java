@@ -7,6 +7,7 @@ import io.millrace.toolkit.Poll;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /// `millrace connect stop`.
 @Command(
@@ -14,6 +15,8 @@ import picocli.CommandLine.Command;
     description = "Stop the local worker. Its connectors resume at the next start.")
 final class ConnectStop extends WorkerCommand {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @Mixin UnusedProfile profile = new UnusedProfile();
 
   ConnectStop(Console console) {
     super(console);

@@ -40,6 +40,8 @@ public abstract class RestCommand extends WorkerCommand {
         description = "The limit for each request or state change (default: 60).")
     int timeoutSeconds = DEFAULT_TIMEOUT_SECONDS;
 
+    @Mixin UnusedProfile profile = new UnusedProfile();
+
     protected WithTimeout(Console console) {
       super(console);
     }

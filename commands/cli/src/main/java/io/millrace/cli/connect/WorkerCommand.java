@@ -23,6 +23,15 @@ public abstract class WorkerCommand implements Callable<Integer> {
       description = "The local worker's directory (default: ~/.local/share/millrace/connect).")
   Path directory = WorkerDirectory.defaultPath();
 
+  /// For a command that contacts no broker, so that a script can give every command its profile.
+  public static final class UnusedProfile {
+    @Option(
+        names = "--profile",
+        paramLabel = "NAME",
+        description = "Has no effect, because this command contacts only the worker.")
+    String name = "";
+  }
+
   protected WorkerCommand(Console console) {
     this.console = console;
   }

@@ -1,36 +1,69 @@
 package io.millrace.cli.init;
 
+import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.node.FirstStart;
+import io.millrace.security.ApplicationCas;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.OwnerFile;
-import io.millrace.toolkit.cert.Authority;
+import io.millrace.toolkit.cert.Facts;
+import io.millrace.toolkit.cert.Pem;
+import io.millrace.toolkit.cert.Signer;
+import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The administrator's directory: the [Plan], the CA, the administrator's credentials, and a folder
-/// for each host. Only the plan is ever replaced. It is stored before the files that follow from
-/// it, so a repeated run completes an interrupted one.
+/// for each host. The plan is stored before the files that follow from it, so a repeated run
+/// completes an interrupted one. Existing files keep their edits.
 final class ClusterFolder {
-  private static final int CERTIFICATE_DAYS = 825;
+  static final int CERTIFICATE_DAYS = 825;
+
+  private static final String SETTINGS = "server.properties";
   private static final int TOKEN_BYTES = 24;
 
   private final Path directory;
   private final Path planFile;
   private final Path tokenFile;
-  private final Authority authority;
+  private final FolderCas cas;
 
   ClusterFolder(Path directory) {
     this.directory = directory;
     planFile = directory.resolve("plan.json");
     tokenFile = directory.resolve("metrics.token");
-    authority = new Authority(directory);
+    cas = new FolderCas(directory);
+  }
+
+  FolderCas cas() {
+    return cas;
+  }
+
+  boolean hasPlan() {
+    return Files.exists(planFile);
+  }
+
+  Path adminCertificate() {
+    return directory.resolve(NodeFiles.ADMIN + ".pem");
+  }
+
+  Path settings(Node node) {
+    return directory.resolve(node.host()).resolve(SETTINGS);
+  }
+
+  private Path certificate(Node node) {
+    return settings(node).resolveSibling(NodeFiles.NODE + ".pem");
   }
 
   Path adminProperties() {
@@ -39,7 +72,7 @@ final class ClusterFolder {
 
   /// Null if the directory is new or empty.
   @Nullable Plan storedPlan() throws IOException {
-    if (Files.exists(planFile)) {
+    if (hasPlan()) {
       try {
         return Plan.fromJson(Files.readString(planFile));
       } catch (IOException e) {
@@ -60,10 +93,16 @@ final class ClusterFolder {
 
   /// Writes the secrets that all nodes depend on. A later run never recreates them, because the
   /// running nodes would not accept new ones.
-  void create(Plan plan) throws IOException {
+  ///
+  /// @param signer null for a new CA
+  void create(Plan plan, @Nullable Signer signer) throws IOException {
     OwnerFile.createDirectories(directory);
     if (plan.options().secure()) {
-      authority.create("Millrace CA " + plan.clusterId());
+      if (signer == null) {
+        cas.current().create("Millrace CA " + plan.clusterId());
+      } else {
+        cas.current().install(signer, List.of());
+      }
       byte[] token = new byte[TOKEN_BYTES];
       new SecureRandom().nextBytes(token);
       OwnerFile.write(tokenFile, HexFormat.of().formatHex(token) + "\n");
@@ -75,27 +114,96 @@ final class ClusterFolder {
     OwnerFile.write(planFile, plan.toJson() + "\n");
   }
 
-  /// Writes the administrator's missing files.
-  void completeAdmin(Plan plan) throws IOException {
-    var text = new StringBuilder("bootstrap.servers=" + plan.bootstrap() + "\n");
-    if (plan.options().secure()) {
-      Path certificate = directory.resolve(NodeFiles.ADMIN + ".pem");
-      issue(certificate, NodeFiles.ADMIN, List.of());
-      text.append(
-          """
-          security.protocol=SSL
-          ssl.keystore.type=PEM
-          ssl.keystore.location=%s
-          ssl.truststore.type=PEM
-          ssl.truststore.location=%s
-          """
-              .formatted(absolute(certificate), absolute(authority.certificate())));
+  /// Stores a changed plan, and adapts the existing files.
+  ///
+  /// @return the settings that have changed, by host
+  Map<String, Map<String, String>> change(Plan before, Plan after) throws IOException {
+    Map<String, Map<String, String>> changes = new LinkedHashMap<>();
+    for (Node former : before.nodes()) {
+      Node node = after.nodes().get(former.id() - 1);
+      if (node.host().equals(former.host())) {
+        Map<String, String> changed = new NodeFiles(after, node).settings();
+        changed.entrySet().removeAll(new NodeFiles(before, former).settings().entrySet());
+        if (edit(settings(node), changed)) {
+          changes.put(node.host(), changed);
+        }
+      } else if (Files.exists(directory.resolve(former.host()))) {
+        // Its certificate can still be listed and revoked, but the folder must not be installed.
+        Files.move(
+            directory.resolve(former.host()),
+            directory.resolve(former.host() + "_replaced_by_" + node.host()));
+      }
     }
-    write(adminProperties(), text::toString);
+    if (before.brokers().stream()
+        .anyMatch(it -> !after.bootstrap().contains(before.address(it, Listener.CLIENTS)))) {
+      edit(adminProperties(), Map.of("bootstrap.servers", after.bootstrap()));
+    }
+    store(after);
+    return changes;
   }
 
-  private static String absolute(Path file) {
-    return NodeFiles.escape(file.toAbsolutePath().normalize().toString());
+  /// Sets values in a properties file, if it exists, and keeps its other lines.
+  ///
+  /// @return whether the file has changed
+  private static boolean edit(Path file, Map<String, String> values) throws IOException {
+    if (Files.notExists(file)
+        || NodeProperties.read(file).entrySet().containsAll(values.entrySet())) {
+      return false;
+    }
+    List<String> lines = new ArrayList<>(Files.readAllLines(file));
+    values.forEach((key, value) -> {
+      String line = key + "=" + NodeFiles.escape(value);
+      lines.replaceAll(
+          it -> it.split("=", 2)[0].strip().equals(key) && !it.endsWith("\\") ? line : it);
+      if (!lines.contains(line)) {
+        lines.add(line);
+      }
+    });
+    OwnerFile.write(file, String.join("\n", lines) + "\n");
+    return true;
+  }
+
+  /// Writes the administrator's missing files, and corrects their paths if the directory has moved.
+  void completeAdmin(Plan plan) throws IOException {
+    var text = new StringBuilder("bootstrap.servers=" + plan.bootstrap() + "\n");
+    if (!plan.options().secure()) {
+      write(adminProperties(), text::toString);
+      return;
+    }
+    if (Files.notExists(adminCertificate())) {
+      renewAdmin(plan, CERTIFICATE_DAYS);
+    }
+    text.append("security.protocol=SSL\nssl.keystore.type=PEM\nssl.truststore.type=PEM\n");
+    write(adminProperties(), text::toString);
+    Map<String, String> paths = new TreeMap<>();
+    Map<String, String> written = NodeProperties.read(adminProperties());
+    Map.of(
+            "ssl.keystore.location",
+            adminCertificate(),
+            "ssl.truststore.location",
+            cas.current().certificate())
+        .forEach((key, file) -> {
+          String path = file.toAbsolutePath().normalize().toString();
+          if (written.getOrDefault(key, path).endsWith("/" + file.getFileName())) {
+            paths.put(key, path);
+          }
+        });
+    edit(adminProperties(), paths);
+  }
+
+  Path renewAdmin(Plan plan, int days) {
+    return cas.current().issue(plan.names().admin(), List.of(), days, adminCertificate());
+  }
+
+  /// Keeps the former certificate's host names: a running node refuses one with fewer.
+  Path renew(Plan plan, Node node, int days) throws IOException {
+    Path file = certificate(node);
+    Set<String> names = new NodeFiles(plan, node).hostNames();
+    if (Files.exists(file)) {
+      names.addAll(Facts.of(Pem.certificates(file).getFirst(), Instant.now()).hosts());
+    }
+    OwnerFile.createDirectories(directory.resolve(node.host()));
+    return cas.current().issue(plan.names().node(), List.copyOf(names), days, file);
   }
 
   /// Writes a host's missing files.
@@ -106,26 +214,40 @@ final class ClusterFolder {
     OwnerFile.createDirectories(folder);
     var files = new NodeFiles(plan, node);
     boolean secure = plan.options().secure();
-    boolean written = false;
-    if (secure) {
-      written |=
-          issue(folder.resolve(NodeFiles.NODE + ".pem"), NodeFiles.NODE, List.of(node.host()));
-      written |= write(folder.resolve("ca.pem"), () -> Files.readString(authority.certificate()));
+    boolean written = secure && Files.notExists(certificate(node));
+    if (written) {
+      renew(plan, node, CERTIFICATE_DAYS);
     }
+    written |= secure && write(folder.resolve("ca.pem"), () -> Pem.text(cas.own()));
     written |= write(folder.resolve(FirstStart.FILE), files::firstStart);
     written |=
         write(
-            folder.resolve("server.properties"),
+            settings(node),
             () -> files.serverProperties(secure ? Files.readString(tokenFile).strip() : ""));
+    if (node.broker() && cas.hasApplicationFile()) {
+      written |=
+          write(folder.resolve(FolderCas.APPLICATION_FILE), () -> Pem.text(cas.ofApplications()));
+      written |=
+          edit(settings(node), Map.of(ApplicationCas.LOCATION, files.applicationCaLocation()));
+    }
     return written;
   }
 
-  private boolean issue(Path file, String name, List<String> hosts) {
-    boolean missing = Files.notExists(file);
-    if (missing) {
-      authority.issue(name, hosts, CERTIFICATE_DAYS, file);
+  /// Copies the CAs into the hosts' folders.
+  ///
+  /// @return the written files
+  List<Path> distributeCas(Plan plan) throws IOException {
+    List<Path> written = new ArrayList<>(List.of(cas.current().certificate()));
+    for (Node node : plan.nodes()) {
+      complete(plan, node);
+      written.add(settings(node).resolveSibling("ca.pem"));
+      OwnerFile.write(written.getLast(), Pem.text(cas.own()));
+      if (node.broker() && cas.hasApplicationFile()) {
+        written.add(settings(node).resolveSibling(FolderCas.APPLICATION_FILE));
+        OwnerFile.write(written.getLast(), Pem.text(cas.ofApplications()));
+      }
     }
-    return missing;
+    return written;
   }
 
   private interface Content {

@@ -1,33 +1,26 @@
 package io.millrace.cli.init;
 
 import io.millrace.admin.config.SettingUnits;
-import io.millrace.admin.text.Hosts;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
-import io.millrace.cli.profile.Profile;
 import io.millrace.cli.profile.Profiles;
-import io.millrace.config.InvalidConfiguration;
-import io.millrace.config.NodeConfig;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
+import io.millrace.toolkit.cert.Signer;
 import io.millrace.toolkit.input.NodeProperties;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,12 +34,14 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write a folder for each host of a new, secure cluster, and a profile for you.",
       "Copy each folder's files to /etc/millrace on its host, and start the service.",
-      "It contacts no host, and a repeated run writes only missing files."
+      "It contacts no host, and a repeated run writes only missing files.",
+      "Without hosts, it completes the cluster in --dir, also after that has moved."
     })
 public final class ClusterInit implements Callable<Integer> {
   private static final int DEFAULT_PORT = 9092;
   private static final int MAX_BASE_PORT = 65_536 - Listener.values().length;
   private static final int MAX_REPLICAS = 3;
+  private static final int DEFAULT_CONTROLLERS = 3;
   private static final String DEFAULT_CONFIG_DIR = "/etc/millrace";
 
   /// The plan decides these.
@@ -57,7 +52,7 @@ public final class ClusterInit implements Callable<Integer> {
   private final Supplier<Profiles> userProfiles;
 
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "HOST[=RACK]",
       description = "The brokers, by the names or addresses that clients and other nodes use.")
   List<String> hosts = List.of();
@@ -67,12 +62,31 @@ public final class ClusterInit implements Callable<Integer> {
       split = ",",
       paramLabel = "HOST[=RACK]",
       description =
-          "The controllers (default: the first three brokers). One that is not also a broker is"
-              + " dedicated.")
+          "The controllers (default: three brokers, spread over the racks). One that is not also a"
+              + " broker is dedicated.")
   List<String> controllers = List.of();
 
-  @Option(names = "--add", description = "Add the hosts as brokers to the cluster in --dir.")
+  @Option(
+      names = "--add",
+      description =
+          "Add the hosts as brokers to the cluster in --dir. --controllers changes its controllers.")
   boolean add;
+
+  @Option(
+      names = "--replace",
+      paramLabel = "HOST",
+      description = "Give the new host the id and the roles of this host, which is lost for good.")
+  @Nullable String lost;
+
+  @Option(
+      names = "--bootstrap-name",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "A further name in every broker's certificate, such as one that two clusters share.")
+  List<String> bootstrapNames = List.of();
+
+  @Mixin CaOptions company = new CaOptions();
 
   @Option(
       names = {"-d", "--dir"},
@@ -114,12 +128,17 @@ public final class ClusterInit implements Callable<Integer> {
     Profiles profiles = userProfiles.get();
     try {
       Plan stored = folder.storedPlan();
-      Plan plan = add ? extended(stored) : requested(stored);
-      Set<String> warnings = validate(plan);
+      Plan plan = add || lost != null || hosts.isEmpty() ? changed(stored) : requested(stored);
+      Set<String> warnings = PlanCheck.run(plan, stored);
+      Signer signer = company.read(console);
+      Map<String, Map<String, String>> changes = Map.of();
       if (stored == null) {
-        folder.create(plan);
+        folder.create(plan, signer);
+      } else if (signer != null && !folder.cas().own().contains(signer.chain().getFirst())) {
+        throw CommandFailure.usage(
+            directory + " has another CA", "to replace it, see millrace cert ca --help");
       } else if (!plan.equals(stored)) {
-        folder.store(plan);
+        changes = folder.change(stored, plan);
       }
       folder.completeAdmin(plan);
       List<Node> written = new ArrayList<>();
@@ -129,7 +148,11 @@ public final class ClusterInit implements Callable<Integer> {
         }
       }
       warnings.forEach(it -> console.note("warning: " + it));
-      report(plan, written, saveProfile(profiles, plan, folder.adminProperties()));
+      Plan before = Objects.requireNonNullElse(stored, plan);
+      String options =
+          new AdminProfile(console, profiles, folder.adminProperties()).save(plan, before);
+      report(plan, written, changes.keySet(), options);
+      describeChanges(before, plan, changes, options);
       return ExitCode.OK;
     } catch (IOException e) {
       throw new CommandFailure(
@@ -146,32 +169,69 @@ public final class ClusterInit implements Callable<Integer> {
     if (!location.startsWith("/")) {
       throw CommandFailure.usage("--config-dir " + location, "give an absolute path");
     }
+    if (insecure && (company.isGiven() || !bootstrapNames.isEmpty())) {
+      throw CommandFailure.usage(
+          "--insecure has no certificates", "omit --ca and --bootstrap-name");
+    }
     var options = new Plan.Options(!insecure, port, location, Math.min(MAX_REPLICAS, hosts.size()));
+    List<HostSpec> brokers = HostSpec.parse(hosts);
     Plan plan =
-        Plan.create(options, HostSpec.parse(hosts), HostSpec.parse(controllers), settings());
-    if (stored != null && !stored.extendsPlan(plan)) {
+        Plan.create(options, brokers, voters(brokers, stored), settings(), company.isGiven())
+            .withBootstrapNames(bootstrapNames);
+    if (stored != null
+        && !(stored.extendsPlan(plan) && stored.names().bootstrap().containsAll(bootstrapNames))) {
       throw CommandFailure.usage(
           directory + " has a cluster with other hosts or options",
-          "to add brokers, name only the new hosts, with --add; for a new cluster, name another"
-              + " --dir");
+          "to add brokers, name only the new hosts, with --add; to complete its files, name no hosts;"
+              + " for a new cluster, name another --dir");
     }
     return stored == null ? plan : stored;
   }
 
-  private Plan extended(@Nullable Plan stored) {
+  /// A repeated run keeps the earlier choice, which release 0.7 made without regard to racks.
+  private List<HostSpec> voters(List<HostSpec> brokers, @Nullable Plan stored) {
+    if (!controllers.isEmpty()) {
+      return HostSpec.parse(controllers);
+    }
+    int count = brokers.size() < DEFAULT_CONTROLLERS ? 1 : DEFAULT_CONTROLLERS;
+    List<HostSpec> earlier =
+        brokers.stream()
+            .filter(it -> stored != null && stored.find(it).filter(Node::controller).isPresent())
+            .toList();
+    return earlier.size() == count ? earlier : HostSpec.spread(brokers, count);
+  }
+
+  private Plan changed(@Nullable Plan stored) {
     if (stored == null) {
       throw CommandFailure.usage(
-          "there is no cluster in " + directory, "name the --dir of its first `cluster init`");
+          "there is no cluster in " + directory,
+          "name the hosts of a new one, or the --dir of its first `cluster init`");
     }
-    if (!controllers.isEmpty() || insecure || basePort != null || configDir != null) {
+    if (insecure
+        || basePort != null
+        || configDir != null
+        || company.isGiven()
+        || !bootstrapNames.isEmpty()) {
       throw CommandFailure.usage(
-          "--add takes only hosts and --set", "a new broker has the options of its cluster");
+          "--add takes only hosts, --controllers and --set",
+          "a new node has the options of its cluster");
+    }
+    if (add ? lost != null : !controllers.isEmpty() || !assignments.isEmpty()) {
+      throw CommandFailure.usage(
+          "--controllers and --set need --add, and --replace excludes all three", "");
+    }
+    List<HostSpec> specs = HostSpec.parse(hosts);
+    if (lost != null) {
+      if (specs.size() != 1) {
+        throw CommandFailure.usage("--replace needs one new host", "as in: h4 --replace h1");
+      }
+      return stored.withReplacement(HostSpec.parse(List.of(lost)).getFirst(), specs.getFirst());
     }
     Plan plan = stored;
-    for (HostSpec spec : HostSpec.parse(hosts)) {
+    for (HostSpec spec : specs) {
       plan = plan.withBroker(spec, settings());
     }
-    return plan;
+    return controllers.isEmpty() ? plan : plan.withControllers(HostSpec.parse(controllers));
   }
 
   private Map<String, String> settings() {
@@ -189,73 +249,64 @@ public final class ClusterInit implements Callable<Integer> {
     return settings;
   }
 
-  /// Checks each node's settings as its start will.
-  ///
-  /// @return warnings
-  private static Set<String> validate(Plan plan) throws IOException {
-    if (plan.nodes().stream().map(it -> Hosts.isLoopback(it.host())).distinct().count() > 1) {
-      throw CommandFailure.usage(
-          "the other hosts cannot reach a node at a loopback address",
-          "name each host as the others know it");
-    }
-    Set<String> warnings = new LinkedHashSet<>();
+  /// The steps that bring a running cluster to the changed plan.
+  private void describeChanges(
+      Plan before, Plan plan, Map<String, Map<String, String>> changes, String options) {
+    List<String> additions = new ArrayList<>();
+    List<String> removals = new ArrayList<>();
     for (Node node : plan.nodes()) {
-      var properties = new Properties();
-      properties.load(new StringReader(new NodeFiles(plan, node).serverProperties("token")));
-      try {
-        warnings.addAll(NodeConfig.parse(Utils.propsToStringMap(properties)).warnings());
-      } catch (InvalidConfiguration e) {
-        throw new CommandFailure(ExitCode.USAGE, node.host() + ": " + e.getMessage(), "", e);
+      boolean voted = before.controllers().stream().anyMatch(it -> it.id() == node.id());
+      String remove = "  millrace quorum remove %s %s".formatted(node.id(), options);
+      if (node.controller() && !before.controllers().contains(node)) {
+        if (voted) {
+          additions.add(remove);
+        }
+        additions.add(
+            "  millrace quorum add %s --endpoint %s %s"
+                .formatted(
+                    node.id(), ShellWords.word(plan.address(node, Listener.CONTROLLER)), options));
+      } else if (voted && !node.controller()) {
+        removals.add(remove);
       }
     }
-    if (!plan.options().secure()) {
-      warnings.add("every client that reaches these hosts has full access");
-    }
-    if (plan.controllers().size() == 1 || plan.brokers().size() == 1) {
-      warnings.add("this cluster does not survive the failure of a host; that takes three");
-    }
-    return warnings;
-  }
-
-  /// Does not make it the default: commands that are meant for a local node would reach it.
-  ///
-  /// @return the options with which a command reaches the cluster
-  private String saveProfile(Profiles profiles, Plan plan, Path adminProperties) {
-    Path file = adminProperties.toAbsolutePath().normalize();
-    String name = file.getName(Math.max(0, file.getNameCount() - 2)).toString();
-    var profile = new Profile(plan.bootstrap(), file.toString(), Map.of());
-    Profile existing = profiles.byName().putIfAbsent(name, profile);
-    if (existing == null) {
-      profiles.save();
-    } else if (!existing.commandConfig().equals(profile.commandConfig())
-        || !(profile.bootstrap() + ",").startsWith(existing.bootstrap() + ",")) {
-      String options =
-          "-b "
-              + ShellWords.word(plan.bootstrap())
-              + " --command-config "
-              + ShellWords.word(file.toString());
+    if (lost != null && !additions.isEmpty() && plan.controllers().size() == 1) {
       console.note(
-          "The profile "
-              + name
-              + " exists with other settings, and is unchanged. To create one: millrace profile set"
-              + " NAME "
-              + options);
-      return options;
+          "This was the only controller. Before you start the new one, recover the metadata: see"
+              + " docs/operate/recovery.md#a-majority-of-the-controllers-is-lost");
+    } else if (!additions.isEmpty() || !removals.isEmpty()) {
+      console.note("Start the new controllers with their new files first. Then change the voters:");
+      additions.forEach(console::note);
+      removals.forEach(console::note);
     }
-    return "--profile " + ShellWords.word(name);
+    if (!changes.isEmpty()) {
+      console.note("Then install the changed server.properties, and restart one node at a time:");
+      changes.forEach((host, values) ->
+          values.forEach((key, value) -> console.note("  " + host + ": " + key + "=" + value)));
+    }
+    if (lost != null && plan.options().secure()) {
+      console.note(
+          "The key of " + lost + " stays valid until you revoke it: millrace cert revoke --help");
+    }
   }
 
-  private void report(Plan plan, List<Node> written, String clientOptions) {
+  private void report(Plan plan, List<Node> written, Set<String> changed, String clientOptions) {
     if (json.wanted()) {
       List<Map<String, Object>> nodes =
           plan.nodes().stream()
               .map(it ->
                   Json.object(
-                      "id", it.id(),
-                      "host", it.host(),
-                      "roles", it.roles(),
-                      "dir", directory.resolve(it.host()).toString(),
-                      "written", written.contains(it)))
+                      "id",
+                      it.id(),
+                      "host",
+                      it.host(),
+                      "roles",
+                      it.roles(),
+                      "dir",
+                      directory.resolve(it.host()).toString(),
+                      "written",
+                      written.contains(it),
+                      "changed",
+                      changed.contains(it.host())))
               .toList();
       console.json(
           Json.object(
@@ -269,7 +320,9 @@ public final class ClusterInit implements Callable<Integer> {
                   node.id(),
                   directory.resolve(node.host()),
                   node.roles(),
-                  written.contains(node) ? "written" : "unchanged"));
+                  written.contains(node)
+                      ? "written"
+                      : changed.contains(node.host()) ? "changed" : "unchanged"));
     }
     if (!written.isEmpty()) {
       console.note(

@@ -1,10 +1,13 @@
 package io.millrace.cli.init;
 
+import io.millrace.metadata.config.Rack;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.cert.Hosts;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /// A `HOST[=RACK]` of the command line.
 ///
@@ -28,6 +31,24 @@ record HostSpec(String host, String rack) {
       specs.add(spec);
     }
     return specs;
+  }
+
+  /// The hosts that are controllers by default: spread over the regions, and then over the racks.
+  static List<HostSpec> spread(List<HostSpec> hosts, int count) {
+    List<HostSpec> chosen = new ArrayList<>();
+    Comparator<HostSpec> leastUsed =
+        Comparator.comparingLong(
+                (HostSpec host) -> chosen.stream().filter(host::sharesRegion).count())
+            .thenComparingLong(
+                host -> chosen.stream().filter(it -> it.rack.equals(host.rack)).count());
+    while (chosen.size() < count) {
+      chosen.add(hosts.stream().filter(it -> !chosen.contains(it)).min(leastUsed).orElseThrow());
+    }
+    return chosen;
+  }
+
+  private boolean sharesRegion(HostSpec other) {
+    return Objects.equals(Rack.regionOf(rack), Rack.regionOf(other.rack));
   }
 
   boolean is(String otherHost) {

@@ -6,21 +6,30 @@ import io.millrace.admin.text.Hosts;
 import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.node.FirstStart;
+import io.millrace.toolkit.CommandFailure;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.apache.kafka.common.utils.Utils;
 
 /// The text of a node's `server.properties` and [FirstStart] file.
 record NodeFiles(Plan plan, Node node) {
-  /// All nodes' certificates have this name, so an added broker needs no change on the others.
   static final String NODE = "node";
-
   static final String ADMIN = "admin";
+
+  static final String SUPER_USERS = "super.users";
 
   private static final int METRICS_PORT = 9404;
   private static final int MAX_PEERS = 5;
@@ -29,6 +38,9 @@ record NodeFiles(Plan plan, Node node) {
   String serverProperties(String metricsToken) {
     List<String> lines = new ArrayList<>();
     Map<String, String> overrides = new LinkedHashMap<>(node.settings());
+    if (plan.options().secure()) {
+      overrides.put(SUPER_USERS, superUsers());
+    }
     String defaults =
         identity() + listeners() + durability() + monitoring(metricsToken) + security();
     for (String line : defaults.lines().toList()) {
@@ -43,8 +55,79 @@ record NodeFiles(Plan plan, Node node) {
     return String.join("\n", lines) + "\n";
   }
 
+  /// The settings in [#serverProperties], without the token.
+  Map<String, String> settings() {
+    var properties = new Properties();
+    try {
+      properties.load(new StringReader(serverProperties("token")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new TreeMap<>(Utils.propsToStringMap(properties));
+  }
+
+  /// The nodes and the administrator are super users, whatever `--set` adds.
+  private String superUsers() {
+    return Stream.of(
+            principals(node.settings(), plan.names().node()).stream(),
+            principals(node.settings(), plan.names().admin()).stream(),
+            superUsers(node.settings()).stream())
+        .flatMap(Function.identity())
+        .distinct()
+        .collect(joining(";"));
+  }
+
+  static List<String> superUsers(Map<String, String> settings) {
+    return Stream.of(settings.getOrDefault(SUPER_USERS, "").split(";"))
+        .map(String::strip)
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
+
+  /// The principals of a certificate with this common name, on the listeners that authenticate it.
+  static List<String> principals(Map<String, String> settings, String name) {
+    String key = "ssl.principal.mapping.rules";
+    List<String> principals = new ArrayList<>();
+    for (Listener listener : List.of(Listener.CLIENTS, Listener.CONTROLLER, Listener.NODES)) {
+      String rules =
+          settings.getOrDefault(
+              ListenerName.normalised(listener.name()).configPrefix() + key,
+              settings.getOrDefault(key, "DEFAULT"));
+      try {
+        principals.add("User:" + SslPrincipalMapper.fromRules(rules).getName("CN=" + name));
+      } catch (IOException | IllegalArgumentException e) {
+        throw CommandFailure.usage(
+            key + " gives CN=" + name + " no principal: " + e.getMessage(),
+            "end the rules with DEFAULT");
+      }
+    }
+    return principals;
+  }
+
+  /// The names that the node's certificate needs.
+  Set<String> hostNames() {
+    Set<String> names = new LinkedHashSet<>(List.of(node.host()));
+    for (String listener : settings().getOrDefault("advertised.listeners", "").split(",")) {
+      if (Utils.getHost(listener.strip()) instanceof String host && !host.isEmpty()) {
+        names.add(host);
+      }
+    }
+    if (node.broker()) {
+      names.addAll(plan.names().bootstrap());
+    }
+    return names;
+  }
+
+  String applicationCaLocation() {
+    return replace(plan.options().configDir()) + "/" + FolderCas.APPLICATION_FILE;
+  }
+
+  private String replace(String value) {
+    return value.replace("{id}", String.valueOf(node.id())).replace("{host}", node.host());
+  }
+
   private String expand(String value) {
-    return escape(value.replace("{id}", String.valueOf(node.id())).replace("{host}", node.host()));
+    return escape(replace(value));
   }
 
   static String escape(String value) {
@@ -149,29 +232,20 @@ record NodeFiles(Plan plan, Node node) {
     ssl.truststore.type=PEM
     ssl.truststore.location=%1$s/ca.pem
     ssl.client.auth=required
-    %4$sauthorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-    super.users=User:CN=%2$s;User:CN=%3$s
+    %3$sauthorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+    super.users=
     """
-        .formatted(expand(plan.options().configDir()), NODE, ADMIN, node.broker() ? passwords : "");
+        .formatted(expand(plan.options().configDir()), NODE, node.broker() ? passwords : "");
   }
 
   String firstStart() {
-    List<Node> controllers = plan.controllers();
-    String voters =
-        IntStream.range(0, controllers.size())
-            .mapToObj(i ->
-                "%s@%s:%s"
-                    .formatted(
-                        controllers.get(i).id(),
-                        plan.address(controllers.get(i), Listener.CONTROLLER),
-                        plan.directoryIds().get(i)))
-            .collect(joining(","));
     List<Node> peers =
-        (node.controller() ? controllers : plan.brokers())
+        (node.controller() ? plan.controllers() : plan.brokers())
             .stream().filter(it -> it.id() != node.id()).limit(MAX_PEERS).toList();
     return FirstStart.text(
         plan.clusterId(),
-        node.controller() ? voters : "",
+        plan.isInitialController(node) ? String.join(",", plan.initialControllers()) : "",
+        node.replacement() ? node.host() : "",
         plan.addresses(peers, node.controller() ? Listener.CONTROLLER : Listener.NODES));
   }
 }

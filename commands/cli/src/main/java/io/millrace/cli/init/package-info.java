@@ -1,4 +1,5 @@
-/// `millrace cluster init`: writes the files of a cluster that runs on other hosts.
+/// `millrace cluster init`: writes the files of a cluster that runs on other hosts. The `cert`
+/// commands that rewrite those files are here too.
 @NullMarked
 package io.millrace.cli.init;
 

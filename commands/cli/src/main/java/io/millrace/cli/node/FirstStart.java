@@ -34,12 +34,14 @@ public final class FirstStart {
 
   private static final String CLUSTER_ID = "cluster.id";
   private static final String INITIAL_CONTROLLERS = "initial.controllers";
+  private static final String NEW_HOST = "new.host";
   private static final String PEERS = "peers";
 
   private final Path file;
   private final List<Path> stateDirs;
   private final String clusterId;
   private final String initialControllers;
+  private final String newHost;
   private final List<String> peers;
 
   /// @param stateDirs a marker counts in any of them; it is written to the first that is writable,
@@ -50,6 +52,7 @@ public final class FirstStart {
     Map<String, String> values = NodeProperties.read(file);
     clusterId = values.getOrDefault(CLUSTER_ID, "");
     initialControllers = values.getOrDefault(INITIAL_CONTROLLERS, "");
+    newHost = values.getOrDefault(NEW_HOST, "");
     peers =
         Stream.of(values.getOrDefault(PEERS, "").split(",")).filter(it -> !it.isBlank()).toList();
     if (!clusterId.matches("[\\w-]+")) {
@@ -67,14 +70,17 @@ public final class FirstStart {
 
   /// The file's content.
   ///
-  /// @param initialControllers empty for a node that is only a broker
+  /// @param initialControllers empty for a broker, and for a controller that joins a running quorum
+  /// @param newHost see [PeerRegistrations#find]
   /// @param peers see [PeerRegistrations#find]
-  public static String text(String clusterId, String initialControllers, String peers) {
+  public static String text(
+      String clusterId, String initialControllers, String newHost, String peers) {
     return "# Formats this node's empty directories, unless the host or a peer knows that it has run.\n"
         + (CLUSTER_ID + "=" + clusterId + "\n")
         + (initialControllers.isEmpty()
             ? ""
             : INITIAL_CONTROLLERS + "=" + initialControllers + "\n")
+        + (newHost.isEmpty() ? "" : NEW_HOST + "=" + newHost + "\n")
         + (PEERS + "=" + peers + "\n");
   }
 
@@ -97,7 +103,7 @@ public final class FirstStart {
     return new FormatOptions(
         clusterId,
         initialControllers.isEmpty() ? null : initialControllers,
-        false,
+        initialControllers.isEmpty() && config.roles().controller(),
         given.features(),
         given.releaseVersion(),
         given.users());
@@ -109,7 +115,7 @@ public final class FirstStart {
     if (options.equals(given)) {
       return given;
     }
-    String peer = PeerRegistrations.find(config, clusterId, peers);
+    String peer = PeerRegistrations.find(config, clusterId, newHost, peers);
     if (peer != null) {
       // The next attempt may find the peers down.
       record(config);

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.utils.Utils;
@@ -29,19 +30,23 @@ final class PeerRegistrations {
   /// A peer that knows this node, or null if none says so. The peers of a new cluster are down or
   /// have no metadata yet, so a failed request cannot count against the start.
   ///
+  /// @param newHost empty, unless this host takes over the id of a lost one. The lost host's
+  ///   registration then does not count.
   /// @param peers `host:port` of controller listeners if this node is a controller, otherwise of
   ///   inter-broker listeners
-  static @Nullable String find(NodeConfig config, String clusterId, List<String> peers) {
+  static @Nullable String find(
+      NodeConfig config, String clusterId, String newHost, List<String> peers) {
     return peers.stream()
         .gather(
             Gatherers.mapConcurrent(
-                Math.max(1, peers.size()), peer -> knows(peer, config, clusterId) ? peer : ""))
+                Math.max(1, peers.size()),
+                peer -> knows(peer, config, clusterId, newHost) ? peer : ""))
         .filter(peer -> !peer.isEmpty())
         .findFirst()
         .orElse(null);
   }
 
-  private static boolean knows(String peer, NodeConfig config, String clusterId) {
+  private static boolean knows(String peer, NodeConfig config, String clusterId, String newHost) {
     boolean controller = config.roles().controller();
     var request =
         new DescribeClusterRequestData()
@@ -52,7 +57,8 @@ final class PeerRegistrations {
       return probe.request(new DescribeClusterRequest.Builder(request).build(), TIMEOUT_MS).data()
               instanceof DescribeClusterResponseData cluster
           && clusterId.equals(cluster.clusterId())
-          && cluster.brokers().find(config.nodeId()) != null;
+          && cluster.brokers().find(config.nodeId()) instanceof DescribeClusterBroker known
+          && (newHost.isEmpty() || newHost.equalsIgnoreCase(known.host()));
     } catch (IOException | ConfigException _) {
       return false;
     }

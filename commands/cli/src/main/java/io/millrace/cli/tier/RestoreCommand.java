@@ -93,6 +93,7 @@ abstract class RestoreCommand extends AdminCommand {
   @Override
   protected void check() {
     Logging.forCommand(console.err());
+    client.defaultToNode(source.config);
     if (overrides.containsKey(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
       throw CommandFailure.usage(
           "a restored topic is always tiered", "leave remote.storage.enable out");

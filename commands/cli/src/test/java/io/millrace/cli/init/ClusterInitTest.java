@@ -1,6 +1,7 @@
 package io.millrace.cli.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.millrace.cli.CommandRun;
 import io.millrace.cli.profile.Profiles;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Pem;
 import io.millrace.toolkit.input.NodeProperties;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +59,7 @@ class ClusterInitTest {
   }
 
   @Test
-  void theFirstThreeHostsAreControllersWithTheChecklistsSettings() throws IOException {
+  void threeHostsAreControllersWithTheChecklistsSettings() throws IOException {
     init("h1=a h2=b h3=c h4=a --insecure");
 
     assertThat(settings("h3"))
@@ -80,6 +83,105 @@ class ClusterInitTest {
     assertThat(renewed.getSubjectX500Principal()).isEqualTo(first.getSubjectX500Principal());
     assertThat(renewed.getSubjectAlternativeNames())
         .containsExactlyElementsOf(first.getSubjectAlternativeNames());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          h1=a h2=a h3=b h4=c                        | h1 h3 h4
+          h1=a h2=a h3=a h4=b h5=b h6=c              | h1 h4 h6
+          h1=eu/a h2=eu/b h3=eu/c h4=us/a h5=ap/a    | h1 h4 h5
+          h1 h2 h3 h4                                | h1 h2 h3
+          """)
+  void theControllersAreSpreadOverRegionsAndZones(String hosts, String controllers) {
+    assertThat(init(hosts + " --insecure")).doesNotContain("zone");
+
+    assertThat(settings("h1").get("controller.quorum.bootstrap.servers").split(":9093,?"))
+        .containsExactly(controllers.split(" "));
+  }
+
+  @Test
+  void controllersInTwoZonesGetAWarning() {
+    assertThat(init("h1=a h2=a h3=b --insecure")).contains("stops without zone a");
+  }
+
+  @Test
+  void theNodesAndTheAdministratorStaySuperUsers() {
+    init("h1 --set super.users=User:alice --set ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/");
+
+    assertThat(settings("h1")).containsEntry("super.users", "User:node;User:admin;User:alice");
+  }
+
+  @Test
+  void aCertificateHasEveryAdvertisedName() {
+    init(
+        "h1 --bootstrap-name kafka --set advertised.listeners=CLIENTS://{host}.example.com:9092,CONTROLLER://h1:9093,NODES://h1:9094,PASSWORDS://h1:9095");
+
+    assertThat(Facts.of(Pem.certificates(file("h1/node.pem")).getFirst(), Instant.now()).hosts())
+        .containsExactly("h1", "h1.example.com", "kafka");
+  }
+
+  @Test
+  void aNewHostTakesOverTheIdOfALostOneAndJoinsTheQuorum() throws IOException {
+    init("h1=a h2=b h3=c --insecure");
+    Files.writeString(file("h2/server.properties"), "num.partitions=5\n", APPEND);
+
+    String steps = init("h4 --replace h1");
+    init("h4 --replace h1");
+
+    assertThat(steps).containsSubsequence("quorum remove 1", "quorum add 1 --endpoint h4:9093");
+    assertThat(settings("h4")).containsEntry("node.id", "1").containsEntry("broker.rack", "a");
+    assertThat(NodeProperties.read(file("h4/first-start.properties")))
+        .containsEntry("new.host", "h4")
+        .doesNotContainKey("initial.controllers");
+    assertThat(settings("h2"))
+        .containsEntry("controller.quorum.bootstrap.servers", "h4:9093,h2:9093,h3:9093")
+        .containsEntry("num.partitions", "5");
+    assertThat(file("h1")).doesNotExist();
+    assertThat(profiles().named("prod").bootstrap()).isEqualTo("h4:9092,h2:9092,h3:9092");
+  }
+
+  @Test
+  void aPlanOfRelease07KeepsItsControllersUntilTheyAreChanged() throws IOException {
+    Files.createDirectories(file(""));
+    String node = "{'host':'%s','rack':'%s','roles':'%s','settings':{}}";
+    Files.writeString(
+        file("plan.json"),
+        ("{'cluster_id':'c','directory_ids':['x','y','z'],'secure':false,'base_port':9092,"
+                + "'config_dir':'/etc/millrace','replicas':3,'nodes':[%s,%s,%s,%s]}")
+            .formatted(
+                node.formatted("h1", "a", "broker,controller"),
+                node.formatted("h2", "a", "broker,controller"),
+                node.formatted("h3", "b", "broker,controller"),
+                node.formatted("h4", "c", "broker"))
+            .replace('\'', '"'));
+
+    assertThat(init("h1=a h2=a h3=b h4=c --insecure")).contains("stops without zone a");
+    assertThat(NodeProperties.read(file("h2/first-start.properties")))
+        .containsEntry("initial.controllers", "1@h1:9093:x,2@h2:9093:y,3@h3:9093:z");
+
+    assertThat(init("--add --controllers h1,h3,h4"))
+        .containsSubsequence("quorum add 4 --endpoint h4:9093", "quorum remove 2")
+        .doesNotContain("zone");
+    assertThat(settings("h2")).containsEntry("process.roles", "broker");
+    assertThat(settings("h4").get("listeners")).contains("CONTROLLER://:9093");
+  }
+
+  @Test
+  void aRunInAMovedDirectoryCorrectsItsPathsAndTheProfile() throws IOException {
+    Path former = home.resolve("former/prod");
+    initIn(former, "h1");
+    Files.move(former, file(""));
+
+    init("--json");
+
+    assertThat(NodeProperties.read(file("admin.properties")))
+        .containsEntry("ssl.keystore.location", file("admin.pem").toString())
+        .containsEntry("ssl.truststore.location", file("ca.pem").toString());
+    assertThat(profiles().named("prod").commandConfig())
+        .isEqualTo(file("admin.properties").toString());
   }
 
   @Test
@@ -175,6 +277,12 @@ class ClusterInitTest {
           h1 --base-port 65533              | --base-port
           h1 --config-dir etc               | --config-dir
           h1 --add                          | there is no cluster
+          h1 --set ssl.client.auth=none     | nodes are anonymous
+          h1 --set ssl.keystore.type=JKS    | PEM without a password
+          h1 --set ssl.principal.mapping.rules=RULE:^OU=(.*)$/$1/ | no principal
+          h1 --ca-key key.pem               | needs --ca
+          h1 --ca ca.pem --insecure         | has no certificates
+          h1 --bootstrap-name a/b           | neither a host name
           """)
   void badInputWritesNothing(String words, String message) {
     assertThatThrownBy(() -> init(words))
@@ -193,6 +301,10 @@ class ClusterInitTest {
           h1 h2 h3 h4 --insecure            | other hosts or options
           h1 --add                          | already node 1
           h4=a --add                        | only some hosts have a rack
+          h4 --replace h9                   | not a host of this cluster
+          h2 --replace h1                   | already node 2
+          h4 h5 --replace h1                | one new host
+          --add --controllers h1,h2         | 2 controllers
           h4 --add --base-port 7000         | --add takes only
           """)
   void aRunThatContradictsTheClusterChangesNothing(String words, String message)
@@ -214,12 +326,20 @@ class ClusterInitTest {
     assertThatThrownBy(() -> init("h1 --insecure")).hasMessageContaining("has no plan.json");
   }
 
-  private void init(String words) {
+  /// @return the standard error
+  private String init(String words) {
+    return initIn(home.resolve("prod"), words);
+  }
+
+  private String initIn(Path directory, String words) {
     List<String> arguments = new ArrayList<>(List.of(words.split(" ")));
-    arguments.add("--dir=" + home.resolve("prod"));
-    var command = new ClusterInit(CommandRun.silentConsole(), this::profiles);
+    arguments.add("--dir=" + directory);
+    var err = new ByteArrayOutputStream();
+    var console = Console.to(InputStream.nullInputStream(), OutputStream.nullOutputStream(), err);
+    var command = new ClusterInit(console, this::profiles);
     assertThat(CommandLine.populateCommand(command, arguments.toArray(String[]::new)).call())
         .isZero();
+    return err.toString(UTF_8);
   }
 
   private static Map<String, String> checklistSettings() throws IOException {

@@ -82,7 +82,7 @@ class FirstStartTest {
 
   private FirstStart copy(String clusterId) throws IOException {
     Path file = host.resolve(FirstStart.FILE);
-    Files.writeString(file, FirstStart.text(clusterId, VOTERS, ""));
+    Files.writeString(file, FirstStart.text(clusterId, VOTERS, "", ""));
     return new FirstStart(file, List.of(host.resolve("var/state")));
   }
 

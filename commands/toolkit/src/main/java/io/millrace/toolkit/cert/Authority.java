@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A small certificate authority in a directory.
 public final class Authority {
@@ -27,6 +29,9 @@ public final class Authority {
   private static final int YEARS = 10;
 
   private static final int DAYS_A_YEAR = 365;
+
+  /// More than 100 years would not fit into some clients' clocks.
+  private static final int MOST_DAYS = 36_500;
 
   private static final String SIGNER = "ca";
   private static final String SUBJECT = "subject";
@@ -38,12 +43,23 @@ public final class Authority {
     this.directory = directory;
   }
 
+  public Path directory() {
+    return directory;
+  }
+
+  /// @throws CommandFailure if no certificate can last that long
+  public static void requireValidity(int days) {
+    if (days < 1 || days > MOST_DAYS) {
+      throw CommandFailure.usage("--days " + days + " is not allowed", "from 1 to " + MOST_DAYS);
+    }
+  }
+
   /// What everybody trusts.
   public Path certificate() {
     return directory.resolve("ca.pem");
   }
 
-  private Path key() {
+  public Path key() {
     return directory.resolve("ca-key.pem");
   }
 
@@ -69,12 +85,32 @@ public final class Authority {
               "");
           return store.entry(SIGNER);
         });
+    install(new Signer(made.key(), made.chain()), List.of());
+  }
+
+  /// Signs with this CA from now on. The certificates are written first: with the former CA among
+  /// `others`, an interruption leaves a key that has its certificate.
+  ///
+  /// @param others further CAs that [#certificate] lists
+  public void install(Signer signer, List<X509Certificate> others) {
     try {
-      OwnerFile.write(key(), Pem.text(made.key()));
-      Files.writeString(certificate(), Pem.text(made.chain().getFirst()));
+      Files.createDirectories(directory);
+      trust(Stream.concat(signer.chain().stream(), others.stream()).toList());
+      OwnerFile.write(key(), Pem.text(signer.key()));
     } catch (IOException e) {
       throw unwritten(e);
     }
+  }
+
+  /// Replaces the content of [#certificate], which other users may read.
+  public void trust(List<X509Certificate> certificates) throws IOException {
+    Path written = directory.resolve("ca.pem.new");
+    Files.writeString(written, Pem.text(certificates.stream().distinct().toList()));
+    Files.move(written, certificate(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  public Signer signer() {
+    return Signer.read(certificate(), key());
   }
 
   /// Makes a key and its certificate, for servers and clients.
@@ -88,8 +124,7 @@ public final class Authority {
 
   /// The same into a given file.
   public Path issue(String name, List<String> hosts, int days, Path file) {
-    List<X509Certificate> own = Pem.certificates(certificate());
-    PrivateKey signs = Pem.key(key(), own.getFirst());
+    Signer signer = signer();
     List<String> extensions =
         new ArrayList<>(List.of("ku:critical=digitalSignature", "eku=serverAuth,clientAuth"));
     if (!hosts.isEmpty()) {
@@ -98,7 +133,7 @@ public final class Authority {
     }
     Entry made =
         inStore(store -> {
-          store.put(SIGNER, new Entry(signs, own));
+          store.put(SIGNER, new Entry(signer.key(), signer.chain()));
           store.generate(SUBJECT, name, days, extensions, SIGNER);
           return store.entry(SUBJECT);
         });
@@ -106,10 +141,7 @@ public final class Authority {
       var issued = new IssuedCertificates(directory);
       issued.recordBeforeReplacing(file);
       issued.record(made.chain().getFirst());
-      OwnerFile.write(
-          file,
-          Pem.text(made.key())
-              + made.chain().stream().map(Pem::text).collect(Collectors.joining()));
+      OwnerFile.write(file, Pem.text(made.key()) + Pem.text(made.chain()));
     } catch (IOException e) {
       throw unwritten(e);
     }

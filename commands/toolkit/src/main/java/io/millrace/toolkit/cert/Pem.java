@@ -1,5 +1,6 @@
 package io.millrace.toolkit.cert;
 
+import io.millrace.security.PemKeyStore;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TextInput;
 import java.io.ByteArrayInputStream;
@@ -10,15 +11,19 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// PEM files: certificates, and keys as PKCS#8.
 public final class Pem {
@@ -41,6 +46,10 @@ public final class Pem {
     } catch (CertificateException e) {
       throw new IllegalStateException("a certificate without its bytes", e);
     }
+  }
+
+  public static String text(Collection<X509Certificate> certificates) {
+    return certificates.stream().map(Pem::text).collect(Collectors.joining());
   }
 
   private static String block(String type, byte[] content) {
@@ -68,22 +77,36 @@ public final class Pem {
     return found;
   }
 
-  /// The key in a file that belongs to this certificate.
+  /// The key in a file, as PKCS#8, PKCS#1 or SEC1. Null unless it belongs to this certificate.
   ///
-  /// @throws CommandFailure if there is none; no message holds any of the file
-  static PrivateKey key(Path file, X509Certificate certificate) {
-    List<byte[]> keys;
-    try {
-      keys = blocks(read(file), KEY);
-      if (!keys.isEmpty()) {
-        return KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
-            .generatePrivate(new PKCS8EncodedKeySpec(keys.getFirst()));
-      }
-    } catch (GeneralSecurityException | IllegalArgumentException _) {
-      throw CommandFailure.failed("the key in " + file + " does not match its certificate", "");
+  /// @throws CommandFailure if the file has no unencrypted key; no message holds any of the file
+  static @Nullable PrivateKey key(Path file, X509Certificate certificate) {
+    String text = read(file);
+    if (!hasKey(file) || text.contains("BEGIN ENCRYPTED") || text.contains("Proc-Type:")) {
+      throw CommandFailure.failed(
+          "there is no unencrypted key in " + file,
+          "to decrypt or convert one: openssl pkey -in KEY -out KEY.pem");
     }
-    throw CommandFailure.failed(
-        "there is no unencrypted key in " + file, "a PEM file has -----BEGIN PRIVATE KEY-----");
+    try {
+      String algorithm = certificate.getPublicKey().getAlgorithm();
+      String pkcs8 = new PemKeyStore(text, text(certificate)).normalized().key();
+      PrivateKey key =
+          KeyFactory.getInstance(algorithm)
+              .generatePrivate(new PKCS8EncodedKeySpec(blocks(pkcs8, KEY).getFirst()));
+      Signature signature =
+          Signature.getInstance(
+              switch (algorithm) {
+                case "RSA" -> "SHA256withRSA";
+                case "EC" -> "SHA256withECDSA";
+                default -> algorithm;
+              });
+      signature.initSign(key);
+      byte[] signed = signature.sign();
+      signature.initVerify(certificate.getPublicKey());
+      return signature.verify(signed) ? key : null;
+    } catch (GeneralSecurityException | RuntimeException _) {
+      return null; // The key is damaged, or has another algorithm.
+    }
   }
 
   /// Whether a file has a key, of whatever form.

@@ -1,0 +1,195 @@
+package io.millrace.cli.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.cli.CommandRun;
+import io.millrace.cli.profile.Profiles;
+import io.millrace.toolkit.cert.Authority;
+import io.millrace.toolkit.cert.Facts;
+import io.millrace.toolkit.cert.IssuedCertificates;
+import io.millrace.toolkit.cert.Pem;
+import io.millrace.toolkit.cert.Signer;
+import io.millrace.toolkit.input.NodeProperties;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/// The commands that issue and replace the certificates in a cluster's directory.
+class FolderCommandsTest {
+  private static final Path COMPANY = Path.of("src/test/resources/company-ca");
+
+  @TempDir Path home;
+
+  @Test
+  void aRenewalWritesEachHostsOwnCertificateAndRecordsIt() {
+    init("prod", "h1 h2");
+    X509Certificate admin = leaf("prod/admin.pem");
+
+    succeeds("renew --days 30 --bootstrap-name kafka");
+
+    for (String host : List.of("h1", "h2")) {
+      Facts facts = Facts.of(leaf("prod/" + host + "/node.pem"), Instant.now());
+      assertThat(facts.subject()).isEqualTo("CN=node");
+      assertThat(facts.hosts()).containsExactly(host, "kafka");
+      assertThat(facts.daysLeft()).isEqualTo(30);
+    }
+    assertThat(leaf("prod/admin.pem")).isNotEqualTo(admin);
+    assertThat(new IssuedCertificates(home.resolve("prod")).all()).hasSize(6);
+    assertThat(cert("renew h9").err()).contains("not a host of this cluster");
+  }
+
+  @Test
+  void aSuperUsersCertificateNeedsConsentUnlessItIsRenewed() {
+    init("prod", "h1 --set super.users=User:CN=alice");
+
+    for (String words : List.of("node", "node --replace", "node other --replace", "alice")) {
+      CommandRun refused = cert("create " + words);
+      assertThat(refused.status()).isOne();
+      assertThat(refused.err()).contains("is a super user", "--accept exposes-data");
+    }
+    assertThat(home.resolve("prod/node.pem")).doesNotExist();
+
+    succeeds("create alice --accept exposes-data");
+    assertThat(succeeds("create admin --replace").err()).contains("is a super user");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rsa, rsa-pkcs1", "rsa, rsa-pkcs8", "ec, ec-sec1", "ec, ec-pkcs8"})
+  void aCompanysCaIsReadInAnyOrderAndFormat(String ca, String key) throws IOException {
+    Path file = home.resolve("all.pem");
+    Files.writeString(
+        file,
+        ("subject=Example\n" + company("root") + company(key) + company(ca)).replace("\n", "\r\n"));
+
+    Signer signer = Signer.read(file, file);
+
+    assertThat(FolderCas.names(signer.chain())).containsExactly("CN=" + ca, "CN=root");
+  }
+
+  @Test
+  void clustersOfOneCaHaveDifferentSuperUsers() throws IOException {
+    Path chain = Files.writeString(home.resolve("chain.pem"), company("root") + company("rsa"));
+    String options = " --ca " + chain + " --ca-key " + COMPANY.resolve("rsa-pkcs1.pem");
+    init("prod", "h1" + options);
+    init("us", "h2" + options);
+    succeeds("create admin --replace");
+
+    String superUsers =
+        NodeProperties.read(home.resolve("prod/h1/server.properties")).get("super.users");
+    assertThat(superUsers.split(";"))
+        .containsExactly(principal("prod/h1/node.pem"), principal("prod/admin.pem"))
+        .doesNotContain(principal("us/h2/node.pem"), principal("us/admin.pem"));
+    assertThat(Pem.certificates(home.resolve("prod/h1/node.pem"))).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rsa, ec-sec1, does not match",
+    "root, ec-pkcs8, does not match",
+    "ec, ec-encrypted, no unencrypted key",
+    "ec, ec, no unencrypted key",
+    "leaf, ec-sec1, is not a CA"
+  })
+  void anUnusableCaWritesNothing(String ca, String key, String message) {
+    assertThatThrownBy(() ->
+            init(
+                "prod", "h1 --ca %1$s/%2$s.pem --ca-key %1$s/%3$s.pem".formatted(COMPANY, ca, key)))
+        .hasMessageContaining(message);
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @Test
+  void anotherClustersCaStaysOutOfTheHostsTrustStores() throws IOException {
+    init("prod", "h1");
+    List<X509Certificate> own = certificates("prod/ca.pem");
+    Path other = COMPANY.resolve("root.pem");
+    // As an administrator of release 0.7 may have done.
+    Files.writeString(home.resolve("prod/ca.pem"), Pem.text(own) + company("root"));
+
+    succeeds("trust " + other);
+    init("prod", "h2 --add");
+
+    for (String host : List.of("prod/h1/", "prod/h2/")) {
+      assertThat(certificates(host + "ca.pem")).isEqualTo(own);
+      assertThat(certificates(host + "application-ca.pem")).isEqualTo(Pem.certificates(other));
+      assertThat(NodeProperties.read(home.resolve(host + "server.properties")))
+          .containsEntry("ssl.application.ca.location", "/etc/millrace/application-ca.pem");
+    }
+    assertThat(certificates("prod/ca.pem")).hasSize(2);
+    assertThat(cert("trust").err()).contains("CN=root", "--accept weakens-guarantee");
+    succeeds("trust --accept weakens-guarantee");
+    assertThat(certificates("prod/ca.pem")).isEqualTo(own);
+  }
+
+  @Test
+  void aCaIsReplacedOnlyInOrderAndWithConsentForNodesThatAreDown() throws IOException {
+    int port;
+    try (var unused = new ServerSocket(0)) {
+      port = unused.getLocalPort();
+    }
+    init("prod", "127.0.0.1 --base-port " + port);
+    succeeds("create shop");
+    X509Certificate former = leaf("prod/ca.pem");
+    String company = "ca add --ca %1$s/ec.pem --ca-key %1$s/ec-sec1.pem".formatted(COMPANY);
+
+    assertThat(cert("ca switch").err()).contains("no next CA");
+    assertThat(cert(company).err()).contains("becomes a super user");
+    succeeds(company + " --accept exposes-data");
+    assertThat(certificates("prod/127.0.0.1/ca.pem")).hasSize(2);
+    assertThat(cert("ca retire").err()).contains("does not use the next CA");
+    assertThat(cert("ca switch").err()).contains("--accept unknown");
+    assertThat(Signer.isIssuer(former, leaf("prod/admin.pem"))).isTrue();
+
+    Files.delete(new Authority(home.resolve("prod")).key());
+    succeeds("ca switch --accept unknown");
+    assertThat(cert("ca retire --accept unknown").err()).contains("rejected: CN=shop.");
+    succeeds("create shop --replace");
+    succeeds("ca retire --accept unknown");
+
+    assertThat(FolderCas.names(certificates("prod/127.0.0.1/ca.pem"))).containsExactly("CN=ec");
+    assertThat(Signer.isIssuer(leaf("prod/ca.pem"), leaf("prod/127.0.0.1/node.pem"))).isTrue();
+  }
+
+  private void init(String directory, String words) {
+    var command =
+        new ClusterInit(CommandRun.silentConsole(), () -> Profiles.load(home.resolve("profiles")));
+    String[] arguments = (words + " --dir " + home.resolve(directory)).split(" ");
+    assertThat(CommandLine.populateCommand(command, arguments).call()).isZero();
+  }
+
+  private CommandRun cert(String words) {
+    return CommandRun.of(("cert " + words + " --dir " + home.resolve("prod")).split(" "));
+  }
+
+  private CommandRun succeeds(String words) {
+    CommandRun run = cert(words);
+    assertThat(run.status()).as(run.err()).isZero();
+    return run;
+  }
+
+  private static String company(String name) throws IOException {
+    return Files.readString(COMPANY.resolve(name + ".pem"));
+  }
+
+  private List<X509Certificate> certificates(String file) {
+    return Pem.certificates(home.resolve(file));
+  }
+
+  private X509Certificate leaf(String file) {
+    return certificates(file).getFirst();
+  }
+
+  private String principal(String file) {
+    return "User:" + leaf(file).getSubjectX500Principal().getName();
+  }
+}
