@@ -5,6 +5,14 @@ public sealed interface DeletionReason {
   /// The log goes to the trash.
   record TopicDeleted(long highWatermark, boolean inSync) implements DeletionReason {}
 
-  /// Other brokers have the partition now.
-  record Reassigned() implements DeletionReason {}
+  /// Other brokers have the partition now. The trash keeps the log until they have its records.
+  ///
+  /// @param handoverEpoch the leader epoch after the removal, if the replica followed or led until
+  ///   then; otherwise -1
+  record Reassigned(long highWatermark, int handoverEpoch) implements DeletionReason {
+    /// For a log that was never served.
+    public Reassigned() {
+      this(0, -1);
+    }
+  }
 }

@@ -59,6 +59,7 @@ final class DirectoryLoad {
   /// By topic: thousands of logs share one.
   private final Map<String, LogConfig> configs = new LinkedHashMap<>();
 
+  private final Map<FutureLogs.Found, Folder> copies = new LinkedHashMap<>();
   private int running;
   private @Nullable FileLimitException shortage;
 
@@ -105,7 +106,7 @@ final class DirectoryLoad {
         if (partition != null) {
           folders.add(new Folder(directory.path().resolve(name), partition, start));
         } else {
-          setAside(directory, name);
+          setAside(directory, name, start);
         }
       }
       if (lastStop != LastStop.CLEAN && !folders.isEmpty()) {
@@ -158,7 +159,8 @@ final class DirectoryLoad {
   }
 
   /// Sees to what is in a directory beside the logs.
-  private void setAside(LogDirectory directory, String name) throws IOException {
+  private void setAside(LogDirectory directory, String name, DirectoryStart start)
+      throws IOException {
     Path path = directory.path().resolve(name);
     if (!world.disk().isDirectory(path) || name.equals(LogFiles.REMOTE_CACHE)) {
       return;
@@ -167,7 +169,10 @@ final class DirectoryLoad {
     if (name.endsWith(FolderRemoval.DELETE_SUFFIX)) {
       removal.removeNow(directory, path);
     } else if (copied != null) {
-      owner.futures().found(new FutureLogs.Found(copied, topicId(path), directory, path));
+      var copy = new FutureLogs.Found(copied, topicId(path), directory, path);
+      synchronized (guard) {
+        copies.put(copy, new Folder(path, copied, start));
+      }
     } else if (name.endsWith(FolderRemoval.STRAY_SUFFIX)) {
       owner.trash().load(directory, path);
       owner.unlisted().load(path);
@@ -269,8 +274,29 @@ final class DirectoryLoad {
       all = List.copyOf(loaded);
       failure = shortage;
     }
+    copies.forEach((copy, folder) -> matchCopy(copy, folder, all));
     owner.notes().onLoaded(all);
     loop.execute(() -> done.accept(all, failure));
+  }
+
+  /// A move between directories continues if its original was loaded. Otherwise its copy may be the
+  /// last one, and is set aside like any other log.
+  private void matchCopy(FutureLogs.Found copy, Folder folder, List<HostedLog> logs) {
+    boolean hasOriginal =
+        logs.stream()
+            .anyMatch(it ->
+                it.topicId().equals(copy.topicId())
+                    && it.partition().partition() == copy.partition().partition());
+    try {
+      // A copy has no records before it has its topic id.
+      if (hasOriginal || copy.topicId().equals(Uuid.ZERO_UUID)) {
+        owner.futures().found(copy);
+      } else if (isComplete(copy.directory())) {
+        markStray(copy.directory(), folder, copy.topicId(), UNASSIGNED);
+      }
+    } catch (IOException e) {
+      owner.fail(copy.directory(), e);
+    }
   }
 
   private void emptyJournal(LogDirectory directory) {

@@ -78,6 +78,14 @@ public interface DirectoryTrash {
     return false;
   }
 
+  /// Takes the folder of a closed log that was reassigned, and may be a last copy.
+  ///
+  /// @return false if the caller must delete it
+  default boolean keepReassigned(
+      HostedLog hosted, ClosedLog log, DeletionReason.Reassigned reassignment) throws IOException {
+    return false;
+  }
+
   /// Keeps the records that a truncation to `offset` will remove. The caller does not hold the
   /// guard.
   ///

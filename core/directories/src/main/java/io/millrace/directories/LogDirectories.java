@@ -329,7 +329,8 @@ public final class LogDirectories {
       boolean kept =
           switch (reason) {
             case DeletionReason.TopicDeleted deleted -> trash.keepDeleted(entry.hosted, deleted);
-            case DeletionReason.Reassigned _ -> false;
+            case DeletionReason.Reassigned moved ->
+                trash.keepReassigned(entry.hosted, ClosedLog.of(log), moved);
           };
       if (!kept) {
         removal.removeFolder(

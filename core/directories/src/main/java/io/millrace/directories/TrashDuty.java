@@ -31,6 +31,13 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   }
 
   @Override
+  public void deleteLater(
+      LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
+      throws IOException {
+    removal.removeFolder(directory, folder, partition, delayMs);
+  }
+
+  @Override
   public void writeCheckpoints(LogDirectory directory) throws IOException {
     owner.checkpoints(directory).write();
   }

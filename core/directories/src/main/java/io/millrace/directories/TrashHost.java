@@ -19,6 +19,10 @@ public interface TrashHost {
   void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
       throws IOException;
 
+  /// As [#delete], after a delay in which readers can finish. Blocks.
+  void deleteLater(LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
+      throws IOException;
+
   void writeCheckpoints(LogDirectory directory) throws IOException;
 
   void fail(LogDirectory directory, IOException cause);

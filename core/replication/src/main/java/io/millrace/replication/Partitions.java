@@ -363,7 +363,10 @@ public final class Partitions implements ImageListener {
         apply(draft, id, change.getValue(), placement, topicSettings);
       } else if (draft.partition(topic.id(), index) instanceof Partition partition) {
         draft.remove(topic.id(), index);
-        delete(partition, new DeletionReason.Reassigned());
+        int handoverEpoch =
+            ReplicaPlacement.handoverEpoch(
+                topic.image().partitions().get(index), change.getValue(), brokerId);
+        delete(partition, new DeletionReason.Reassigned(partition.highWatermark(), handoverEpoch));
       }
     }
   }

@@ -1,27 +1,36 @@
 package io.millrace.trash;
 
+import io.millrace.directories.DeletionReason;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 
-/// Decides when the folder of a replica that was reassigned during its broker's absence is not
-/// needed any more. Thread-safe; no method blocks.
+/// Decides when the folder of a reassigned replica may be deleted, whether its broker was running,
+/// suspended, cut off or down: once [#isReplicated] holds, and [#leaderHasRecords] confirms it.
+/// Thread-safe; no method blocks.
 public interface MovedReplicas {
 
-  /// What a broker knew of such a replica when it found the folder.
+  /// What a broker knew of such a replica when it set the folder aside.
   ///
   /// @param restores how often the metadata had been restored
   /// @param epoch the leader epoch of the last record; -1 without one
-  /// @param highWatermark as last checkpointed; 0 without a checkpoint
+  /// @param highWatermark the last known one, which after a restart is the checkpointed one or 0
   /// @param endOffset 0 without a record
-  record Mark(int restores, int epoch, long highWatermark, long endOffset) {}
+  /// @param handoverEpoch see [DeletionReason.Reassigned]
+  record Mark(int restores, int epoch, long highWatermark, long endOffset, int handoverEpoch) {
+    /// Whether the replica took part in its partition until its removal.
+    public boolean isHandedOver() {
+      return handoverEpoch >= 0;
+    }
+  }
 
-  /// How often the metadata has been restored. Null unless the partition exists, and has no replica
-  /// on this broker.
-  @Nullable Integer restoresIfMoved(TopicIdPartition partition);
+  /// How often the metadata has been restored.
+  int restores();
 
-  /// Whether the metadata shows several replicas, all in sync, and neither an unclean election nor
-  /// a restore since the mark.
+  /// Whether the partition exists, and confirmed metadata has no replica of it on this broker.
+  boolean isMoved(TopicIdPartition partition);
+
+  /// Whether the metadata shows a leader, and neither an unclean election nor a restore since the
+  /// mark. Unless the replica was handed over, it must also show several replicas, all in sync.
   boolean isReplicated(TopicIdPartition partition, Mark mark);
 
   /// Asks the leader whether its log has every marked record that may have been committed, because

@@ -1,16 +1,24 @@
 package io.millrace.trash;
 
+import io.millrace.directories.ClosedLog;
+import io.millrace.directories.DeletionReason;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.format.PartitionMetadata;
+import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.producer.SnapshotFiles;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -23,30 +31,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The `-stray` folders that are no items. Replicas that were reassigned while this broker was down
-/// are deleted once [MovedReplicas] confirms their copies. All others stay until the metadata
-/// records the deletion of their topic, and then leave with its items. Thread-safe. Methods that
-/// throw [IOException] block.
+/// The `-stray` folders that are no items. Every reassigned replica with records becomes one, and
+/// is deleted once [MovedReplicas] confirms its copies. All others stay until the metadata records
+/// the deletion of their topic, and then leave with its items. Thread-safe. Methods that throw
+/// [IOException] block.
 final class StrayLogs {
   private static final Logger LOG = LoggerFactory.getLogger("io.millrace.log.trash.StrayLogs");
 
-  /// Contains a [MovedReplicas.Mark], as four numbers.
+  /// Contains a [MovedReplicas.Mark], as four numbers, and a fifth after a handover.
   private static final String MOVED_FILE = "moved-replica";
 
   private static final Pattern MARK =
-      Pattern.compile("(\\d{1,9}) (-?\\d{1,9}) (-?\\d{1,18}) (\\d{1,18})");
+      Pattern.compile("(\\d{1,9}) (-?\\d{1,9}) (-?\\d{1,18}) (\\d{1,18})(?: (\\d{1,9}))?");
 
   /// @param moved null unless the replica was reassigned
+  /// @param delayMs for the readers of a log that was open
   private record Stray(
       LogDirectory directory,
       Path folder,
       TopicPartition partition,
       Uuid topicId,
-      MovedReplicas.@Nullable Mark moved) {}
+      MovedReplicas.@Nullable Mark moved,
+      long delayMs) {}
 
   private final Trash trash;
   private final Map<Path, Stray> strays = new ConcurrentSkipListMap<>();
   private final Map<Path, CompletableFuture<Boolean>> confirmations = new ConcurrentSkipListMap<>();
+  private final Set<Path> unsynced = new ConcurrentSkipListSet<>();
 
   StrayLogs(Trash trash) {
     this.trash = trash;
@@ -55,31 +66,66 @@ final class StrayLogs {
   void add(LogDirectory directory, Path folder, TopicPartition partition) {
     try {
       Uuid topicId = PartitionMetadata.read(trash.disk, folder);
-      strays.put(folder, new Stray(directory, folder, partition, topicId, readMark(folder)));
+      strays.put(folder, new Stray(directory, folder, partition, topicId, readMark(folder), 0));
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());
     }
   }
 
-  /// A folder that cannot be marked stays. Blocks.
+  /// Sets aside the closed log of a replica that was reassigned just now. Blocks.
+  ///
+  /// @return false if it has no records
+  boolean keep(HostedLog hosted, ClosedLog log, DeletionReason.Reassigned reassignment)
+      throws IOException {
+    if (log.endOffset() == 0) {
+      return false;
+    }
+    LogDirectory directory = hosted.directory();
+    Path folder = trash.host.newFolder(directory, hosted.partition());
+    trash.disk.rename(log.folder(), folder);
+    trash.disk.syncDirectory(directory.path());
+    MovedReplicas.Mark mark =
+        trash.rules().moved() instanceof MovedReplicas moved
+            ? mark(moved, folder, log, reassignment.highWatermark(), reassignment.handoverEpoch())
+            : null;
+    unsynced.add(folder);
+    long delayMs = log.deleteDelayMs();
+    strays.put(
+        folder, new Stray(directory, folder, hosted.partition(), hosted.topicId(), mark, delayMs));
+    return true;
+  }
+
+  /// Marks a folder that the start has set aside. One that cannot be marked stays. Blocks.
   void markIfMoved(Path folder, TopicPartition partition, LogOpenState state, long highWatermark) {
     try {
       if (trash.rules().moved() instanceof MovedReplicas moved
-          && moved.restoresIfMoved(new TopicIdPartition(state.topicId(), partition))
-              instanceof Integer restores) {
+          && moved.isMoved(new TopicIdPartition(state.topicId(), partition))) {
         // After a crash, only a recovery finds the last records and their epoch.
         PartitionLog log =
             trash.open(folder, SnapshotFiles.showsRemoteRecords(trash.disk, folder, 0), state);
-        long end = log.logEndOffset() > log.logStartOffset() ? log.logEndOffset() : 0;
-        int epoch = log.epochs().epochForOffset(end - 1);
         log.abandon();
-        trash.disk.replace(
-            folder.resolve(MOVED_FILE),
-            Utils.utf8(restores + " " + epoch + " " + highWatermark + " " + end));
+        mark(moved, folder, ClosedLog.of(log), highWatermark, -1);
       }
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());
     }
+  }
+
+  /// Returns the mark even if it cannot be stored: a full disk needs the deletion most.
+  private MovedReplicas.Mark mark(
+      MovedReplicas moved, Path folder, ClosedLog log, long highWatermark, int handoverEpoch) {
+    long end = log.endOffset();
+    int epoch = log.epoch();
+    var mark = new MovedReplicas.Mark(moved.restores(), epoch, highWatermark, end, handoverEpoch);
+    String text = mark.restores() + " " + epoch + " " + highWatermark + " " + end;
+    try {
+      trash.disk.replace(
+          folder.resolve(MOVED_FILE),
+          Utils.utf8(mark.isHandedOver() ? text + " " + handoverEpoch : text));
+    } catch (IOException e) {
+      LOG.warn("{} may stay until it is removed by hand: {}", folder, e.getMessage());
+    }
+    return mark;
   }
 
   private MovedReplicas.@Nullable Mark readMark(Path folder) throws IOException {
@@ -91,7 +137,8 @@ final class StrayLogs {
             Integer.parseInt(numbers.group(1)),
             Integer.parseInt(numbers.group(2)),
             Long.parseLong(numbers.group(3)),
-            Long.parseLong(numbers.group(4)))
+            Long.parseLong(numbers.group(4)),
+            numbers.group(5) == null ? -1 : Integer.parseInt(numbers.group(5)))
         : null;
   }
 
@@ -105,10 +152,53 @@ final class StrayLogs {
       delete(stray, false);
     }
     for (Stray stray : strays.values()) {
-      if (stray.directory == directory && isCompleteElsewhere(stray) && delete(stray, false)) {
-        LOG.info("Deleted {}: all replicas of {} are in sync", stray.folder, stray.partition);
+      if (stray.directory != directory) {
+        continue;
+      }
+      if (isCompleteElsewhere(stray) && delete(stray, false)) {
+        LOG.info("Deleted {}: the replicas of {} have its records", stray.folder, stray.partition);
+      } else if (!isLeaving(stray) && unsynced.remove(stray.folder)) {
+        sync(stray);
       }
     }
+  }
+
+  private void sync(Stray stray) throws IOException {
+    try {
+      TrashItem.syncFolder(trash.disk, stray.folder);
+    } catch (NoSuchFileException _) {
+      // An operator has removed it.
+    }
+  }
+
+  /// The folders of ordinary reassignments, which need no attention.
+  Map<Path, UnusedSpace.Entry> leaving(LogDirectory directory) {
+    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>();
+    for (Stray stray : strays.values()) {
+      if (stray.directory == directory && isLeaving(stray)) {
+        folders.put(
+            stray.folder,
+            new UnusedSpace.Entry(
+                UnusedSpace.Kind.DELETED,
+                stray.partition.topic(),
+                String.valueOf(stray.folder.getFileName()),
+                UnusedSpace.sizeOf(trash.disk, stray.folder)));
+      }
+    }
+    return folders;
+  }
+
+  /// Whether a replica that was handed over only waits for its leader's confirmation.
+  private boolean isLeaving(Stray stray) {
+    boolean denied =
+        confirmations.get(stray.folder) instanceof CompletableFuture<Boolean> confirmed
+            && confirmed.state() == Future.State.SUCCESS
+            && !confirmed.resultNow();
+    return !denied
+        && stray.moved instanceof MovedReplicas.Mark mark
+        && mark.isHandedOver()
+        && trash.rules().moved() instanceof MovedReplicas moved
+        && moved.isReplicated(new TopicIdPartition(stray.topicId, stray.partition), mark);
   }
 
   /// Never waits: a later call finds the leader's response, and repeats a request that has failed.
@@ -153,9 +243,12 @@ final class StrayLogs {
 
   private boolean delete(Stray stray, boolean urgent) throws IOException {
     confirmations.remove(stray.folder);
+    unsynced.remove(stray.folder);
     boolean exists = strays.remove(stray.folder) != null && trash.disk.exists(stray.folder);
-    if (exists) {
-      trash.host.delete(stray.directory, stray.folder, stray.partition, urgent);
+    if (exists && urgent) {
+      trash.host.delete(stray.directory, stray.folder, stray.partition, true);
+    } else if (exists) {
+      trash.host.deleteLater(stray.directory, stray.folder, stray.partition, stray.delayMs);
     }
     return exists;
   }

@@ -1,5 +1,6 @@
 package io.millrace.trash;
 
+import io.millrace.directories.ClosedLog;
 import io.millrace.directories.DeletionReason;
 import io.millrace.directories.DirectoryTrash;
 import io.millrace.directories.LogDirectories;
@@ -118,6 +119,12 @@ public final class Trash implements DirectoryTrash {
   public boolean keepDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
       throws IOException {
     return LogTrash.of(hosted.trashable()).keepDeleted(deletion.highWatermark(), deletion.inSync());
+  }
+
+  @Override
+  public boolean keepReassigned(
+      HostedLog hosted, ClosedLog log, DeletionReason.Reassigned reassignment) throws IOException {
+    return strays.keep(hosted, log, reassignment);
   }
 
   @Override
@@ -403,7 +410,7 @@ public final class Trash implements DirectoryTrash {
 
   @Override
   public Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
-    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>();
+    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>(strays.leaving(directory));
     for (TrashItem item : items(_ -> true)) {
       if (item.directory() == directory) {
         TrashCause cause = item.note().cause();

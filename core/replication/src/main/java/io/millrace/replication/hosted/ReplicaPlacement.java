@@ -1,5 +1,7 @@
 package io.millrace.replication.hosted;
 
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import org.apache.kafka.common.DirectoryId;
@@ -21,6 +23,25 @@ public record ReplicaPlacement(boolean here, Uuid directory) {
       }
     }
     return ELSEWHERE;
+  }
+
+  /// The leader epoch after a replica's removal, if the replica took part until then: it was in
+  /// sync, or was being added. Otherwise -1, and also if one image has skipped so many changes that
+  /// the broker cannot tell.
+  ///
+  /// @param before null after a snapshot
+  public static int handoverEpoch(
+      @Nullable PartitionRegistration before, PartitionRegistration after, int brokerId) {
+    if (before == null || after.leaderEpoch > before.leaderEpoch + 1) {
+      return -1;
+    }
+    boolean expected =
+        Replicas.contains(before.removingReplicas, brokerId)
+            || after.partitionEpoch == before.partitionEpoch + 1;
+    return Replicas.contains(before.addingReplicas, brokerId)
+            || (expected && Replicas.contains(before.isr, brokerId))
+        ? after.leaderEpoch
+        : -1;
   }
 
   public boolean brokerChooses() {

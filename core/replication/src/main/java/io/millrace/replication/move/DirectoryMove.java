@@ -98,7 +98,8 @@ final class DirectoryMove {
   ///
   /// @return nanoseconds until the next step is due, or [#ENDED]
   synchronized long step() {
-    if (halted || !target.isOnline()) {
+    // After a failure of the original's disk, the copy may be the last one.
+    if (halted || !target.isOnline() || !partition.hosted().directory().isOnline()) {
       halt();
       return ENDED;
     }

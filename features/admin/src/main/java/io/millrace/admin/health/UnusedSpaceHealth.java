@@ -20,7 +20,7 @@ final class UnusedSpaceHealth {
           "missed_deletion",
           "The metadata does not record the deletion of these topics. Find them with millrace trash list, and restore or purge them.",
           "stray",
-          "Remove the stray folders if their partitions are complete on other brokers.",
+          "A stray folder may hold the last copy of its records. Read it with millrace log dump --records FOLDER, produce those that the partition lacks again, and remove it.",
           "foreign",
           "Move the files of other programs out of the directory.");
 

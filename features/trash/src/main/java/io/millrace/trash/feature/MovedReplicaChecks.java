@@ -6,9 +6,11 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.trash.MovedReplicas;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +28,17 @@ final class MovedReplicaChecks implements MovedReplicas {
   }
 
   @Override
-  public @Nullable Integer restoresIfMoved(TopicIdPartition id) {
+  public int restores() {
+    return MetadataRestores.count(broker.quorum().image());
+  }
+
+  @Override
+  public boolean isMoved(TopicIdPartition id) {
     MetadataImage image = broker.quorum().image();
     return image.topics().getPartition(id.topicId(), id.partition())
-                instanceof PartitionRegistration partition
-            && !Replicas.contains(partition.replicas, broker.nodeId())
-            && !MetadataRestores.isUnconfirmed(image)
-        ? MetadataRestores.count(image)
-        : null;
+            instanceof PartitionRegistration partition
+        && !Replicas.contains(partition.replicas, broker.nodeId())
+        && !MetadataRestores.isUnconfirmed(image);
   }
 
   @Override
@@ -41,16 +46,22 @@ final class MovedReplicaChecks implements MovedReplicas {
     MetadataImage image = broker.quorum().image();
     return image.topics().getPartition(id.topicId(), id.partition())
             instanceof PartitionRegistration partition
-        && partition.replicas.length > 1
-        && partition.isr.length == partition.replicas.length
+        && partition.hasLeader()
+        && (mark.isHandedOver()
+            || (partition.replicas.length > 1 && partition.isr.length == partition.replicas.length))
         && MetadataRestores.count(image) == mark.restores()
-        && UncleanElections.lastEpoch(image, id) <= mark.epoch();
+        && UncleanElections.lastEpoch(image, id) <= Math.max(mark.epoch(), mark.handoverEpoch());
   }
 
   @Override
   public CompletableFuture<Boolean> leaderHasRecords(TopicIdPartition id, Mark mark) {
-    if (mark.epoch() < 0) {
+    if (mark.epoch() < 0 && !mark.isHandedOver()) {
       return CompletableFuture.completedFuture(mark.endOffset() == 0);
+    }
+    if (mark.isHandedOver()) {
+      // Its high watermark is current, whatever elections have followed.
+      return endOfEpoch(id, mark.epoch() < 0 ? mark.handoverEpoch() : mark.epoch())
+          .thenApply(last -> last.endOffset() >= mark.highWatermark());
     }
     return endOfEpoch(id, mark.epoch())
         .thenCombine(
@@ -82,8 +93,11 @@ final class MovedReplicaChecks implements MovedReplicas {
               TIMEOUT_MS);
     }
     pending++;
+    // The name of a folder may abbreviate that of its topic.
+    TopicImage topic = broker.quorum().image().topics().getTopic(id.topicId());
     return client
-        .endOfEpoch(id.topicPartition(), epoch)
+        .endOfEpoch(
+            new TopicPartition(topic == null ? id.topic() : topic.name(), id.partition()), epoch)
         .whenComplete((_, _) -> onResponse())
         .thenApply(end -> {
           Errors.forCode(end.errorCode()).maybeThrow();

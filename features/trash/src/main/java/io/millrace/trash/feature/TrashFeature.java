@@ -166,11 +166,11 @@ public final class TrashFeature implements Feature {
       boolean first = history.image().isEmpty();
       recordMissedTrims(history.onImage(delta, image));
       applyErasures(delta);
-      if (retentionMs > 0 && delta.topicsDelta() != null) {
+      if (delta.topicsDelta() != null) {
         UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
       }
       // Only now have staged logs had their chance to be adopted.
-      if (first && (retentionMs > 0 || !trash.isIdle() || !offsets.all().isEmpty())) {
+      if (first) {
         ticks.start(broker.dutyLoop());
       }
     }

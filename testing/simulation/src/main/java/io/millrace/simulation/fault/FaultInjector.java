@@ -180,7 +180,8 @@ public final class FaultInjector {
                     && node.hasServedSince(now - STARTING_NANOS)
                     && !hasBadDisk(node)
                     && activeIncident()
-                        .filter(it -> it instanceof PermanentFault && it.target == node)
+                        .filter(it -> it instanceof PermanentFault || it instanceof LastCopy)
+.filter(it -> it.target == node)
                         .isEmpty())
         && delays.stream()
             .noneMatch(

@@ -1,5 +1,6 @@
 package io.millrace.simulation.fault;
 
+import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
@@ -18,9 +19,10 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/// One of two replicas crashes, and the other one then loses power and its unsynced records. It
-/// leads again as the last known leader, so no unclean election is recorded. The first replica is
-/// repaired, and its broker returns, perhaps without a checkpoint file.
+/// One of two replicas crashes, is suspended or is cut off, and the other one then loses power and
+/// its unsynced records. It leads again as the last known leader, so no unclean election is
+/// recorded. The first replica is repaired, and its broker returns, perhaps without a checkpoint
+/// file.
 ///
 /// Rule: every record that the returning broker had is still on some disk.
 final class LastCopy extends TopicIncident {
@@ -29,8 +31,15 @@ final class LastCopy extends TopicIncident {
   private static final List<String> CHECKPOINTS =
       List.of("recovery-point-offset-checkpoint", "replication-offset-checkpoint");
 
+  private enum Absence {
+    CRASHED,
+    SUSPENDED,
+    CUT_OFF
+  }
+
   private final Procedure steps;
   private final Set<String> acknowledged = new TreeSet<>();
+  private boolean repaired;
 
   LastCopy(Context context, Fault fault) {
     super(context, fault, PREFIX);
@@ -47,9 +56,11 @@ final class LastCopy extends TopicIncident {
     }
     // Other partitions need their third replica.
     steps.await("recovery from other faults", context.isCalm());
+    Absence absence = pick(List.of(Absence.values()));
     steps.run(() -> {
       acknowledged.addAll(valuesOn(target));
-      takeDown(target);
+      log(target.name() + " is " + Words.of(absence.name()));
+      keepAway(absence);
     });
     steps.await("the fencing of " + target.name(), () -> !isInSync(target));
     steps.run(() -> {
@@ -60,16 +71,37 @@ final class LastCopy extends TopicIncident {
     steps.pause(0, 2);
     steps.run(survivor::release);
     steps.await("the repair", () -> !Replicas.contains(partition().replicas, target.id()));
-    if (random.nextBoolean()) {
+    steps.run(() -> repaired = true);
+    if (absence == Absence.CUT_OFF) {
+      steps.run(world.network()::heal);
+    } else if (absence == Absence.CRASHED && random.nextBoolean()) {
       steps.run(() -> target.beforeNextStart(this::deleteCheckpoint));
     }
     steps.startAll();
+    steps.await("the return of " + target.name(), () -> !cluster.fenced().contains(target.id()));
     steps.pause(4, 5);
     steps.run(this::check);
     steps.change(() -> AdminRequests.delete(topic), it -> it.topics().getTopic(topic) == null);
     steps.run(clientMachine()::kill);
     steps.run(this::end);
     steps.proceed();
+  }
+
+  /// Repeats itself until the repair, because the end of the other faults heals all links.
+  private void keepAway(Absence absence) {
+    if (repaired) {
+      return;
+    }
+    switch (absence) {
+      case CRASHED -> {
+        takeDown(target);
+        return;
+      }
+      case SUSPENDED -> target.machine().pause(SECOND / 5);
+      case CUT_OFF -> world.network().partition(List.of(target.name()));
+    }
+    disturbClients(SECOND);
+    after(SECOND / 10, () -> keepAway(absence));
   }
 
   /// Even a delay could shrink the ISRs of other partitions to these two brokers.

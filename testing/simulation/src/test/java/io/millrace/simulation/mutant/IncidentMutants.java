@@ -30,12 +30,17 @@ final class IncidentMutants {
                 "takes the end of any moved replica for uncommitted",
                 LAST_COPY,
                 in("trash.feature.MovedReplicaChecks", "isRestUncommitted").returns(true))
-            .caught(1, Set.of("LastCopy")),
+            .caught(5, Set.of("LastCopy")),
         Mutant.of(
                 "deletes a moved replica without asking its leader",
                 LAST_COPY,
-                in("trash.StrayLogs", "markIfMoved").takes("logEndOffset", 0L))
-            .caught(1, Set.of("LastCopy")),
+                in("trash.StrayLogs", "mark").takes("endOffset", 0L))
+            .caught(5, Set.of("LastCopy")),
+        Mutant.of(
+                "a running broker deletes a reassigned replica at once",
+                LAST_COPY,
+                in("trash.Trash", "keepReassigned").returns(false))
+            .caught(5, Set.of("LastCopy")),
         Mutant.of(
                 "trusts a restored replica",
                 WITH + "restore-node",

@@ -192,6 +192,38 @@ public final class MissedDeletionScenes {
     assertThat(strays(c, 3)).isEmpty();
   }
 
+  public static void anOrdinaryReassignmentFreesItsDiskAtOnce() {
+    for (String retentionMs : List.of("0", "60000")) {
+      var settings = Map.of("trash.retention.ms", retentionMs, "log.segment.delete.delay.ms", "0");
+      var c = new TrashCluster(5, settings, Map.of());
+      c.place(ORDERS, 1, 2, 3);
+      c.write(5);
+      c.stop(2);
+      // Neither a missing replica nor a single one delays the deletion.
+      c.site.send(c.node(1), AdminRequests.reassign("orders", 0, List.of(1, 2, 4)));
+      c.run(4);
+      assertThat(c.search("v0")).isNotEmpty().noneMatch(it -> it.startsWith("3:"));
+      c.place(ORDERS, 5);
+      c.run(3);
+      assertThat(c.search("v0")).noneMatch(it -> it.startsWith("1:") || it.startsWith("4:"));
+    }
+  }
+
+  public static void aSuspendedBrokerKeepsALastCopyAndHealthNamesIt() {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.place(ORDERS, 3);
+    c.write(5);
+    c.node(3).machine().pause(60_000_000_000L);
+    c.run(15);
+    c.reconnect();
+    c.site.send(c.node(1), AdminRequests.reassign("orders", 0, List.of(1, 2)));
+    c.run(3);
+    c.site.send(c.node(1), AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
+    c.run(130);
+    assertThat(strays(c, 3)).anyMatch(file -> file.endsWith(".log"));
+    assertThat(c.problems().toString()).contains("orders-0.", "millrace log dump --records");
+  }
+
   public static void aMovedReplicaIsDeletedDespiteTheUncommittedEndOfItsLog() {
     var c = new TrashCluster(5, Map.of(), Map.of());
     c.place(ORDERS, 3);
