@@ -32,6 +32,10 @@ public final class WireTags {
   public static final int LEADERSHIP_CLAIMS = 10_009;
   public static final int PREFERRED_LEADERSHIP_CLAIMS = 10_010;
   public static final int PLAIN_WRITES = 10_011;
+  public static final int DISK_SURVEY = 10_030;
+
+  /// The directories in a broker's report for a disk survey.
+  public static final int FREE_SPACE_FLOOR = 10_000;
 
   /// IncrementalAlterConfigs requests.
   public static final int LINK_UPDATE = 10_001;

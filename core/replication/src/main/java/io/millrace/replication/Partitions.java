@@ -36,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -84,6 +85,7 @@ public final class Partitions implements ImageListener {
   private final ReplicaFetchers fetchers;
 
   private final DeferredJoins joins;
+  private final IncomingCopies copies;
 
   private volatile MetadataImage lastImage = MetadataImage.EMPTY;
 
@@ -137,14 +139,19 @@ public final class Partitions implements ImageListener {
     this.joins = new DeferredJoins(fetchers);
     this.placements = new PlacementReports(brokerId, reports);
     this.missing = new MissingReplicas(brokerId, directories, placements);
+    Consumer<List<TopicIdPartition>> host = late -> services.roles().during(() -> hostLate(late));
+    this.copies =
+        new IncomingCopies(
+            brokerId, directories, peers, () -> lastImage, metadataLoop, fetchers, host);
     this.logs =
         new ReplicaLogs(
             brokerId,
             directories,
             environment,
             services,
-            new LateReplicas(metadataLoop, late -> services.roles().during(() -> hostLate(late))),
-            missing);
+            new LateReplicas(metadataLoop, host),
+            missing,
+            copies);
 
     this.moves =
         new DirectoryMoves(
@@ -166,6 +173,10 @@ public final class Partitions implements ImageListener {
   /// Lets a feature add rules to the policy of each topic. Before the first image.
   public void addPolicySource(PolicySource source) {
     settings.add(source);
+  }
+
+  public int brokerId() {
+    return brokerId;
   }
 
   /// What this broker hosts. Any thread.
@@ -214,6 +225,10 @@ public final class Partitions implements ImageListener {
 
   public DeferredJoins deferredJoins() {
     return joins;
+  }
+
+  public IncomingCopies incomingCopies() {
+    return copies;
   }
 
   public MissingReplicas missing() {
@@ -377,6 +392,9 @@ public final class Partitions implements ImageListener {
       PartitionRegistration registration,
       ReplicaPlacement placement,
       TopicSettings topicSettings) {
+    if (copies.awaitsSize(id, registration)) {
+      return;
+    }
     Partition partition = draft.partition(id.topicId(), id.partition());
     if (partition == null) {
       boolean onlyReplica = registration.replicas.length == 1;
@@ -391,6 +409,7 @@ public final class Partitions implements ImageListener {
       // The report of the loss was still in flight when the replica was created.
       placements.report(partition);
     }
+    copies.onHosted(partition);
     LeaderState state = LeaderState.of(registration);
     partition.transitions().apply(state, topicSettings);
     joins.onChange(partition);
@@ -423,6 +442,7 @@ public final class Partitions implements ImageListener {
     traffic.onLeft(partition.id().topic(), partition);
     placements.forget(partition);
     joins.forget(partition);
+    copies.forget(id);
     fetchers.unfollow(partition);
     moves.cancel(partition.topicPartition());
     logs.delete(partition, reason);
@@ -478,6 +498,7 @@ public final class Partitions implements ImageListener {
   public void stopServing() {
     stopped = true;
     metadataLoop.execute(fetchers::close);
+    metadataLoop.execute(copies::close);
     services.roles().during(() -> table.partitions().forEach(it -> it.transitions().stopServing()));
     ticks.stop();
     moves.close();

@@ -38,6 +38,7 @@ final class ReplicaLogs {
   private final LateReplicas late;
   private final FolderChanges folders;
   private final MissingReplicas missing;
+  private final IncomingCopies copies;
   private final Set<Uuid> offlineHere = new LinkedHashSet<>();
 
   /// @param late replicas that could not be made for want of room
@@ -47,7 +48,8 @@ final class ReplicaLogs {
       LogEnvironment environment,
       BrokerServices services,
       LateReplicas late,
-      MissingReplicas missing) {
+      MissingReplicas missing,
+      IncomingCopies copies) {
     this.brokerId = brokerId;
     this.directories = directories;
     this.environment = environment;
@@ -55,6 +57,7 @@ final class ReplicaLogs {
     this.late = late;
     this.folders = new FolderChanges(environment.world());
     this.missing = missing;
+    this.copies = copies;
   }
 
   /// Which of the logs that a start finds are replicas of this broker.
@@ -133,10 +136,7 @@ final class ReplicaLogs {
         if (directory == null) {
           // Replacements of lost replicas belong on the new disk. Other logs avoid it.
           boolean isNew = placement.directory().equals(DirectoryId.UNASSIGNED);
-          directory =
-              directories
-                  .table()
-                  .place(id.topicPartition(), each -> isNew && missing.areExpectedIn(each));
+          directory = copies.place(id, each -> isNew && missing.areExpectedIn(each));
         }
         hosted = create(id, directory, topicSettings);
       } else {

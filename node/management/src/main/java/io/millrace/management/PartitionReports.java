@@ -25,11 +25,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts`, `metadata-status`
 /// and `corrupt-records`.
@@ -130,7 +132,23 @@ public record PartitionReports(
         repair,
         repair == null || repair.startMs() < 0
             ? -1
-            : Math.max(0, repair.startMs() - clock.wallMs()));
+            : Math.max(0, repair.startMs() - clock.wallMs()),
+        RepairStatus.unreportedBrokers(current),
+        partitions.incomingCopies().paused(),
+        isEmptyBroker(current));
+  }
+
+  /// With as many replicas as brokers, another broker has several.
+  private boolean isEmptyBroker(MetadataImage current) {
+    Supplier<IntStream> replicas =
+        () ->
+            current.topics().topicsById().values().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .flatMapToInt(partition -> IntStream.of(partition.replicas));
+    return current.cluster().broker(partitions.brokerId()) instanceof BrokerRegistration self
+        && self.hasUncordonedDirs()
+        && replicas.get().noneMatch(id -> id == self.id())
+        && replicas.get().count() >= current.cluster().brokers().size();
   }
 
   private List<MissingLog> missingLogs() {

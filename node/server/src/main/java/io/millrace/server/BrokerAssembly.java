@@ -27,6 +27,8 @@ import io.millrace.runtime.World;
 import io.millrace.security.Authorization;
 import io.millrace.security.ClientListener;
 import io.millrace.server.api.ClientClusterView;
+import io.millrace.server.api.data.DescribeLogDirsHandler;
+import io.millrace.server.balancer.DiskReporter;
 import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.rejoin.Rejoin;
@@ -199,6 +201,10 @@ final class BrokerAssembly {
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
     features.add(new DiskSupervisor(context, configs.node().metadataLogDir(), metadataDisk));
     features.add(new Rejoin(context));
+    var logDirs =
+        new DescribeLogDirsHandler(
+            partitions, authorization, () -> configs.current().cordonedLogDirs(), world.disk());
+    features.add(new DiskReporter(context, logDirs::describeAll));
     features.addAll(extensions);
     directories.table().cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {

@@ -146,7 +146,7 @@ class MetadataTablesTest {
 
     assertThatThrownBy(() -> Link.find(image, "dr")).isInstanceOf(SerializationException.class);
     assertThat(RepairStatus.of(image)).isNull();
-    assertThat(RepairStatus.update(image, 1, null)).isPresent();
+    assertThat(RepairStatus.update(image, 1, null, List.of(), List.of())).isPresent();
   }
 
   private record Copy(Put put, String decoded) {}

@@ -35,6 +35,9 @@ class RepairTest {
   private static final int PARTITIONS = 10;
   private static final String AFTER = "balancer.repair.after.ms";
   private static final String MODE = "balancer.mode";
+  private static final Path FIRST_DISK = Path.of("/data1");
+  private static final Path SECOND_DISK = Path.of("/data2");
+  private static final int MB = 1_000_000;
 
   private LinkedClusters clusters;
   private Site site;
@@ -105,11 +108,7 @@ class RepairTest {
 
   @Test
   void aRepairWaitsUntilABrokerIsAddedToTheRackOfTheLostOne() {
-    clusters = new LinkedClusters(1, 5, Map.of(MODE, "repair", AFTER, "1000"), "east");
-    cluster = clusters.site("east").cluster;
-    List<String> racks = List.of("a", "a", "b", "b", "c");
-    cluster.nodes().forEach(it -> it.configure(Map.of("broker.rack", racks.get(it.id() - 1))));
-    startWithTopic();
+    startInRacks();
     SimulatedNode dead = node(5);
     dead.kill();
     run(6);
@@ -195,6 +194,96 @@ class RepairTest {
     System.out.printf("%d rounds of %d s took %.1f s%n", rounds, copySeconds, seconds);
     // The last replicas may have the same two targets, which adds a round.
     assertThat(seconds).isBetween(1.0 * rounds * copySeconds, (rounds + 1) * (copySeconds + 1.5));
+  }
+
+  @Test
+  void copiesGoToTheDisksOnWhichTheyFitTogether() {
+    startInRacks();
+    SimulatedNode target = addTargetWithDisks(2 * MB, 10 * MB);
+    node(5).kill();
+    awaitRepair(node(5));
+    assertThat(segments(target, orders(0))).isNotEmpty().allMatch(it -> it.startsWith(SECOND_DISK));
+    assertThat(segments(target, orders(1))).isNotEmpty().allMatch(it -> it.startsWith(SECOND_DISK));
+  }
+
+  @Test
+  void anOperatorsCopiesCountEachOtherAndPauseIfTheyDoNotFit() {
+    startInRacks();
+    SimulatedNode target = addTargetWithDisks(2 * MB, 6 * MB);
+    for (int i = 0; i < 2; i++) {
+      site.send(node(1), AdminRequests.reassign("orders", i, List.of(1, 3, target.id())));
+    }
+    run(15);
+    assertThat(cluster.moving()).isOne();
+    assertThat(problem("copy_paused").remedy()).endsWith("millrace partition cancel");
+    assertThat(target.machine().disk().usableBytes(SECOND_DISK)).isGreaterThan(2 * MB);
+    assertThat(target.machine().disk().usableBytes(FIRST_DISK)).isGreaterThan(MB);
+
+    resize(target, 20 * MB, 20 * MB);
+    clusters.await("the move", () -> cluster.moving() == 0);
+    assertThat(problems()).noneMatch(it -> it.kind().equals("copy_paused"));
+  }
+
+  @Test
+  void aRepairIsCancelledWhenItNoLongerFits() {
+    startInRacks();
+    SimulatedNode target = addTargetWithDisks(20 * MB, 20 * MB);
+    set("", "follower.replication.throttled.rate", "20000");
+    node(5).kill();
+    clusters.await("the last copies", () -> cluster.holds(target) == PARTITIONS);
+    run(2);
+    resize(target, 3 * MB, 3 * MB);
+    run(25);
+    assertThat(cluster.moving()).isZero();
+    assertThat(cluster.holds(node(5))).isEqualTo(2);
+    assertThat(problem("repair_blocked").remedy()).endsWith("free disk space");
+
+    set("", "follower.replication.throttled.rate", "100000000");
+    resize(target, 20 * MB, 20 * MB);
+    awaitRepair(node(5));
+  }
+
+  /// Each restart is an outage, and some replace the active controller.
+  @Test
+  void theCountdownPausesWhileAnotherBrokerRestarts() {
+    start(Map.of(MODE, "repair", AFTER, "60000"));
+    SimulatedNode dead = node(5);
+    int held = cluster.holds(dead);
+    dead.kill();
+    for (int id : List.of(1, 2, 3, 4, 1, 2)) {
+      if (id == 4) {
+        assertThat(cluster.holds(dead)).isEqualTo(held);
+      }
+      run(12);
+      node(id).stop();
+      run(10);
+      node(id).start();
+    }
+    run(10);
+    assertThat(cluster.holds(dead)).isZero();
+  }
+
+  @Test
+  void aRestartInAClusterOfThreeIsNoBlockedRepair() {
+    clusters = new LinkedClusters(1, 3, Map.of(MODE, "repair", AFTER, "20000"), "east");
+    startWithTopic();
+    node(3).stop();
+    run(15);
+    assertThat(problems()).noneMatch(it -> it.kind().startsWith("repair"));
+    run(10);
+    assertThat(problem("repair_blocked").remedy()).startsWith("start the brokers, or add others");
+  }
+
+  @Test
+  void aBrokerThatReturnsAfterItsRepairGetsAHintToBalance() {
+    start(Map.of(MODE, "repair", AFTER, "1000"));
+    assertThat(problems()).noneMatch(it -> it.kind().equals("broker_empty"));
+    node(5).kill();
+    awaitRepair(node(5));
+    node(5).start();
+    run(8);
+    assertThat(problem("broker_empty").text()).isEqualTo("broker 5 holds no replicas");
+    assertThat(problem("broker_empty").remedy()).endsWith("millrace partition balance --execute");
   }
 
   @Test
@@ -299,6 +388,37 @@ class RepairTest {
   private void start(Map<String, String> properties) {
     clusters = new LinkedClusters(1, 5, properties, "east");
     startWithTopic();
+  }
+
+  /// Broker 5 is alone in rack c.
+  private void startInRacks() {
+    clusters = new LinkedClusters(1, 5, Map.of(MODE, "repair", AFTER, "1000"), "east");
+    cluster = clusters.site("east").cluster;
+    List<String> racks = List.of("a", "a", "b", "b", "c");
+    cluster.nodes().forEach(it -> it.configure(Map.of("broker.rack", racks.get(it.id() - 1))));
+    startWithTopic();
+  }
+
+  /// Adds a broker to rack c, and fills two partitions with 3 MB each.
+  private SimulatedNode addTargetWithDisks(long firstBytes, long secondBytes) {
+    SimulatedNode target = cluster.addBroker();
+    target.configure(
+        Map.of("broker.rack", "c", "log.dirs", "/data1,/data2", "metadata.log.dir", "/data"));
+    resize(target, firstBytes, secondBytes);
+    target.start();
+    for (int i = 0; i < 60; i++) {
+      site.produce(orders(i % 2), "x".repeat(MB / 10)).maybeThrow();
+    }
+    clusters.await("the broker joins", cluster::allReady);
+    return target;
+  }
+
+  private static void resize(SimulatedNode node, long firstBytes, long secondBytes) {
+    node.machine()
+        .disk()
+        .faults()
+        .capacity(FIRST_DISK, firstBytes)
+        .capacity(SECOND_DISK, secondBytes);
   }
 
   private void startWithTopic() {

@@ -3,6 +3,8 @@ package io.millrace.virtual;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -29,6 +31,7 @@ public final class DiskFaults {
   private final TreeSet<Path> dead = new TreeSet<>();
   private double flipRate;
   private Predicate<Path> losing = _ -> false;
+  private final Map<Path, Long> volumes = new TreeMap<>();
   private long capacityBytes = DEFAULT_CAPACITY_BYTES;
   private long openFileLimit = Long.MAX_VALUE;
   private long dirtyLimit = Long.MAX_VALUE;
@@ -91,6 +94,18 @@ public final class DiskFaults {
   public DiskFaults capacity(long bytes) {
     capacityBytes = bytes;
     return this;
+  }
+
+  /// A directory reports the size and the free space of a volume of its own. Writes are not
+  /// refused.
+  public DiskFaults capacity(Path directory, long bytes) {
+    volumes.put(directory, bytes);
+    return this;
+  }
+
+  /// Null unless the directory has a volume of its own.
+  @Nullable Long capacityBytes(Path directory) {
+    return volumes.get(directory);
   }
 
   /// No file at or below the path can grow, as if it were on a full volume of its own.

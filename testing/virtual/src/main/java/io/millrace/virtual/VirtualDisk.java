@@ -479,13 +479,17 @@ public final class VirtualDisk implements Disk {
   @Override
   public long usableBytes(Path path) {
     io.requireMounted();
+    if (faults.capacityBytes(path) instanceof Long capacity) {
+      return Math.max(
+          0, capacity - filesBelow(path).stream().mapToLong(it -> peek(it).length).sum());
+    }
     return faults.isFull(path) ? 0 : Math.max(0, faults.capacityBytes() - io.usedBytes());
   }
 
   @Override
   public long totalBytes(Path path) {
     io.requireMounted();
-    return faults.capacityBytes();
+    return faults.capacityBytes(path) instanceof Long capacity ? capacity : faults.capacityBytes();
   }
 
   @Override

@@ -29,6 +29,7 @@ public final class DirectorySpace {
   private static final long FOLLOWER_FLOOR_BYTES = 4 << 20;
   private static final long INTERNAL_FLOOR_BYTES = 512 << 10;
   private static final long MIN_SEGMENT_BYTES = 1 << 20;
+  private static final long MAX_COPY_BYTES_PER_SECOND = 1 << 30;
   private static final long MIN_HANDOVER_NANOS = 10_000_000_000L;
 
   /// More than a disk takes between two measurements. Above it, appends do not sum the counter.
@@ -45,6 +46,7 @@ public final class DirectorySpace {
   private final AtomicBoolean followerFailed = new AtomicBoolean();
   private volatile Runnable requestMeasurement = () -> {};
   private volatile Sample sample = new Sample(0, -1, -1, 0, 0, 0);
+  private volatile long reclaimable;
   private volatile boolean handover;
   private volatile boolean full;
   private volatile boolean exhausted;
@@ -78,6 +80,7 @@ public final class DirectorySpace {
         floor == 0
             ? 0
             : Math.max(2 * floor + Math.min(perSecond, total / 8), handover ? last.handover : 0);
+    reclaimable = reclaimableBytes;
     sample = new Sample(nanos, free, total, bytes, floor, level);
     full = free < (full ? floor + floor / 8 : floor);
     boolean rejected = followerFailed.getAndSet(false);
@@ -136,6 +139,29 @@ public final class DirectorySpace {
   long maxSegmentBytes() {
     Sample last = sample;
     return last.floor == 0 ? Long.MAX_VALUE : Math.max(MIN_SEGMENT_BYTES, last.total / 16);
+  }
+
+  /// Whether a volume can take a copy of this size without a handover, whose level the copy's own
+  /// appends raise.
+  public static boolean hasRoom(long totalBytes, long freeBytes, long floorBytes, long bytes) {
+    long burst = Math.min(Math.min(bytes, MAX_COPY_BYTES_PER_SECOND), totalBytes / 8);
+    return freeBytes - bytes >= 2 * floorBytes + burst;
+  }
+
+  /// The same for this directory, whose trash yields its space. True if its size is unknown.
+  public boolean hasRoom(long bytes) {
+    Sample last = sample;
+    return last.total <= 0 || hasRoom(last.total, availableBytes(last), last.floor, bytes);
+  }
+
+  /// The used share of the volume after a copy of this size; 0 if its size is unknown.
+  public double usedShareWith(long bytes) {
+    Sample last = sample;
+    return last.total <= 0 ? 0 : 1 - (double) (availableBytes(last) - bytes) / last.total;
+  }
+
+  private long availableBytes(Sample last) {
+    return last.free + reclaimable - (appended.sum() - last.appended);
   }
 
   /// -1 before the first measurement.

@@ -2,6 +2,7 @@ package io.millrace.metadata.broker;
 
 import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
+import io.millrace.metadata.controller.DiskSurveys;
 import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.DirectoryCondition;
@@ -77,6 +78,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private static final Consumer<ControllerReply> IGNORED = _ -> {};
 
   private final EventLoop loop;
+  private final DiskReports diskReports = new DiskReports();
   private final Clock clock;
   private final ControllerChannel controller;
   private final int nodeId;
@@ -247,6 +249,15 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
         });
   }
 
+  /// @param listener receives each request once, and must not block
+  public void onDiskSurvey(Consumer<DiskSurveys.Request> listener) {
+    loop.execute(() -> diskReports.listen(listener));
+  }
+
+  public void report(DiskSurveys.Report report) {
+    update(true, () -> diskReports.onReport(report));
+  }
+
   /// Sets the [LeadershipClaims#AFTER_IMPAIRMENT] that heartbeats carry.
   public void claimLeaderships(List<TopicIdPartition> partitions) {
     loop.execute(() -> claims = partitions);
@@ -346,7 +357,9 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   }
 
   private void sendHeartbeat() {
-    send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), this::onHeartbeat);
+    BrokerHeartbeatRequestData request = heartbeat();
+    diskReports.attach(request);
+    send(request, ApiKeys.BROKER_HEARTBEAT.latestVersion(), this::onHeartbeat);
     keepAlive.start(loop);
   }
 
@@ -443,6 +456,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       return retryMs();
     }
     onDecision.accept(DirectoryCondition.in(response));
+    diskReports.onResponse(response);
     switch (state) {
       case STARTING, RECOVERY -> onHeartbeatWhileStarting(response);
       case PENDING_CONTROLLED_SHUTDOWN -> {

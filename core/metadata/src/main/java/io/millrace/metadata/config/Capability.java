@@ -30,7 +30,8 @@ public enum Capability {
   INITIAL_OFFSETS("0.6", "Starting groups at offset 0 of added partitions"),
   COMPACTED_MEMBERS("0.6", "Compacting the member records of groups", Nodes.BROKERS),
   REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY),
-  DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS);
+  DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS),
+  DISK_REPORTS("0.8", "Reporting disk usage in heartbeats", Nodes.BROKERS);
 
   private enum Nodes {
     ALL,
@@ -72,6 +73,10 @@ public enum Capability {
 
   public boolean isIn(BrokerRegistrationRequestData registration) {
     return registration.features().find(feature) != null;
+  }
+
+  public boolean isIn(BrokerRegistration registration) {
+    return registration.supportedFeatures().containsKey(feature);
   }
 
   public boolean isIn(ControllerRegistration registration) {

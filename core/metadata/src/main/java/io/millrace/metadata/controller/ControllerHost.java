@@ -91,6 +91,7 @@ public final class ControllerHost implements AutoCloseable {
   private final QuorumController controller;
   private final Reassignments reassignments;
   private final ClusterConditions conditions = new ClusterConditions();
+  private final DiskSurveys diskSurveys = new DiskSurveys();
   private final IsrRequirements requirements;
   private final ImpairedReplicas impaired;
   private final Map<String, ?> staticProperties;
@@ -413,6 +414,7 @@ public final class ControllerHost implements AutoCloseable {
     impaired.onHeartbeat(broker, decided.stream().anyMatch(DirectoryCondition::isImpaired), claims);
     var response = toResponse(reply);
     DirectoryCondition.attach(decided, response);
+    diskSurveys.onHeartbeat(request, response);
     return response;
   }
 
@@ -431,6 +433,10 @@ public final class ControllerHost implements AutoCloseable {
   public LeaderPlanner leaderPlanner(MetadataImage image, Set<Integer> restarted) {
     return new LeaderPlanner(
         image, staticProperties, rebalancesLeaders, restarted, conditions::isImpaired);
+  }
+
+  public DiskSurveys diskSurveys() {
+    return diskSurveys;
   }
 
   public static BrokerHeartbeatResponseData toResponse(BrokerHeartbeatReply reply) {

@@ -1,12 +1,12 @@
 package io.millrace.replication.hosted;
 
-import org.apache.kafka.metadata.Replicas;
-import org.jspecify.annotations.Nullable;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.jspecify.annotations.Nullable;
 
 /// Where the metadata puts this broker's replica of a partition.
 ///

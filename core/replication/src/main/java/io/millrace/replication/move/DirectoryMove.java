@@ -164,6 +164,7 @@ final class DirectoryMove {
     int truncations = -1;
     long start;
     long end;
+    long bytes;
     @Nullable LogRead read;
   }
 
@@ -178,6 +179,7 @@ final class DirectoryMove {
       glance.truncations = original.truncations();
       glance.start = original.localStartOffset();
       glance.end = original.logEndOffset();
+      glance.bytes = original.size();
       if (from >= glance.start && from <= glance.end) {
         glance.read = original.read(from, PIECE_BYTES, glance.end, true);
       }
@@ -201,6 +203,11 @@ final class DirectoryMove {
       beginAgain(log);
       note(log);
       return 0;
+    }
+    if (read instanceof LogRead.Data data
+        && !directories.of(target).space().hasRoom(glance.bytes - log.size())) {
+      data.slice().release();
+      return giveUp("it does not fit in " + target.path());
     }
     return switch (read) {
       case LogRead.Data data -> append(log, load(data));

@@ -29,6 +29,7 @@ public final class Following {
   private final HeadComparison head;
   private final PartitionCorruption corruption;
   private boolean joinDeferred;
+  private boolean paused;
 
   Following(Replica replica, HeadComparison head, PartitionCorruption corruption) {
     this.head = head;
@@ -52,9 +53,9 @@ public final class Following {
         return FollowerPosition.Readiness.GONE;
       }
       FollowerPosition.Readiness readiness = follower.position(into);
-      into.paused = false;
-      if (replica.hosted().directory().isImpaired()) {
-        into.paused = mustPause(replica.hosted().directory(), into.inSync);
+      into.paused = paused && !into.inSync;
+      if (into.paused || replica.hosted().directory().isImpaired()) {
+        into.paused |= mustPause(replica.hosted().directory(), into.inSync);
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
       } else if (joinDeferred && mayDeferJoin()) {
         into.logStartOffset = ImpairedFetch.mark(into.logStartOffset);
@@ -93,6 +94,12 @@ public final class Following {
   /// While it is set, fetches do not ask to join the ISR. The fetcher must send the position again.
   public void setJoinDeferred(boolean deferred) {
     guard.run(_ -> joinDeferred = deferred);
+  }
+
+  /// While it is set, a replica that is not in sync fetches no records. The fetcher must send the
+  /// position again.
+  public void setPaused(boolean pause) {
+    guard.run(_ -> paused = pause);
   }
 
   /// A slow replica never pauses. A hanging or nearly full one does if the ISR survives a failure

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// Chooses brokers for lost replicas. Each replacement counts in the later choices.
@@ -29,9 +30,12 @@ public final class Replacements {
   }
 
   /// The brokers that can take the replica, the best first. All give the same spread.
-  public List<Integer> targets(TopicPartition id, int lost) {
+  ///
+  /// @param hasDisk whether one of a broker's disks can take it
+  public List<Integer> targets(TopicPartition id, int lost, IntPredicate hasDisk) {
     PartitionModel partition = model(id);
-    List<BrokerModel> candidates = candidates(partition, lost);
+    List<BrokerModel> candidates =
+        candidates(partition, lost).stream().filter(it -> hasDisk.test(it.id())).toList();
     List<BrokerModel> targets =
         candidates.stream().filter(it -> assignment.hasRoom(it, partition)).toList();
     if (targets.isEmpty()) {

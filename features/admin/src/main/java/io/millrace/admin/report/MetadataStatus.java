@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +17,31 @@ import org.jspecify.annotations.Nullable;
 ///   restore
 /// @param repair null if there is nothing to report
 /// @param repairStartsInMs the next countdown of `repair`, by this broker's clock; -1 for none
+/// @param unreportedBrokers see [RepairStatus#unreportedBrokers]
+/// @param pausedCopies the new replicas of this broker that do not fit on their disk
+/// @param emptyBroker whether this broker has no replica, although it could relieve the others
 public record MetadataStatus(
     String incarnationId,
     int restores,
     boolean cleanupPaused,
     List<UnlistedLog> unlistedLogs,
     @Nullable RepairStatus repair,
-    long repairStartsInMs) {
+    long repairStartsInMs,
+    List<Integer> unreportedBrokers,
+    List<TopicPartition> pausedCopies,
+    boolean emptyBroker) {
   public static final Operation<Operation.NoParameters, ClusterReport<MetadataStatus>> OPERATION =
       Operation.status(
           "metadata-status",
           "The cluster's incarnation id, restores of its metadata, logs that the restored metadata does not list, and the repair of lost replicas.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
+
+  /// Earlier releases report neither list.
+  public MetadataStatus {
+    unreportedBrokers = Objects.requireNonNullElse(unreportedBrokers, List.of());
+    pausedCopies = Objects.requireNonNullElse(pausedCopies, List.of());
+  }
 
   /// A `-stray` folder with records that restored metadata does not assign to the broker.
   public record UnlistedLog(TopicPartition partition, String folder) {}
@@ -40,6 +53,9 @@ public record MetadataStatus(
         cleanupPaused,
         unlistedLogs.stream().filter(log -> topics.test(log.partition().topic())).toList(),
         repair,
-        repairStartsInMs);
+        repairStartsInMs,
+        unreportedBrokers,
+        pausedCopies.stream().filter(it -> topics.test(it.topic())).toList(),
+        emptyBroker);
   }
 }

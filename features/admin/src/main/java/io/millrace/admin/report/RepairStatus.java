@@ -1,5 +1,6 @@
 package io.millrace.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.text.Counts;
@@ -64,22 +65,51 @@ public record RepairStatus(
     }
   }
 
+  /// How long a failure has lasted, for the next active controller.
+  ///
+  /// @param directory the id of a failed directory; empty for the whole broker
+  /// @param countedMs the part of its age outside outages
+  public record Countdown(
+      int broker, long brokerEpoch, String directory, long ageMs, long countedMs) {}
+
   /// A controller of an earlier release leaves its predecessor's status behind, so a status counts
   /// only in its own quorum epoch.
-  private record Stored(int epoch, RepairStatus status) {
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private record Stored(
+      int epoch,
+      @Nullable RepairStatus status,
+      List<Countdown> countdowns,
+      List<Integer> unreportedBrokers) {
+    Stored {
+      countdowns = Objects.requireNonNullElse(countdowns, List.of());
+      unreportedBrokers = Objects.requireNonNullElse(unreportedBrokers, List.of());
+    }
+
     /// A status that a later release wrote differently counts in no epoch.
     static Stored decode(String json) {
       return Objects.requireNonNullElse(
-          ApiJson.readIfKnown(Stored.class, json), new Stored(-1, NONE));
+          ApiJson.readIfKnown(Stored.class, json), new Stored(-1, NONE, List.of(), List.of()));
     }
   }
 
   /// Null if no replica needs a repair, or the balancer is not in use.
   public static @Nullable RepairStatus of(MetadataImage image) {
-    return TABLE.get(image, KEY) instanceof Stored stored
-            && stored.epoch == image.highestOffsetAndEpoch().epoch()
-        ? stored.status
-        : null;
+    return current(image).map(Stored::status).orElse(null);
+  }
+
+  /// The running brokers whose disk usage the controller cannot get, although it should repair.
+  public static List<Integer> unreportedBrokers(MetadataImage image) {
+    return current(image).map(Stored::unreportedBrokers).orElse(List.of());
+  }
+
+  /// Those of any controller.
+  public static List<Countdown> countdowns(MetadataImage image) {
+    return TABLE.get(image, KEY) instanceof Stored stored ? stored.countdowns : List.of();
+  }
+
+  private static Optional<Stored> current(MetadataImage image) {
+    return Optional.ofNullable(TABLE.get(image, KEY))
+        .filter(stored -> stored.epoch == image.highestOffsetAndEpoch().epoch());
   }
 
   public static boolean isStored(MetadataImage image) {
@@ -88,8 +118,15 @@ public record RepairStatus(
 
   /// Empty if the image already has this status.
   public static Optional<LinkUpdate> update(
-      MetadataImage image, int epoch, @Nullable RepairStatus status) {
-    Put put = TABLE.put(image, KEY, status == null ? null : new Stored(epoch, status));
+      MetadataImage image,
+      int epoch,
+      @Nullable RepairStatus status,
+      List<Countdown> countdowns,
+      List<Integer> unreportedBrokers) {
+    boolean empty = status == null && countdowns.isEmpty() && unreportedBrokers.isEmpty();
+    Put put =
+        TABLE.put(
+            image, KEY, empty ? null : new Stored(epoch, status, countdowns, unreportedBrokers));
     return put.changesRow() ? Optional.of(LinkUpdate.of(put)) : Optional.empty();
   }
 }

@@ -44,9 +44,11 @@ record BalancePlan(
     Plan plan =
         Balancer.plan(
             layout, new Goals(!degraded, true, !degraded, cluster.settings().fullPercent()));
+    var room = new DiskRoom(cluster);
     List<Plan.Change> pending =
         plan.changes().stream()
             .filter(it -> !degraded || it.goal() == Plan.Goal.FULL_DISK)
+            .filter(room::fits)
             .toList();
 
     Map<TopicPartition, Partition> partitions = new HashMap<>();
@@ -60,9 +62,11 @@ record BalancePlan(
           change.goal().compareTo(Plan.Goal.BYTES) >= 0
               && (moving || pending.getFirst().goal().compareTo(Plan.Goal.BYTES) < 0);
       if (!waits
+          && room.fits(change)
           && slots.tryAcquire(
               Objects.requireNonNull(partitions.get(change.partition())), change.to())) {
         next.start.add(change);
+        room.reserve(change);
       }
     }
     if (pending.isEmpty() && !degraded) {

@@ -7,6 +7,7 @@ import io.millrace.admin.report.RepairStatus.Obstacle;
 import io.millrace.config.BalancerSettings;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.controller.BalancerRequests;
+import io.millrace.metadata.controller.DiskSurveys;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.placement.LeaderPlanner;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// idle    --the metadata changes, or a timer--> scan: find the failures, and count down
-/// scan    --a replica is lost, or balancing-->  survey: the brokers' disk usage, unless recent
+/// scan    --sizes are needed-->                 survey: the brokers' disk usage, unless recent
 /// scan    --otherwise-->                        plan
 /// survey  --all responded or timed out-->       plan: RepairPlan, and without repairs BalancePlan
 /// plan    -->                                   execute: store the status, submit the changes
@@ -75,6 +76,7 @@ public final class BalancerExecutor implements ImageListener {
   private final Supplier<OptionalLong> highWatermark;
   private final Peers brokers;
   private final BalancerRequests requests;
+  private final DiskSurveys heartbeats;
   private final PendingDeletions deletions;
   private final Set<TopicPartition> refused = new HashSet<>();
   private BalancerSettings settings;
@@ -88,6 +90,7 @@ public final class BalancerExecutor implements ImageListener {
 
   private volatile boolean stopped;
   private @Nullable Timer timer;
+  private @Nullable DiskSurvey survey;
   private long timerNanos;
   private boolean inCycle;
   private long usageUntilNanos;
@@ -116,6 +119,7 @@ public final class BalancerExecutor implements ImageListener {
     this.highWatermark = quorum.raft().client()::highWatermark;
     this.brokers = brokers;
     this.requests = new BalancerRequests(quorum.controllerHost());
+    this.heartbeats = quorum.controllerHost().diskSurveys();
     this.deletions =
         new PendingDeletions(
             config.getLong(ServerLogConfigs.LOG_DELETE_DELAY_MS_CONFIG) + DELETION_MS);
@@ -151,6 +155,10 @@ public final class BalancerExecutor implements ImageListener {
   }
 
   private void onBrokersChanged() {
+    if (survey != null) {
+      // It may be waiting for a broker that has failed.
+      survey.end();
+    }
     calmFromNanos = now() + settings.calmMs() * 1_000_000;
     usageUntilNanos = now();
     idleUntilNanos = now();
@@ -196,6 +204,7 @@ public final class BalancerExecutor implements ImageListener {
     private final boolean balances = config.mode().plansBalance() && now() - calmFromNanos >= 0;
     private Set<Failure> lost = Set.of();
     private @Nullable Obstacle obstacle;
+    private List<Integer> unreported = List.of();
 
     private boolean isCurrent() {
       inCycle =
@@ -221,31 +230,40 @@ public final class BalancerExecutor implements ImageListener {
     }
 
     void scan() {
-      onWorker(() -> Failure.findAll(image), this::survey);
+      onWorker(() -> new Scan(Failure.findAll(image), hasCopies(image)), this::survey);
     }
 
-    private void survey(Set<Failure> failures) {
+    private void survey(Scan scan) {
+      Set<Failure> failures = scan.failures;
       Obstacle outage = Failure.outage(image.cluster(), failures);
-      // Brokers return from an outage one by one, so the countdown starts after it.
-      lost = repairs.track(outage == null ? failures : Set.of(), config.repairAfterMs());
+      repairs.inherit(RepairStatus.countdowns(image), image.cluster());
+      lost = repairs.track(failures, outage != null, config.repairAfterMs());
       obstacle =
           !config.mode().repairs()
               ? Obstacle.PAUSED
               : MetadataRestores.isUnconfirmed(image) ? Obstacle.METADATA_RESTORED : outage;
-      if (failures.isEmpty() && !balances) {
+      // Earlier brokers may be unreachable, which `health` should tell before a repair is needed.
+      boolean needsSizes =
+          balances
+              || scan.copying
+              || (obstacle == null
+                  && !(lost.isEmpty() && DiskSurvey.earlierBrokers(image).isEmpty()));
+      if (failures.isEmpty() && !needsSizes) {
         execute(new Plans(RepairPlan.none(config), BalancePlan.NONE, false));
         return;
       }
-      boolean needsSizes = balances || (obstacle == null && !lost.isEmpty());
       if (!needsSizes || usageUntilNanos - now() > 0) {
         plan(usage);
         return;
       }
       long startNanos = now();
       TrafficMeter meter = traffic;
-      new DirectorySurvey(brokers, world.internalLoop())
-          .ask(
-              image,
+      survey =
+          new DiskSurvey(
+              world,
+              brokers,
+              loop,
+              heartbeats,
               responses ->
                   onWorker(
                       () -> DiskUsage.of(responses, startNanos, meter),
@@ -254,10 +272,17 @@ public final class BalancerExecutor implements ImageListener {
                             now() + Math.min(REFRESH_NANOS, config.intervalMs() * 1_000_000);
                         plan(measured);
                       }));
+      survey.start(image);
     }
 
     private void plan(DiskUsage measured) {
       usage = measured;
+      if (obstacle == null && usageUntilNanos - now() > 0) {
+        unreported =
+            DiskSurvey.earlierBrokers(image).stream()
+                .filter(it -> !measured.disks().containsKey(it))
+                .toList();
+      }
       if (now() - refusedUntilNanos >= 0) {
         refused.clear();
       }
@@ -282,12 +307,15 @@ public final class BalancerExecutor implements ImageListener {
     private void execute(Plans plans) {
       RepairStatus status =
           isEnabled() ? repairs.status(plans.repair, config.repairAfterMs()) : null;
-      RepairStatus.update(latest, epoch, status).ifPresent(requests::store);
+      List<RepairStatus.Countdown> countdowns =
+          isEnabled() ? repairs.countdowns(image.cluster(), config.repairAfterMs()) : List.of();
+      RepairStatus.update(latest, epoch, status, countdowns, unreported).ifPresent(requests::store);
       boolean executes = config.mode() == BalancerSettings.Mode.AUTOMATIC;
       BalancePlan balance = executes ? plans.balance : BalancePlan.NONE;
       Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
       for (TopicPartition partition : plans.repair.cancel) {
-        LOG.info("Balancer: cancelling the move of {}, whose target is lost", partition);
+        LOG.info(
+            "Balancer: cancelling the move of {}, whose target is lost or lacks space", partition);
         targets.put(partition, BalancerRequests.CANCEL);
       }
       Stream.concat(plans.repair.start.stream(), balance.start().stream())
@@ -303,7 +331,7 @@ public final class BalancerExecutor implements ImageListener {
       boolean busy = plans.moving || !targets.isEmpty() || !balance.elections().isEmpty();
       logChange(busy ? "" : summary(status, plans.balance));
       idleUntilNanos = now() + (busy ? 0 : REFRESH_NANOS);
-      scheduleNext(status != null && (busy || !lost.isEmpty()));
+      scheduleNext(plans.moving || (status != null && (busy || !lost.isEmpty())));
       if (targets.isEmpty()) {
         inCycle = false;
       } else {
@@ -335,7 +363,9 @@ public final class BalancerExecutor implements ImageListener {
       if (config.mode().plansBalance() && !balances) {
         nanos = Math.clamp(calmFromNanos - now(), 0, nanos);
       }
-      schedule(repairs.nanosToNextLoss(config.repairAfterMs(), nanos));
+      OptionalLong next = repairs.nanosToNext(config.repairAfterMs());
+      // The stored countdowns should be recent when another controller takes over.
+      schedule(next.isEmpty() ? nanos : Math.min(Math.min(nanos, REFRESH_NANOS), next.getAsLong()));
     }
 
     private String summary(@Nullable RepairStatus status, BalancePlan plan) {
@@ -355,6 +385,15 @@ public final class BalancerExecutor implements ImageListener {
           ? "the cluster is balanced"
           : String.join("; ", parts);
     }
+  }
+
+  /// @param copying whether a reassignment adds a replica
+  private record Scan(Set<Failure> failures, boolean copying) {}
+
+  private static boolean hasCopies(MetadataImage image) {
+    return image.topics().topicsById().values().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .anyMatch(partition -> partition.addingReplicas.length > 0);
   }
 
   /// @param moving whether a reassignment is running

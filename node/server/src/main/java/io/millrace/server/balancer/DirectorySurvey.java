@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends DescribeLogDirs to all running brokers, over connections that last for one survey.
+/// Sends DescribeLogDirs to brokers that cannot report their disks in heartbeats, over connections
+/// that last for one survey.
 ///
 /// @param loop a connection loop
 record DirectorySurvey(Peers peers, EventLoop loop) {
@@ -30,34 +30,35 @@ record DirectorySurvey(Peers peers, EventLoop loop) {
   /// Any thread.
   ///
   /// @param onEnd receives the successful responses by broker, on the connection loop
-  void ask(MetadataImage image, Consumer<Map<Integer, DescribeLogDirsResponseData>> onEnd) {
+  void ask(
+      MetadataImage image,
+      List<Integer> brokers,
+      Consumer<Map<Integer, DescribeLogDirsResponseData>> onEnd) {
     var client =
         new BrokerClient(peers, "balancer", () -> image, loop, TIMEOUT_MS).withListenerFallback();
     Map<Integer, DescribeLogDirsResponseData> responses = new TreeMap<>();
     List<CompletableFuture<?>> pending = new ArrayList<>();
-    for (BrokerRegistration broker : new TreeMap<>(image.cluster().brokers()).values()) {
-      if (!broker.fenced() && !broker.inControlledShutdown()) {
-        pending.add(
-            client
-                .send(
-                    broker.id(),
-                    new DescribeLogDirsRequestData().setTopics(null),
-                    DescribeLogDirsResponseData.class)
-                .handleAsync(
-                    (response, failure) -> {
-                      if (failure == null && response.errorCode() == Errors.NONE.code()) {
-                        return responses.put(broker.id(), response);
-                      }
-                      LOG.info(
-                          "Balancer: broker {} did not report its replica sizes: {}",
-                          broker.id(),
-                          failure == null
-                              ? Errors.forCode(response.errorCode())
-                              : NoResponseException.reason(Errors.maybeUnwrapException(failure)));
-                      return null;
-                    },
-                    loop));
-      }
+    for (int broker : brokers) {
+      pending.add(
+          client
+              .send(
+                  broker,
+                  new DescribeLogDirsRequestData().setTopics(null),
+                  DescribeLogDirsResponseData.class)
+              .handleAsync(
+                  (response, failure) -> {
+                    if (failure == null && response.errorCode() == Errors.NONE.code()) {
+                      return responses.put(broker, response);
+                    }
+                    LOG.info(
+                        "Balancer: broker {} did not report its replica sizes: {}",
+                        broker,
+                        failure == null
+                            ? Errors.forCode(response.errorCode())
+                            : NoResponseException.reason(Errors.maybeUnwrapException(failure)));
+                    return null;
+                  },
+                  loop));
     }
     client.onComplete(
         CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))

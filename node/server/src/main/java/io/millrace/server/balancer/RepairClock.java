@@ -1,23 +1,35 @@
 package io.millrace.server.balancer;
 
 import io.millrace.admin.report.RepairStatus;
+import io.millrace.admin.report.RepairStatus.Countdown;
 import io.millrace.runtime.Clock;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
-/// Times failures and repairs on the active controller, whose successor starts again. Decisions use
-/// the monotonic clock; the wall clock only dates the status. Confined to the `metadata` loop.
+/// Times failures and repairs on the active controller. A countdown pauses during an outage, and a
+/// new controller continues it from the stored [Countdown]. Decisions use the monotonic clock; the
+/// wall clock only dates the status. Confined to the `metadata` loop.
 final class RepairClock {
-  private record Since(long nanos, long wallMs) {}
+  private static final long MS = 1_000_000;
+
+  /// @param countedNanos the part of the duration outside outages
+  private record Age(long nanos, long countedNanos) {}
 
   private final Clock clock;
-  private final Map<Failure, Since> failures = new LinkedHashMap<>();
+  private final Map<Failure, Age> failures = new LinkedHashMap<>();
+  private boolean inherited;
+  private boolean paused;
+
+  /// When the ages were last advanced.
+  private long trackedNanos;
 
   /// The start of the current series of repairs, and its remaining bytes then; -1 without one.
   private long startBytes = -1;
@@ -28,6 +40,37 @@ final class RepairClock {
     this.clock = clock;
   }
 
+  /// Takes over the previous controller's countdowns, unless their brokers have registered again.
+  /// Only the first call has an effect.
+  void inherit(List<Countdown> stored, ClusterImage cluster) {
+    for (Countdown it : inherited ? List.<Countdown>of() : stored) {
+      if (it.brokerEpoch() == epochOf(cluster, it.broker())) {
+        Uuid directory = it.directory().isEmpty() ? null : Uuid.fromString(it.directory());
+        failures.put(
+            new Failure(it.broker(), directory), new Age(it.ageMs() * MS, it.countedMs() * MS));
+        trackedNanos = clock.nanos();
+      }
+    }
+    inherited = true;
+  }
+
+  /// They stop changing at `afterMs`, so that a lasting failure causes no more writes.
+  List<Countdown> countdowns(ClusterImage cluster, long afterMs) {
+    return failures.entrySet().stream()
+        .map(it ->
+            new Countdown(
+                it.getKey().broker(),
+                epochOf(cluster, it.getKey().broker()),
+                it.getKey().directory() instanceof Uuid directory ? directory.toString() : "",
+                Math.min(afterMs, it.getValue().nanos / MS),
+                Math.min(afterMs, it.getValue().countedNanos / MS)))
+        .toList();
+  }
+
+  private static long epochOf(ClusterImage cluster, int broker) {
+    return cluster.broker(broker) instanceof BrokerRegistration it ? it.epoch() : -1;
+  }
+
   /// Called for every change, so that a brief return also restarts the countdown.
   void onCluster(ClusterImage cluster) {
     failures.keySet().removeIf(it -> it.hasEnded(cluster));
@@ -35,18 +78,32 @@ final class RepairClock {
 
   /// Counts down for exactly these failures.
   ///
-  /// @return those that have lasted for `afterMs`
-  Set<Failure> track(Set<Failure> current, long afterMs) {
+  /// @param outage pauses the countdowns, because brokers return from an outage one by one
+  /// @return those whose countdown has ended; during an outage, those that are as old as `afterMs`
+  Set<Failure> track(Set<Failure> current, boolean outage, long afterMs) {
+    long elapsed = clock.nanos() - trackedNanos;
+    trackedNanos += elapsed;
     failures.keySet().retainAll(current);
-    current.forEach(it -> failures.putIfAbsent(it, new Since(clock.nanos(), clock.wallMs())));
-    Set<Failure> lost = new HashSet<>(current);
-    lost.removeIf(it -> leftNanos(Objects.requireNonNull(failures.get(it)), afterMs) > 0);
-    return lost;
+    failures.replaceAll(
+        (_, age) -> new Age(age.nanos + elapsed, age.countedNanos + (paused ? 0 : elapsed)));
+    paused = outage;
+    current.forEach(it -> failures.putIfAbsent(it, new Age(0, 0)));
+    Set<Failure> due = new HashSet<>();
+    failures.forEach((failure, age) -> {
+      if (leftNanos(age, afterMs) <= 0) {
+        due.add(failure);
+      }
+    });
+    return due;
   }
 
-  /// The time until the next countdown ends, and at most `limitNanos`.
-  long nanosToNextLoss(long afterMs, long limitNanos) {
-    return Math.min(limitNanos, next(afterMs).map(it -> leftNanos(it, afterMs)).orElse(limitNanos));
+  /// The time until [#track] has another result; empty if it will have none.
+  OptionalLong nanosToNext(long afterMs) {
+    return failures.values().stream()
+        .mapToLong(it -> leftNanos(it, afterMs))
+        .filter(left -> left > 0)
+        .map(left -> Math.max(0, left - (clock.nanos() - trackedNanos)))
+        .min();
   }
 
   /// Null if no replica is affected.
@@ -59,9 +116,10 @@ final class RepairClock {
       return null;
     }
     long copiedBytes = startBytes - plan.remainingBytes;
+    OptionalLong next = nanosToNext(afterMs);
     return new RepairStatus(
         plan.scheduled,
-        next(afterMs).map(it -> it.wallMs + afterMs).orElse(-1L),
+        paused || next.isEmpty() ? -1 : clock.wallMs() + next.getAsLong() / MS,
         plan.queued,
         plan.copying,
         plan.remainingBytes,
@@ -73,11 +131,8 @@ final class RepairClock {
             .toList());
   }
 
-  private Optional<Since> next(long afterMs) {
-    return failures.values().stream().filter(it -> leftNanos(it, afterMs) > 0).findFirst();
-  }
-
-  private long leftNanos(Since since, long afterMs) {
-    return since.nanos + afterMs * 1_000_000 - clock.nanos();
+  /// As of [#trackedNanos].
+  private long leftNanos(Age age, long afterMs) {
+    return afterMs * MS - (paused ? age.nanos : age.countedNanos);
   }
 }

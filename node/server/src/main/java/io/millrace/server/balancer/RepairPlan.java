@@ -29,14 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// 1. Only lost replicas are removed, by a reassignment, which first brings their replacements into
 ///    the ISR.
 /// 2. A partition without a recovered leader is not changed.
-/// 3. No replacement passes the disk limit, or reduces the spread over racks ([Replacements]).
+/// 3. No replacement passes the limit of its disk ([DiskRoom]), or reduces the spread over racks
+///    ([Replacements]).
 /// 4. Nothing starts during an outage ([Failure#outage]).
-/// 5. Only the balancer's own moves are cancelled, when their target is lost.
+/// 5. Only the balancer's own moves are cancelled, when their target is lost or lacks space.
 final class RepairPlan {
   final List<Plan.Change> start = new ArrayList<>();
   final List<TopicPartition> cancel = new ArrayList<>();
 
-  /// Each replica that a failure affects is counted in one of these four.
+  /// Each replica that a failure affects is counted in one of these four. Only a lost one is
+  /// blocked, so that an ordinary restart raises no alarm.
   int scheduled;
 
   int queued;
@@ -49,11 +51,13 @@ final class RepairPlan {
   private final ClusterState cluster;
   private final Set<Failure> lost;
   private final CopySlots slots;
+  private final DiskRoom room;
   private @Nullable Replacements replacements;
 
   private RepairPlan(ClusterState cluster, Set<Failure> lost) {
     this.cluster = cluster;
     this.lost = lost;
+    this.room = new DiskRoom(cluster);
     // Repairs do not wait for balancing or for an operator's throttled moves.
     this.slots =
         new CopySlots(
@@ -89,6 +93,11 @@ final class RepairPlan {
     // After an unclean election, a leader may wait for the records of the failed replica.
     boolean served =
         state.hasLeader() && state.leaderRecoveryState == LeaderRecoveryState.RECOVERED;
+    if (served && room.overflows(partition.id()) && canCancel(state)) {
+      cancel.add(partition.id());
+      scheduled += failed.size();
+      return;
+    }
     if (served && failedTargets.isEmpty()) {
       List<Integer> leaving = failed(partition, state.removingReplicas);
       if (failed.removeAll(leaving)) {
@@ -97,19 +106,19 @@ final class RepairPlan {
             .forEach(it -> remainingBytes += cluster.usage().missingBytes(partition.id(), it));
       }
     }
+    List<Integer> due = failed.stream().filter(it -> isLost(partition, it)).toList();
     if (obstacle != null) {
-      block(obstacle, failed.size());
+      block(obstacle, due.size());
     } else if (!served) {
-      block(Obstacle.NO_LEADER, failed.size());
+      block(Obstacle.NO_LEADER, due.size());
     } else if (partition.isMoving() && !partition.ownMove()) {
-      block(Obstacle.REASSIGNMENT, failed.size());
+      block(Obstacle.REASSIGNMENT, due.size());
     } else if (partition.isMoving()) {
       if (failedTargets.stream().anyMatch(it -> isLost(partition, it)) && canCancel(state)) {
         cancel.add(partition.id());
       }
       scheduled += failed.size();
     } else {
-      List<Integer> due = failed.stream().filter(it -> isLost(partition, it)).toList();
       scheduled += failed.size() - due.size();
       if (!due.isEmpty()) {
         replace(partition, due);
@@ -144,7 +153,7 @@ final class RepairPlan {
           unregistered.isEmpty()
               ? List.of(
                   due.stream()
-                      .filter(it -> !replacements().targets(id, it).isEmpty())
+                      .filter(it -> !targets(id, it).isEmpty())
                       .findFirst()
                       .orElse(due.getFirst()))
               : unregistered,
@@ -156,7 +165,7 @@ final class RepairPlan {
     TopicPartition id = partition.id();
     Plan.Change change = null;
     for (int broker : brokers) {
-      List<Integer> targets = replacements().targets(id, broker);
+      List<Integer> targets = targets(id, broker);
       if (targets.isEmpty()) {
         block(replacements().keepsSpread(id, broker) ? Obstacle.NO_SPACE : Obstacle.NO_BROKER, due);
         return;
@@ -170,8 +179,13 @@ final class RepairPlan {
       change = replacements().replace(id, broker, free.get());
     }
     start.add(Objects.requireNonNull(change));
+    room.reserve(change);
     Invariant.check(slots.tryAcquire(partition, change.to()), "a repair has its slots");
     enqueue(partition, due, brokers.size());
+  }
+
+  private List<Integer> targets(TopicPartition id, int lostBroker) {
+    return replacements().targets(id, lostBroker, it -> room.fits(it, cluster.usage().bytes(id)));
   }
 
   private void enqueue(Partition partition, int replicas, int started) {

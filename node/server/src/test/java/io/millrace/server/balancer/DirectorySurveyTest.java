@@ -46,7 +46,7 @@ class DirectorySurveyTest {
   private void ask() {
     MetadataImage image = delta.apply(MetadataProvenance.EMPTY);
     new DirectorySurvey(new Peers(asking, "PLAINTEXT"), asking.loops().getFirst())
-        .ask(image, outcomes::add);
+        .ask(image, List.copyOf(image.cluster().brokers().keySet()), outcomes::add);
     world.runFor(15 * SECOND);
   }
 

@@ -180,8 +180,7 @@ class MonthModelTest {
       countdown.onCluster(image.cluster());
       Set<Failure> failures = Failure.findAll(image);
       Obstacle outage = Failure.outage(image.cluster(), failures);
-      Set<Failure> lost =
-          countdown.track(outage == null ? failures : Set.of(), settings.repairAfterMs());
+      Set<Failure> lost = countdown.track(failures, outage != null, settings.repairAfterMs());
       if (lost.isEmpty()) {
         return !failures.isEmpty();
       }
@@ -250,7 +249,7 @@ class MonthModelTest {
 
     /// Running copies are still empty.
     private DiskUsage usage() {
-      var usage = new DiskUsage(new TreeMap<>(), new HashMap<>(), _ -> 0);
+      var usage = new DiskUsage(new TreeMap<>(), Map.of(), new HashMap<>(), _ -> 0);
       long[] used = new long[BROKERS];
       for (int i = 0; i < PARTITIONS; i++) {
         Map<Integer, Long> sizes = new TreeMap<>();

@@ -76,6 +76,23 @@ class RepairPlanTest {
   }
 
   @Test
+  void aCopyMustFitOnOneDiskAndOnEachDiskOfAnEarlierRelease() {
+    var cluster = TestCluster.of(4);
+    cluster.partition(1, 2, 3);
+    cluster.fence(3);
+    cluster.directories.put(4, List.of(disk(22, 0), disk(22, 0)));
+    assertBlocked(cluster, Obstacle.NO_SPACE);
+    cluster.directories.put(4, List.of(disk(22, 0), disk(30, 0)));
+    assertThat(plan(cluster).start).hasSize(1);
+    cluster.directories.put(4, List.of(disk(22, -1), disk(30, -1)));
+    assertBlocked(cluster, Obstacle.NO_SPACE);
+  }
+
+  private static DiskUsage.Directory disk(long freeBytes, long floorBytes) {
+    return new DiskUsage.Directory(new Volume(100, freeBytes), floorBytes, false, Set.of());
+  }
+
+  @Test
   void eachLeaderSendsThreeTimesTheLimitAndTheSmallestIsrGoesFirst() {
     var cluster = TestCluster.of(14);
     cluster.settings.put("balancer.moves", "1");

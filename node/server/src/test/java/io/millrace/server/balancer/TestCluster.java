@@ -28,6 +28,7 @@ final class TestCluster {
   final Map<Integer, RegisterBrokerRecord> brokers = new TreeMap<>();
   final Map<Integer, Volume> disks = new TreeMap<>();
   final Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+  final Map<Integer, List<DiskUsage.Directory>> directories = new TreeMap<>();
   final Map<String, String> settings = new TreeMap<>();
   private final List<ApiMessage> records =
       new ArrayList<>(List.of(new TopicRecord().setName("orders").setTopicId(ORDERS)));
@@ -100,6 +101,9 @@ final class TestCluster {
 
   ClusterState state() {
     return ClusterState.of(
-        image(), new DiskUsage(disks, sizes, _ -> 0), BalancerSettings.of(settings), Set.of());
+        image(),
+        new DiskUsage(disks, directories, sizes, _ -> 0),
+        BalancerSettings.of(settings),
+        Set.of());
   }
 }

@@ -181,7 +181,7 @@ public final class FaultInjector {
                     && !hasBadDisk(node)
                     && activeIncident()
                         .filter(it -> it instanceof PermanentFault || it instanceof LastCopy)
-.filter(it -> it.target == node)
+                        .filter(it -> it.target == node)
                         .isEmpty())
         && delays.stream()
             .noneMatch(

@@ -1,6 +1,5 @@
 package io.millrace.simulation.fault;
 
-import io.millrace.simulation.scenario.Words;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
@@ -8,6 +7,7 @@ import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Words;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -45,6 +45,18 @@ public enum CoverageMark {
   REMOTE_SEGMENTS_ARE_COMPACTED("io.millrace.tiering.lead.Compactions", "upload"),
   /// An upload ends after its leader was deposed, or its segment discarded.
   UPLOAD_IS_OVERTAKEN("io.millrace.tiering.lead.Upload", "commit", "overtaken"),
+  /// A repair is cancelled, or might be, because its target is lost or lacks space.
+  REPAIR_IS_RECONSIDERED("io.millrace.server.balancer.RepairPlan", "canCancel"),
+  /// A new controller continues a countdown.
+  COUNTDOWN_IS_INHERITED("io.millrace.server.balancer.RepairClock", "inherit", "put"),
+  /// A new replica does not fit on its disk.
+  COPY_PAUSES("io.millrace.replication.IncomingCopies", "setPaused", "warn"),
+  /// A replica that was reassigned while its broker ran stays, as a possible last copy.
+  REASSIGNED_REPLICA_STAYS("io.millrace.trash.StrayLogs", "sync"),
+  /// The leader lacks the end of a reassigned replica.
+  MOVED_REPLICA_DIVERGES("io.millrace.trash.feature.MovedReplicaChecks", "isRestUncommitted"),
+  /// A start finds a copy between directories, but not its original.
+  COPY_OUTLIVES_ORIGINAL("io.millrace.directories.DirectoryLoad", "matchCopy", "markStray"),
   /// A fetch session makes room for another.
   FETCH_SESSION_IS_EVICTED("io.millrace.replication.session.FetchSessions", "evict", "remove"),
   /// A batch comes again that is stored already, and gets the first answer.

@@ -42,6 +42,11 @@ public record DescribeLogDirsHandler(
     out.respond(answer(body));
   }
 
+  /// All directories and replicas. Blocks.
+  public DescribeLogDirsResponseData describeAll() {
+    return answer(new DescribeLogDirsRequestData().setTopics(null));
+  }
+
   private DescribeLogDirsResponseData answer(DescribeLogDirsRequestData body) {
     List<Partition> hosted = partitions.table().partitions();
     @Nullable Set<TopicPartition> asked = asked(body);
