@@ -14,5 +14,10 @@ public sealed interface DeletionReason {
     public Reassigned() {
       this(0, -1);
     }
+
+    /// Only the high watermark of a replica that took part until its removal is current.
+    long uncommittedOffset() {
+      return handoverEpoch >= 0 ? highWatermark : Long.MAX_VALUE;
+    }
   }
 }

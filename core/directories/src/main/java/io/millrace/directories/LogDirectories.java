@@ -330,7 +330,8 @@ public final class LogDirectories {
           switch (reason) {
             case DeletionReason.TopicDeleted deleted -> trash.keepDeleted(entry.hosted, deleted);
             case DeletionReason.Reassigned moved ->
-                trash.keepReassigned(entry.hosted, ClosedLog.of(log), moved);
+                trash.keepReassigned(
+                    entry.hosted, ClosedLog.of(log, moved.uncommittedOffset()), moved);
           };
       if (!kept) {
         removal.removeFolder(

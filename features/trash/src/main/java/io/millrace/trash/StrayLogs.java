@@ -74,7 +74,7 @@ final class StrayLogs {
 
   /// Sets aside the closed log of a replica that was reassigned just now. Blocks.
   ///
-  /// @return false if it has no records
+  /// @return false if none of its records can have been committed
   boolean keep(HostedLog hosted, ClosedLog log, DeletionReason.Reassigned reassignment)
       throws IOException {
     if (log.endOffset() == 0) {
@@ -104,7 +104,7 @@ final class StrayLogs {
         PartitionLog log =
             trash.open(folder, SnapshotFiles.showsRemoteRecords(trash.disk, folder, 0), state);
         log.abandon();
-        mark(moved, folder, ClosedLog.of(log), highWatermark, -1);
+        mark(moved, folder, ClosedLog.of(log, Long.MAX_VALUE), highWatermark, -1);
       }
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());

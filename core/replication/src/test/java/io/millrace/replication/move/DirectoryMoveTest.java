@@ -130,6 +130,36 @@ class DirectoryMoveTest {
   }
 
   @Test
+  void aCopyWhoseOriginalIsGoneIsSetAside() throws IOException {
+    TwoDirectories broker = new TwoDirectories(world, SYNCED, TwoDirectories.FIRST);
+    for (int i = 0; i < 30; i++) {
+      append(broker, new byte[100_000]);
+    }
+    broker.quotas.directories().limit(100_000);
+    broker.move();
+    world.runFor(2_000_000_000L);
+    broker.node.kill();
+    world.node("broker").disk().deleteTree(TwoDirectories.FIRST.resolve("orders-0"));
+
+    TwoDirectories again = new TwoDirectories(world, SYNCED, TwoDirectories.FIRST);
+    world.runFor(2_000_000_000L);
+    assertThat(again.folders()).anyMatch(it -> it.matches("/second/orders-0.*-stray"));
+  }
+
+  @Test
+  void aMoveThatDoesNotFitIsGivenUp() throws IOException {
+    TwoDirectories broker = new TwoDirectories(world, SYNCED, TwoDirectories.FIRST);
+    for (int i = 0; i < 30; i++) {
+      append(broker, new byte[100_000]);
+    }
+    broker.node.disk().faults().capacity(TwoDirectories.SECOND, 3_000_000);
+    broker.measureSpace();
+    broker.move();
+    world.runFor(2_000_000_000L);
+    assertThat(broker.folders()).containsExactly("/first/orders-0");
+  }
+
+  @Test
   void survivesAKillAtEveryStep() throws IOException {
     assertThat(crashesSurvived(Crash.KILL)).isGreaterThan(20);
   }

@@ -160,6 +160,12 @@ public final class TwoDirectories extends QuietHost {
     moves.start(partition(), java.util.Objects.requireNonNull(directories.directory(idOf(SECOND))));
   }
 
+  public void measureSpace() throws IOException {
+    for (LogDirectory directory : directories.directories()) {
+      directories.of(directory).space().measure(node.disk(), node.clock().nanos(), 0);
+    }
+  }
+
   public boolean hasMoved() {
     return partition().hosted().directory().path().equals(SECOND);
   }

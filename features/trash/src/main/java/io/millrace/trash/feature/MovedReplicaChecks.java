@@ -55,20 +55,15 @@ final class MovedReplicaChecks implements MovedReplicas {
 
   @Override
   public CompletableFuture<Boolean> leaderHasRecords(TopicIdPartition id, Mark mark) {
-    if (mark.epoch() < 0 && !mark.isHandedOver()) {
+    if (mark.epoch() < 0) {
       return CompletableFuture.completedFuture(mark.endOffset() == 0);
-    }
-    if (mark.isHandedOver()) {
-      // Its high watermark is current, whatever elections have followed.
-      return endOfEpoch(id, mark.epoch() < 0 ? mark.handoverEpoch() : mark.epoch())
-          .thenApply(last -> last.endOffset() >= mark.highWatermark());
     }
     return endOfEpoch(id, mark.epoch())
         .thenCombine(
             endOfEpoch(id, mark.epoch() + 1),
             (last, next) ->
                 (last.leaderEpoch() == mark.epoch() && last.endOffset() >= mark.endOffset())
-                    || isRestUncommitted(mark, last, next));
+                    || (!mark.isHandedOver() && isRestUncommitted(mark, last, next)));
   }
 
   /// A crashed leader leaves records that were never committed. Its successor from the ISR gets the
