@@ -3,6 +3,7 @@ package io.millrace.directories;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.RecordTimeCheck;
 import io.millrace.log.RemovalListener;
+import io.millrace.log.Retention;
 import io.millrace.log.RetentionResult;
 import io.millrace.log.budget.DirectorySpace;
 import io.millrace.log.budget.ProducerBudget;
@@ -294,32 +295,38 @@ final class DirectoryDuties {
       }
       postponedEnd[0] = log.retention(now, verified).begin();
       if (postponedEnd[0] < 0) {
-        applyRetention(entry, log, now, verified);
+        removeFiles(entry, log, log.retention(now, verified).apply());
       }
     });
     if (postponedEnd[0] >= 0) {
       entry.writeSnapshots();
-      syncAnnouncedRetention(entry, guardian, now, postponedEnd[0]);
-      guardian.guarded(log ->
-          applyRetention(entry, log, now, postponedLimit(guardian, log, now, postponedEnd[0])));
+      finishRetention(entry, guardian, now, postponedEnd[0]);
     }
   }
 
   /// A log that syncs before it acknowledges keeps its trash and its next offset in a power
   /// failure.
-  private static void syncAnnouncedRetention(LogEntry entry, LogOwner guardian, long now, long end)
+  private void finishRetention(LogEntry entry, LogOwner guardian, long now, long end)
       throws IOException {
     RemovalListener[] listener = {RemovalListener.NONE};
-    boolean[] empties = {false};
+    Retention.@Nullable Announcement[] announced = new Retention.Announcement[1];
     guardian.guarded(log -> {
+      Retention retention = log.retention(now, postponedLimit(guardian, log, now, end));
       if (log.config().syncsBeforeAck()) {
-        empties[0] = log.retention(now, postponedLimit(guardian, log, now, end)).announce();
+        announced[0] = retention.announce();
         listener[0] = log.removal().listener();
+      } else {
+        removeFiles(entry, log, retention.apply());
       }
     });
-    listener[0].sync();
-    if (empties[0]) {
-      FlushQueue.flush(entry, true);
+    if (announced[0] instanceof Retention.Announcement deletion) {
+      listener[0].sync();
+      if (deletion.emptiesLog()) {
+        FlushQueue.flush(entry, true);
+      }
+      guardian.guarded(log ->
+          removeFiles(
+              entry, log, log.retention(now, guardian.retentionLimit()).complete(deletion)));
     }
   }
 
@@ -329,9 +336,7 @@ final class DirectoryDuties {
     return log.retention(now, Math.min(end, guardian.retentionLimit())).verifiedLimit();
   }
 
-  private void applyRetention(LogEntry entry, PartitionLog log, long now, long limit)
-      throws IOException {
-    RetentionResult result = log.retention(now, limit).apply();
+  private void removeFiles(LogEntry entry, PartitionLog log, RetentionResult result) {
     if (!result.files().isEmpty()) {
       removal.removeFiles(
           entry.hosted.directory(), result.files(), log.config().fileDeleteDelayMs());

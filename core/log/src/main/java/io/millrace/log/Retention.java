@@ -45,23 +45,40 @@ public final class Retention {
   /// deleted later, by the caller and off the guard. An active segment that goes is replaced by a
   /// new one first.
   public RetentionResult apply() throws IOException {
-    int count = raiseStart();
+    return deleteFirst(raiseStart());
+  }
+
+  private RetentionResult deleteFirst(int count) throws IOException {
     RetentionResult result =
         count == 0 ? RetentionResult.nothing(log.offsets.start()) : delete(count);
     reportOldestSegment();
     return result;
   }
 
-  /// Announces what [#apply] will delete, so that [RemovalListener#sync] can precede that.
+  /// A deletion that waits for a sync.
   ///
-  /// @return whether the log will be empty, so that a full flush must make its next offset durable
-  public boolean announce() throws IOException {
+  /// @param endOffset the segments below it are deleted
+  /// @param emptiesLog whether a full flush must make the log's next offset durable
+  public record Announcement(long endOffset, boolean emptiesLog) {}
+
+  /// The first half of [#apply], so that [RemovalListener#sync] can precede the deletion.
+  public Announcement announce() throws IOException {
     int count = raiseStart();
     if (count == 0) {
-      return false;
+      return new Announcement(baseOf(0), false);
     }
     owner.removal().listener().beforeDeletion(baseOf(count));
-    return recordEndIfEmptyFrom(baseOf(count));
+    return new Announcement(baseOf(count), recordEndIfEmptyFrom(baseOf(count)));
+  }
+
+  /// The second half of [#apply]. It deletes nothing that the sync has not covered, and less if the
+  /// log has changed meanwhile.
+  public RetentionResult complete(Announcement announced) throws IOException {
+    int count = log.damage.isEmpty() ? below(announced.endOffset) : 0;
+    return deleteFirst(
+        log.config().tier().enabled()
+            ? copiedAmong(count, owner.tierable().compactedPrefix())
+            : Math.min(count, below(log.offsets.start())));
   }
 
   /// Until the next checkpoint, only the name of an empty file would have the next offset.
